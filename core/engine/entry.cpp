@@ -28,8 +28,7 @@ void Entry::on_news() {
 }
 
 void Entry::wait_for_room(Urgency urgency, MonoTime at) {
-  deferred = true;
-  if (urgency != Urgency::tidy) deferred_urgent = true;
+  if (!deferred || urgency < *deferred) deferred = urgency;
   if (at != MonoTime::max()) wake_by(at);
 }
 

@@ -114,8 +114,8 @@ struct Entry {
   void review();
   /// Gives the primitive a turn because its claims or the objects that it observes have changed.
   void on_news();
-  /// Call this if there was no room for a request. The primitive has another turn after the next answer, and at `at`
-  /// unless that is max().
+  /// Call this if there was no room for a request. The primitive has another turn when there is room for it, and at
+  /// `at` unless that is max().
   void wait_for_room(Urgency urgency, MonoTime at);
   /// Arranges another turn if a request about a claim was not sent. For requests that the next decision asks for again.
   void postpone(KnownClaim& known, const Attempt& attempt);
@@ -125,10 +125,9 @@ struct Entry {
 
   kube::NamespacedName name;
   std::optional<Primitive> primitive;
-  std::string gone_uid;          // UID of the last primitive of this name that was deleted
-  bool dirty = true;             // the primitive has a turn in the next round
-  bool deferred = false;         // there was no room for one of its requests
-  bool deferred_urgent = false;  // there was no room for a request that is more urgent than Urgency::tidy
+  std::string gone_uid;             // UID of the last primitive of this name that was deleted
+  bool dirty = true;                // the primitive has a turn in the next round
+  std::optional<Urgency> deferred;  // of the most urgent request that found no room in the last turn
   std::optional<MonoTime> wake;
   DueQueue due;  // deadlines of the primitive's claims
   PrimitiveRequests requests;

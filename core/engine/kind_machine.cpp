@@ -214,17 +214,21 @@ std::vector<Outgoing> KindMachine::Impl::work(Now now) {
 void KindMachine::Impl::serve(Entry& entry, Now now) {
   auto& outbox = context_.outbox;
   if (entry.wake && *entry.wake <= now.mono) entry.dirty = true;
+  // An answer makes room for one request. It must not cost a decision for each of the primitives that wait for room.
+  if (entry.deferred && outbox.has_room(*entry.deferred)) entry.dirty = true;
   entry.due.skip_old(context_.claims, now.mono);
-  if (!entry.dirty && !entry.due.is_due(now.mono)) return;
-  // Deadlines that no longer count stay until they have passed, which can take as long as a TTL. If there are too many
-  // of them, the queue is made again.
-  if (entry.due.size() > 2 * context_.claims.of(entry.name).size() + few_deadlines) entry.review();
   const auto sent_before = outbox.sent();
-  entry.dirty = entry.deferred = entry.deferred_urgent = false;
-  entry.wake.reset();
-  reconcile(entry, now);
+  if (entry.dirty || entry.due.is_due(now.mono)) {
+    // Deadlines that no longer count stay until they have passed, which can take as long as a TTL. If there are too
+    // many of them, the queue is made again.
+    if (entry.due.size() > 2 * context_.claims.of(entry.name).size() + few_deadlines) entry.review();
+    entry.dirty = false;
+    entry.deferred.reset();
+    entry.wake.reset();
+    reconcile(entry, now);
+  }
   // A primitive that found no room at all is served first, until it has found some.
-  if (entry.deferred_urgent && outbox.sent() == sent_before) {
+  if (entry.deferred && *entry.deferred < Urgency::tidy && outbox.sent() == sent_before) {
     outbox.give_turn(entry.name);
   } else {
     outbox.end_turn(entry.name);

@@ -42,8 +42,6 @@ bool is_about_object(const Error& error) {
 void KindMachine::Impl::on_answer(std::uint64_t id, const Result<kube::Response>& answer, Now now) {
   const auto about = context_.outbox.take_answered(id, answer, now.mono);
   if (!about) return;
-  for (auto& [name, known] : primitives_.entries())
-    if (known.deferred) known.dirty = true;
   auto* claim = context_.claims.known(about->claim_key, about->claim_uid);
   switch (about->what) {
     case Sent::record:

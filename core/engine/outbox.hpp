@@ -17,7 +17,7 @@
 namespace konductor::runtime {
 
 /// The urgency of a request decides whether it gets room when there is little. Many claims that end must not delay
-/// grants, and neither must deletes and messages.
+/// grants, and neither must deletes and messages. If there is room for one urgency, there is room for those before it.
 enum class Urgency {
   grant,       // records, published grants, bindings of claims, and requests that these wait for
   end,         // expiries, denials, revocations, and questions about Pods and participants

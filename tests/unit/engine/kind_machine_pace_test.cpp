@@ -1,10 +1,14 @@
-// How often the operator writes a status that changes again and again.
+// How often the operator writes a status that changes again and again, and how often it decides.
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
+#include <deque>
+#include <iterator>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -130,6 +134,36 @@ TEST(KindMachinePace, writes_a_few_changes_at_once_and_the_last_one_in_any_case)
     widget.w = bench.store(shown.front(), widget.w, ++widget.rv);
   }
   EXPECT_THAT(widget.warnings(), IsEmpty());
+}
+
+TEST(KindMachinePace, decides_for_few_primitives_after_an_answer_however_many_wait_for_room) {
+  constexpr std::size_t count = 200;
+  std::map<std::string, json> objects;  // by the request that writes them
+  KindBench::Start start;
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto name = std::to_string(i);
+    start.widgets.push_back(Widget{.name = name, .uid = "w-" + name, .limit = 0, .status = ledger(1, "100")}.object());
+    start.tickets.push_back(Ticket{.name = name, .widget = name}.object());
+    objects["PATCH widgets/" + name + "/status"] = start.widgets.back();
+    objects["PATCH tickets/" + name + "/status"] = start.tickets.back();
+  }
+  KindBench bench;
+  bench.start(start);
+  std::deque<runtime::Outgoing> in_flight;
+  const auto work = [&] { std::ranges::copy(bench.work(), std::back_inserter(in_flight)); };
+  work();
+  bench.pass(seconds{1});  // each claim is now to be told why it waits
+  std::uint64_t answers = 0;
+  std::size_t told = 0;
+  for (work(); !in_flight.empty(); work()) {
+    const auto write = std::move(in_flight.front());
+    in_flight.pop_front();
+    auto& object = objects.at(about(write));
+    object = bench.store(write, object, 1000 + ++answers);
+    if (about(write).starts_with("PATCH tickets/")) ++told;
+  }
+  EXPECT_EQ(told, count);
+  EXPECT_LE(bench.machine.counters().decisions, 4 * answers);
 }
 
 }  // namespace
