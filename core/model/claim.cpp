@@ -107,8 +107,10 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
   if (kind.participant_field.empty()) return;
   claim.participant = kube::text_at(object, "spec." + kind.participant_field);
   claim.names_itself = !claim.participant.empty();
-  // Workloads of two namespaces may choose the same name.
-  if (claim.names_itself && claim.crosses_namespaces()) claim.participant = claim.name.ns + "/" + claim.participant;
+  // Workloads of two namespaces may choose the same name, and a name may look like "NAMESPACE/NAME". So the blank at
+  // the start marks the names of other namespaces. Tables do not show it.
+  if (claim.names_itself && claim.crosses_namespaces())
+    claim.participant = " " + claim.name.ns + "/" + claim.participant;
   if (claim.participant.empty()) claim.participant = kube::text_at(object, "status.participant");
   if (claim.participant.empty() && claim.pod_uid.empty()) claim.participant = claim.uid;
   if (const json* condition = kube::condition_of(object, participant_condition))

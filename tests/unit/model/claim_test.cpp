@@ -68,6 +68,22 @@ TEST(Claim, asks_a_primitive_of_the_namespace_that_it_names) {
   EXPECT_FALSE(parse_claim(object, widgets())->crosses_namespaces()) << "it is the claim's own";
 }
 
+TEST(Claim, of_another_namespace_is_never_the_participant_that_a_local_one_names) {
+  auto kind = widgets();
+  kind.participant_field = "who";
+  const auto participant = [&kind](const std::string& ns, const std::string& who) {
+    auto object = Ticket{}.object();
+    object["metadata"]["namespace"] = ns;
+    object["spec"]["namespace"] = "shared";
+    object["spec"]["who"] = who;
+    return parse_claim(object, kind)->participant;
+  };
+  EXPECT_EQ(participant("shared", "team/1"), "team/1");
+  EXPECT_NE(participant("team", "1"), participant("shared", "team/1"));
+  EXPECT_NE(participant("team", "1"), participant("shared", "1"));
+  EXPECT_NE(participant("team", "1"), participant("other", "1"));
+}
+
 TEST(Claim, names_no_namespace_where_that_is_a_field_of_the_plugin) {
   auto object = Ticket{}.object();
   object["spec"]["namespace"] = "shared";
