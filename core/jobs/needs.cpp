@@ -47,6 +47,12 @@ std::optional<std::int64_t> parse_units(std::string_view text, const Job& job) {
   return text == one_for_each_pod ? job.pods : parse_number(text);
 }
 
+std::string names_of(Kinds kinds) {
+  std::string names;
+  for (const auto& kind : kinds) names += (names.empty() ? "" : ", ") + kind.names.singular;
+  return names;
+}
+
 /// Returns why a claim of this kind could end while the Job still runs. Empty if it cannot.
 std::string why_not_kept(const KindDeclaration& kind) {
   if (kind.mode != runtime::Mode::granted || kind.offers_lifetime()) return {};
@@ -94,6 +100,23 @@ void read_labels(const Job& job, Kinds kinds, Reading& reading) {
   }
 }
 
+/// Refuses a label of Konductor that names nothing. The Job would stay suspended without a word, or start too early.
+void refuse_misspelt_labels(const Job& job, Kinds kinds, Reading& reading) {
+  for (const auto& [key, value] : job.labels) {
+    const auto slash = key.find('/');
+    const auto name = key.substr(slash + 1);
+    const bool is_known = prefix + name == wait_label ||
+                          std::ranges::any_of(kinds, [&name](const auto& kind) { return kind.names.singular == name; });
+    const bool has_prefix = key.starts_with(prefix);
+    if (has_prefix && !is_known && !job.annotations.contains(key)) {
+      reading.refuse("label " + key +
+                     " names no kind that `konductor jobs` has loaded. The kinds are: " + names_of(kinds));
+    } else if (!has_prefix && is_known && slash != std::string::npos && key.find("konductor") < slash) {
+      reading.refuse("label " + key + " must be called " + prefix + name);
+    }
+  }
+}
+
 /// Reads the part behind "KIND/": "NAME" or "NAMESPACE/NAME". Returns why the Job cannot ask for that, or an empty
 /// text.
 std::string read_path(std::string_view path, const Job& job, Need& need) {
@@ -122,10 +145,8 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
   const auto kind = std::ranges::find(kinds, path.substr(0, slash),
                                       [](const auto& one) -> const std::string& { return one.names.singular; });
   if (slash == std::string_view::npos || kind == kinds.end()) {
-    std::string known;
-    for (const auto& one : kinds) known += (known.empty() ? "" : ", ") + one.names.singular;
-    return reading.refuse(where +
-                          " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + known);
+    return reading.refuse(
+        where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds));
   }
   Need need{.kind = &*kind, .primitive = {}, .units = 1};
   if (const auto why = read_path(path.substr(slash + 1), job, need); !why.empty())
@@ -193,6 +214,7 @@ Needs needs_of(const Job& job, Kinds kinds) {
   read_labels(job, kinds, reading);
   read_list(job, kinds, reading);
   read_rounds(job, reading);
+  if (job.suspended) refuse_misspelt_labels(job, kinds, reading);
   // The place of a Job is free when none of its Pods runs. Without their label nobody can tell.
   if (!reading.needs.empty() && job.own_selector)
     reading.refuse("it has spec.manualSelector: true, so its Pods cannot be found. Create it without that field");

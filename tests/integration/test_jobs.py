@@ -243,6 +243,7 @@ EXPLAINED = {
     "paused": (job("paused", {LABEL: "paused"}), "Waiting: semaphore paused: paused"),
     "empty": (job("empty", {LABEL: ""}), f"InvalidRequest: label {LABEL} is \"\""),
     "upper": (job("upper", {LABEL: "Api_Quota"}), f"InvalidRequest: label {LABEL} is \"Api_Quota\""),
+    "typo": (job("typo", {f"{LABEL}s": "q"}), f"InvalidRequest: label {LABEL}s names no kind"),
     "early": (job("early", suspend=False), "StartedWithoutPermit: "),
     "idle": (job("idle", parallelism=0), "Waiting: it runs no Pods"),
     "far": (job("far", {"sync.konductor.io/wait": "true"}, {"sync.konductor.io/for": "gate/team-a/q"}), "NotAvailable: gate team-a/q "),
