@@ -235,10 +235,8 @@ Deadlines<ClaimMachine::Impl::Due> ClaimMachine::Impl::deadlines() const {
   all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
   const bool unanswered = stage_ == Stage::waiting && !waiting_.view().answered;
-  const bool undecided = unanswered || (stage_ == Stage::waiting && waiting_.view().may_be_undecided());
-  if (undecided && !context_.wish.is_elsewhere() && waiting_.may_look_again()) {
-    all.add(context_.patient_from + until_second_look(settings.patience), Due::second_look);
-  }
+  if (stage_ == Stage::waiting)
+    all.add(waiting_.look_again_at(context_.patient_from + until_second_look(settings.patience)), Due::second_look);
   // Without --wait, a --timeout replaces the patience.
   const bool counts = context_.wish.wait ? unanswered && !said_silent_ : !settings.deadline;
   if (counts) all.add(context_.patient_from + until_silence(settings.patience), Due::silence);

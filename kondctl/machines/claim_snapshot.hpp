@@ -31,9 +31,9 @@ struct ClaimSnapshot {
     return claim.phase == runtime::Phase::granted && claim.uid == uid && claim.token == token;
   }
   /// Returns whether the operator may have bound the claim to its primitive, and not decided on it yet. A decision soon
-  /// grants or denies a claim that does not wait.
+  /// grants or denies a claim that does not wait. A claim that waits also looks like this far back in a long line.
   [[nodiscard]] bool may_be_undecided() const {
-    return answered && !claim.wait && claim.phase == runtime::Phase::pending && claim.reason == runtime::queued;
+    return answered && claim.phase == runtime::Phase::pending && claim.reason == runtime::queued;
   }
   /// Returns how long the work may go on after a revocation.
   [[nodiscard]] runtime::Duration grace() const { return runtime::Duration{claim.grace.value_or(0)}; }

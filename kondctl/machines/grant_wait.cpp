@@ -8,12 +8,15 @@
 
 #include <nlohmann/json.hpp>
 
+#include <chrono>
 #include <utility>
 
 namespace konductor::kondctl {
 
 using nlohmann::json;
 using runtime::Phase;
+
+constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
 
 GrantWait::GrantWait(ClaimContext& context)
     : context_(context),
@@ -266,8 +269,17 @@ bool GrantWait::lasts_with_pod() const {
 
 // ---- what to send
 
+std::optional<MonoTime> GrantWait::look_again_at(MonoTime first) const {
+  if (context_.wish.is_elsewhere() || slot_.in_flight()) return std::nullopt;
+  if (view().answered && !view().may_be_undecided()) return std::nullopt;
+  if (!view().answered || !context_.wish.wait) return looked_again_ ? std::nullopt : std::optional(first);
+  // The claim may be far back in a line, where it does not change when the primitive becomes ready.
+  if (context_.not_ready.empty()) return std::nullopt;
+  return looked_again_ ? *looked_again_ + between_looks : first;
+}
+
 void GrantWait::look_again() {
-  looked_again_ = true;
+  looked_again_ = context_.now.mono;
   slot_.plan(Ask::look_again, context_.now.mono);
 }
 

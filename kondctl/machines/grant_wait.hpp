@@ -43,9 +43,8 @@ class GrantWait {
   [[nodiscard]] const ClaimSnapshot& view() const { return claim_.view; }
   /// Returns whether the claim held already when this process found it.
   [[nodiscard]] bool was_found_holding() const { return claim_.found_holding; }
-  /// Returns whether look_again() may be called. That is allowed once, and not while a look at the claim or a renewal
-  /// is in flight.
-  [[nodiscard]] bool may_look_again() const { return !looked_again_ && !slot_.in_flight(); }
+  /// Returns when look_again() has to be called. `first` is the time for the first call.
+  [[nodiscard]] std::optional<MonoTime> look_again_at(MonoTime first) const;
   /// Looks at the primitive again, which may say why no operator has replied.
   void look_again();
 
@@ -86,9 +85,9 @@ class GrantWait {
   // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
   // succeed and reset the other one.
   RetryDelay conflict_delay_;
-  runtime::WallTime renew_time_;     // renewTime of the last renewal
-  std::optional<MonoTime> slow_at_;  // when a renewal was first answered too late to rely on it
-  bool looked_again_ = false;
+  runtime::WallTime renew_time_;          // renewTime of the last renewal
+  std::optional<MonoTime> slow_at_;       // when a renewal was first answered too late to rely on it
+  std::optional<MonoTime> looked_again_;  // when look_again() was last called
   bool said_no_renewal_ = false;
   Progress progress_;
 };

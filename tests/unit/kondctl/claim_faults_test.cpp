@@ -173,6 +173,20 @@ TEST(ClaimFaults, quotes_the_primitive_if_the_operator_has_only_bound_the_claim)
   }
 }
 
+TEST(ClaimFaults, quotes_the_primitive_to_a_queued_claim_that_waits_only_until_it_is_ready) {
+  for (const bool is_corrected : {false, true}) {
+    ClaimWorld world(true);
+    const auto ready = world.primitive;
+    world.primitive["status"] = not_ready("InvalidSpec", "size must be a number");
+    world.on_created = [](ClaimWorld& w) { w.set_waiting("Queued", "its turn has not come"); };
+    if (is_corrected) world.at(seconds{20}, [&ready](ClaimWorld& w) { w.primitive = ready; });
+    world.settings.deadline = world.start + seconds{60};
+    const std::string why =
+        is_corrected ? "its turn has not come" : "widget team/q is not ready: InvalidSpec: size must be a number";
+    EXPECT_EQ(world.run().message, "timed out after 1m waiting for widget team/q: " + why + "; the claim is withdrawn");
+  }
+}
+
 TEST(ClaimFaults, tells_who_waits_what_the_primitive_says_against_itself) {
   ClaimWorld world(true);
   world.primitive["status"] = not_ready("PluginQuarantined", "decide took 5 s");
