@@ -120,7 +120,8 @@ def go_environment():
     share = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") // ((os.cpu_count() or 1) + 2)
     collecting = {"GOGC": "off", "GOMEMLIMIT": str(min(share, 2 << 30))}
     kept = {key: value for key, value in os.environ.items() if key not in ("GOOS", "GOARCH", "GOEXPERIMENT")}
-    return {**collecting, **kept, "CGO_ENABLED": "0", "GOFLAGS": "-mod=readonly", "GOTOOLCHAIN": "local", "GOWORK": "off"}
+    flags = "-mod=readonly -gcflags=all=-dwarf=false"  # the linker drops what debuggers need, so the compiler need not write it
+    return {**collecting, **kept, "CGO_ENABLED": "0", "GOFLAGS": flags, "GOTOOLCHAIN": "local", "GOWORK": "off"}
 
 
 def build(cache, kubernetes, wanted, lock_fd):

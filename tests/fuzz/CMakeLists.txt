@@ -4,6 +4,8 @@ if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   message(FATAL_ERROR "The fuzz targets need clang's libFuzzer: cmake --preset fuzz")
 endif()
 
+set(CMAKE_UNITY_BUILD OFF) # only the libraries gain from it
+
 add_custom_target(fuzzers)
 
 # konductor_fuzzer(NAME LINK lib ... [SOURCES more.cpp ...])
