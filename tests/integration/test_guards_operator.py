@@ -2,6 +2,7 @@
 import contextlib
 import json
 import pathlib
+import re
 import shutil
 
 from credentials import until_access, user
@@ -143,3 +144,17 @@ def test_the_operator_reads_and_writes_no_lock_but_its_own(world: World) -> None
     with audited_operator_user(world, shipped_rules(world)):
         for verb in ("get", "list", "patch", "update", "delete"):
             until_access(world, "kube-node-lease", NAME, verb, "leases.coordination.k8s.io", allowed=False)
+
+
+def test_the_command_of_the_messages_restores_a_role_that_somebody_has_edited(world: World) -> None:
+    def role() -> dict:
+        return json.loads(world.kubectl("get", "clusterrole", "konductor-operator", "-o", "json").stdout)
+
+    cure = re.search(r"`(konductor manifests .*)`", (ROOT / "core/model/apply_manifests.hpp").read_text()).group(1)
+    whole = role()
+    world.kubectl("replace", "-f", "-", input=json.dumps({**whole, "rules": whole["rules"][1:]}))
+    try:
+        world.run("bash", "-o", "pipefail", "-c", cure, env={"KUBECONFIG": str(world.kubeconfig), "KONDUCTOR_PLUGIN_DIR": str(world.plugins)})
+        assert role()["rules"] == whole["rules"]
+    finally:
+        world.apply_manifests()

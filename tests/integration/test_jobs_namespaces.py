@@ -1,6 +1,7 @@
-"""`konductor jobs`: Jobs that wait for a Barrier or a Gate of another namespace."""
+"""`konductor jobs`: Jobs that wait for a Semaphore, a Barrier or a Gate of another namespace."""
 from __future__ import annotations
 
+import time
 from datetime import datetime
 
 from harness import World, wait_for
@@ -33,6 +34,26 @@ def test_jobs_of_two_namespaces_start_together_at_a_barrier_of_a_third_one(world
         assert world.api.list(home, "arrivals") == [], "an Arrival is in the namespace of its Job"
         near.succeed("a")
         wait_for("its Arrival is gone", lambda: not world.api.list(near.ns, "arrivals"))
+
+
+@slow
+def test_a_job_whose_namespace_is_deleted_keeps_its_place_until_its_pod_is_gone(world: World) -> None:
+    with starting_jobs(world) as home, world.namespace() as other:
+        pod_exists(world, other)
+        far = Jobs(world, other)
+        world.api.patch(home.ns, "semaphores", "q", {"spec": {"allowedNamespaces": ALL}})
+        far.create(waits_for("a", f"semaphore/{home.ns}/q"))
+        far.pod("a")
+        home.create(job("b"))
+        home.until_event("b", "Waiting: semaphore q: ")
+        world.api.delete("", "namespaces", other)
+        wait_for("its Pod has to end", lambda: "deletionTimestamp" in far.pod("a")["metadata"])
+        world.api.request("DELETE", world.api.path(other, "permits"))  # as Kubernetes before 1.33 does at once
+        time.sleep(3)  # what is tested is that nothing happens
+        assert not home.running(), "the Pod of the deleted namespace still works"
+        far.kill_pods("a")
+        home.pod("b")
+        wait_for("the namespace is gone", lambda: world.api.request("GET", f"/api/v1/namespaces/{other}", expect_ok=False)[0] == 404, 90)
 
 
 def test_a_job_starts_when_an_open_gate_of_another_namespace_allows_it(world: World) -> None:

@@ -9,9 +9,10 @@ from typing import Any
 from client import kondctl
 from command import LOGGING, Command, times
 from harness import World, wait_for
-from kinds import phase, reason
+from kinds import LEASE, phase, reason
 from runner import alone
 from test_hold import Hold
+from test_pods import pod, pod_exists
 
 EXAMPLE = """
 apiVersion: sync.konductor.io/v1
@@ -73,6 +74,9 @@ def test_one_holds_and_others_hear_that(world: World) -> None:
         assert seen["acquired"] == request["status"]["grantedAt"][:19] + "Z", (seen, request["status"])
         assert "held by me" in kondctl(world, ns, "lease", "acquire", "l", "--holder", "you", expect=3).stderr
         kondctl(world, ns, "lease", "renew", "l", "--holder", "me")
+        kondctl(world, ns, "lease", "renew", "l", "--holder", "nobody", expect=4)
+        said = kondctl(world, ns, "status", "lease", "l").stdout
+        assert "Held" in said and request["metadata"]["name"] in said, said
         kondctl(world, ns, "lease", "release", "l", "--holder", "you", "--as", "x", expect=4)
         assert requests(world, ns)["me"] == "Granted", "nobody releases it for another"
         table = world.kubectl("get", "klease", "-n", ns).stdout.split("\n")
@@ -82,6 +86,27 @@ def test_one_holds_and_others_hear_that(world: World) -> None:
         second = acquire(world, ns, "you")
         assert second["token"] > first["token"]
         wait_for("the change is counted", lambda: status(world, ns).get("transitions") == 1)
+
+
+def test_a_pod_holds_it_once_and_until_it_ends(world: World) -> None:
+    with world.operator(), world.namespace() as ns:
+        world.api.create(ns, "leases", lease("l"))
+        pod_exists(world, ns)
+        worker = {key: value for key, value in world.api.create(ns, "pods", pod("worker"))["metadata"].items() if key in ("name", "uid")}
+        for name, of in (("first", {"pod": worker}), ("second", {"pod": worker}), ("next", {})):
+            world.api.create(ns, "leaserequests", LEASE.claim(name, "l", **of))
+            wait_for(f"{name} is answered", lambda name=name: requests(world, ns).get(name))
+        wait_for("one holds", lambda: requests(world, ns) == {"first": "Granted", "second": "Pending", "next": "Pending"})
+        world.api.patch(ns, "pods", "worker", {"status": {"phase": "Succeeded"}}, "status")
+        wait_for("the next one holds", lambda: requests(world, ns) == {"first": "Expired", "second": "Expired", "next": "Granted"})
+
+
+def test_values_that_cannot_be_are_refused(world: World) -> None:
+    with world.namespace() as ns:
+        for field, value in (("ttl", "0s"), ("priority", 2**31), ("priority", -2**31 - 1)):
+            for plural, body in (("leases", lease("l", **{field: value})), ("leaserequests", LEASE.claim("r", "l", **{field: value}))):
+                code, answer = world.api.request("POST", world.api.path(ns, plural), body, expect_ok=False)
+                assert code == 422 and f"spec.{field}" in answer["message"], (plural, field, answer)
 
 
 def never_together(earlier: Command, later: Command) -> None:
