@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -195,6 +196,13 @@ class Cluster:
     def uid(self) -> str:
         return self.field(".metadata.uid", "semaphore", "mine")
 
+    def has_no_crds(self) -> bool:
+        """Changes those that are left. After a conflict the API server's finalizer looks at a deleted CRD only when it changes, or minutes later."""
+        left = self.ours("crd")
+        if left:
+            self.kubectl("annotate", "--overwrite", *left, f"example.com/seen={time.monotonic()}", check=False)
+        return not left
+
     def has_older_crds(self) -> bool:
         shown = self.kubectl("get", "crd", "-o", "yaml").stdout
         assert (COLUMN + "\n" in shown) != (OLDER + "\n" in shown), "all CRDs are of one release"
@@ -241,7 +249,7 @@ def test_upgrades_the_crds_and_keeps_what_users_made(cluster: Cluster) -> None:
     cluster.helm("install", "first", str(CHART), "--set=crds.keep=false")
     assert cluster.uid() == made
     cluster.helm("uninstall", "first")
-    wait_for("the CRDs go if a user wants it", lambda: not cluster.ours("crd"))
+    wait_for("the CRDs go if a user wants it", cluster.has_no_crds, every=1)
 
 
 @on_new_clusters
