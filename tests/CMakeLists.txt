@@ -49,8 +49,8 @@ function(konductor_test)
     set_target_properties(${arg_NAME} PROPERTIES UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
   endif()
   add_dependencies(sanitized ${arg_NAME})
-  if(CMAKE_CXX_FLAGS MATCHES "-fsanitize" AND arg_LABEL STREQUAL "unit")
-    # A process for each of 1,500 tests takes longer to start under a sanitizer than the tests take.
+  if((CMAKE_CXX_FLAGS MATCHES "-fsanitize" OR CMAKE_CROSSCOMPILING) AND arg_LABEL STREQUAL "unit")
+    # A process for each of 1,500 tests takes longer to start under a sanitizer or an emulator than the tests take.
     add_test(NAME ${arg_NAME} COMMAND ${arg_NAME} --gtest_brief=1)
     set_tests_properties(${arg_NAME} PROPERTIES LABELS ${arg_LABEL})
   else()

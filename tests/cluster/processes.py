@@ -155,7 +155,7 @@ class Processes:
             signal.pthread_sigmask(signal.SIG_UNBLOCK, unblock)
 
         # Little environment: etcd takes settings from ETCD_* variables, and proxies are none of ours.
-        environment = {key: os.environ[key] for key in ("PATH", "HOME", "GOMAXPROCS") if key in os.environ}
+        environment = {key: os.environ[key] for key in ("PATH", "HOME", "GOMAXPROCS", "GOGC", "GOMEMLIMIT") if key in os.environ}
         signal.pthread_sigmask(signal.SIG_BLOCK, unblock)  # an interrupt comes before the child is there, or after it has its pid file
         try:
             with open(self.path("logs", f"{name}.log"), "ab") as log, where.around_fork():

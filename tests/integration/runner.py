@@ -13,6 +13,7 @@ import traceback
 
 
 THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; `make test` runs a short form of each check
+PASSED = os.environ.get("KONDUCTOR_PASSED")  # a file of `make verify`: the tests that have passed since the last change, one a line
 MOST_AGAIN = 3  # if more fail, that is no accident
 
 
@@ -24,6 +25,21 @@ def tests_in(folder, only):
                   if name.startswith("test_") and callable(test) and re.search(only, f"{file.stem}.{name}")
                   and (only or THOROUGH or not hasattr(test, "thorough"))]
     return tests
+
+
+def not_passed_yet(tests):
+    if not PASSED or not os.path.exists(PASSED):
+        return tests
+    with open(PASSED, encoding="utf-8") as file:
+        passed = set(file.read().split())
+    say(f"{len(passed)} tests have passed since the last change")
+    return [test for test in tests if test[0] not in passed]
+
+
+def note_passed(name):
+    if PASSED:
+        with open(PASSED, "a", encoding="utf-8") as file:
+            file.write(name + "\n")
 
 
 def say(line):
@@ -43,6 +59,7 @@ class Runner:
         try:
             test(self.world)
             self.passed.append(name)
+            note_passed(name)
             say(f"ok    {name} ({time.monotonic() - began:.1f} s)")
         except Exception:  # a test may fail in any way; the others go on
             self.failed.append(name)
@@ -148,6 +165,7 @@ def main(folder, kind, make_world, doc, at_once=1, worlds=1):
     if not tests:
         print(f"no {kind} test matches")
         return 0
+    tests = not_passed_yet(tests)
     crowd = [test for test in tests if at_once * worlds > 1 and not hasattr(test[1], "alone")]
     crowd.sort(key=lambda test: not hasattr(test[1], "slow"))
     turns = multiprocessing.Value("i", 0)
