@@ -178,7 +178,8 @@ void Simulation::check_alone(const SimClient& client, std::int64_t token) {
 
 void Simulation::granted(const SimClient& client, const std::string& uid, std::int64_t token) {
   oracle_.on_reported(uid, token);
-  if (kind_.exclusive) check_alone(client, token);
+  // A client may hear of its grant after somebody has deleted its claim. Then only the token protects the work.
+  if (kind_.exclusive && !oracle_.was_taken(uid)) check_alone(client, token);
   auto& [last_uid, last_token] = last_grant_[client.actor()];
   const bool same = uid == last_uid;
   if (same ? token != last_token : token <= last_token) {
