@@ -15,10 +15,22 @@ from runner import alone, thorough
 # What runs this test, what this machine lacks, what test_install.py types, and what would change this machine: tests/packages does that in a root.
 LEFT_OUT = re.compile(r"make (test|verify)\b|docker |helm |sudo ")
 LOAD_IMAGE = "kind load image-archive "  # how depends on the cluster
-# What install.md says with PREFIX. `first.yaml` has made the Semaphore.
+# What install.md says with PREFIX. `first.yaml` has made the Semaphore. The cluster's own operator is stopped meanwhile.
 INSTALL_ELSEWHERE = """eval "$(tests/cluster/cluster env --dir {cluster})"
-cmake --install build/release --prefix "$PWD/../prefix"
-../prefix/bin/kondctl semaphore run api-quota --wait --timeout=60s -- true
+prefix=$(realpath ..)/prefix
+cmake --install build/release --prefix "$prefix"
+replicas=$(kubectl -n konductor-system get deployment konductor -o jsonpath='{{.spec.replicas}}')
+kubectl -n konductor-system scale deployment konductor --replicas=0
+kubectl -n konductor-system wait --for=delete pods -l app.kubernetes.io/name=konductor --timeout=90s
+{{ "$prefix/bin/kondctl" semaphore run api-quota --wait --timeout=2s -- true 2>&1 || true; }} | grep "timed out.*no operator has answered"
+"$prefix/bin/konductor" --metrics-address=off & operator=$!
+trap 'kill $operator' EXIT  # else a failure would leave the output open
+"$prefix/bin/kondctl" semaphore run api-quota --wait --timeout=60s -- true
+grep -F "$prefix/lib/konductor/1/semaphore.so" /proc/$operator/maps
+"$prefix/bin/kondctl" plugin list | grep -F "$prefix/lib/konductor/1/semaphore.so"
+trap - EXIT; kill $operator; wait $operator
+kubectl -n konductor-system scale deployment konductor --replicas="$replicas"
+kubectl -n konductor-system rollout status deployment konductor --timeout=90s
 """
 PATIENCE = 2 * 3600  # seconds for a page: the first command builds everything
 
