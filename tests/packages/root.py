@@ -29,22 +29,22 @@ def output_of(*command: str | Path) -> str:
     return done.stdout
 
 
-def archive_of(suite: str) -> Path:
-    """Debian's smallest system that has apt, with the libraries that the packages may need and no others."""
-    archive = CACHE / f"{suite}.tar"
+def archive_of(suite: str, *more: str) -> Path:
+    """Debian's smallest system that has apt, with the libraries that the packages may need, and no other packages but `more`."""
+    archive = CACHE / f"{'-'.join([suite, *more])}.tar"
     if not archive.exists():
         CACHE.mkdir(parents=True, exist_ok=True)
         partial = CACHE / f"partial-{os.getpid()}.tar"
-        output_of("mmdebstrap", "--variant=apt", "--include=libssl3,libstdc++6", suite, partial)
+        output_of("mmdebstrap", "--variant=apt", "--include=" + ",".join(["libssl3", "libstdc++6", *more]), suite, partial)
         partial.rename(archive)
     return archive
 
 
 class Root:
-    def __init__(self, suite: str, packages: Path) -> None:
+    def __init__(self, suite: str, packages: Path, *more: str) -> None:
         self.folder = tempfile.TemporaryDirectory(prefix=f"konductor-{suite}-")
         self.path = Path(self.folder.name)
-        output_of("tar", "-C", self.path, "-xf", archive_of(suite))
+        output_of("tar", "-C", self.path, "-xf", archive_of(suite, *more))
         self.path.chmod(0o755)
         output_of("cp", "-r", packages, self.path / "packages")
         self.pristine = self.files()
