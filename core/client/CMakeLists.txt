@@ -12,6 +12,7 @@ konductor_library(client
     clock.hpp
     election_record.hpp
     elector.hpp
+    exact_time.hpp
     pacer.hpp
     paged_list.hpp
     retry.hpp

@@ -1,5 +1,6 @@
 #include "kondctl/client/dialogue_driver.hpp"
 
+#include "client/exact_time.hpp"
 #include "io/clock.hpp"
 #include "io/signals.hpp"
 #include "kube/line_splitter.hpp"
@@ -24,8 +25,6 @@ namespace asio = boost::asio;
 
 // Bookmarks come about every minute, so a stream that is silent for longer is dead.
 constexpr Duration silent_watch = std::chrono::seconds{90};
-
-constexpr Duration clock_agreement = std::chrono::seconds{2};
 
 // One watch stream. Its coroutine and the dialogue share it, because the dialogue may cancel it.
 struct WatchStream {
@@ -75,14 +74,7 @@ class Dialogue::Impl {
   }
 
  private:
-  // The server tells its time in whole seconds. If our own clock agrees with it, ours is more exact, and gives the
-  // order of claims within one second.
-  Now now() {
-    Now read = session_.client->now();
-    const runtime::WallTime own = io::wall_now();
-    if (std::chrono::abs(own - read.server) <= clock_agreement) read.server = own;
-    return read;
-  }
+  Now now() { return runtime::with_exact_time(session_.client->now(), io::wall_now()); }
 
   void send(DialogueStep::Sending sending) {
     log(sending.request);

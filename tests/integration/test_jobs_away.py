@@ -1,13 +1,25 @@
-"""`konductor jobs` is away for a minute: the limit holds, and waiting Jobs keep their order."""
+"""Waiting Jobs keep their order: within one second, and while `konductor jobs` is away for a minute."""
+import datetime
 import time
 
 from harness import wait_for
 from kinds import phase, semaphore
 from runner import slow, thorough
-from test_jobs import Jobs, job
+from test_jobs import Jobs, job, starting_jobs
 from test_pods import pod_exists
 
 AWAY = 60  # seconds: many times the TTL
+
+
+def test_a_job_asks_with_the_exact_time_so_that_jobs_of_one_second_keep_their_order(world):
+    with starting_jobs(world) as jobs:
+        for number in range(5):
+            before = time.time()
+            jobs.create(job(f"job-{number}"))
+            permits = wait_for("it has asked", lambda seen=number: len(found := world.api.list(jobs.ns, "permits")) > seen and found, every=0.005)
+            after = time.time()
+            asked = max(datetime.datetime.fromisoformat(one["spec"]["requestedAt"]) for one in permits)
+            assert before <= asked.timestamp() <= after
 
 
 @slow

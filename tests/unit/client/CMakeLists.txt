@@ -3,6 +3,7 @@ konductor_test(NAME unit_client
     backoff_test.cpp
     elector_property_test.cpp
     elector_test.cpp
+    exact_time_test.cpp
     pacer_test.cpp
     paged_list_test.cpp
     retry_test.cpp
