@@ -120,4 +120,4 @@ constexpr konductor_kind gate =
 }  // namespace
 }  // namespace konductor::gate
 
-KONDUCTOR_PLUGIN("gate", "0.1.0", 1, &konductor::gate::gate);
+KONDUCTOR_PLUGIN("gate", "0.2.0", 1, &konductor::gate::gate);
