@@ -45,10 +45,14 @@ def shown(world, ns, name="g", timeout=30.0, **wanted):
         raise AssertionError(f"{error}; it shows {status(world, ns, name)}") from None
 
 
+def end_pod(world, ns, pod, phase):
+    world.api.patch(ns, "pods", pod["metadata"]["name"], {"status": {"phase": phase}}, "status")
+
+
 def end_pods(world, ns, name, count=1, phase="Succeeded"):
     """What the kubelet would say of a Job's Pods; the controller manager then ends the Job."""
     for pod in pods_of(world, ns, name, count):
-        world.api.patch(ns, "pods", pod["metadata"]["name"], {"status": {"phase": phase}}, "status")
+        end_pod(world, ns, pod, phase)
 
 
 def a_job(world, ns, name, **spec):

@@ -3,12 +3,8 @@ from client import end_of, kondctl, until_said
 from harness import World, wait_for
 from kinds import semaphore
 from runner import slow
-from test_gate import a_job, end_pods, gate, shown, status
+from test_gate import a_job, end_pod, end_pods, gate, shown, status
 from test_participants import index_of, pods_of
-
-
-def end_pod(world: World, ns: str, pod: dict, phase: str) -> None:
-    world.api.patch(ns, "pods", pod["metadata"]["name"], {"status": {"phase": phase}}, "status")
 
 
 @slow
