@@ -8,8 +8,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from client import kondctl
-from harness import BUILD, ROOT, World, wait_for
+from harness import BUILD, ROOT, Operator, World, wait_for
 from kinds import arrival, phase
+from releases import Release, crds_as_before, needs_release
 from test_plugins import folder
 
 # Objects as etcd held them: one JSON text a line, owners first, as the garbage collector looks at once. A Semaphore with three
@@ -25,6 +26,7 @@ def restored(world: World) -> Iterator[tuple[str, list[Object]]]:
     server: their UIDs, times and ledgers are what that release knew."""
     objects = [json.loads(line) for line in STORED.read_text().splitlines()]
     ns = objects[0]["metadata"]["namespace"]
+    world.kubectl("delete", "namespace", ns, "--ignore-not-found")  # waits for that of an earlier test
     world.kubectl("create", "namespace", ns)
     try:
         for one in objects:
@@ -48,16 +50,21 @@ def meaning(one: Object) -> Object:
     return {"spec": one["spec"], "status": status, "uid": one["metadata"]["uid"]}
 
 
+def is_whole(world: World, ns: str, before: list[Object], sign: str) -> None:
+    """Once the running operator has decided on a new Barrier of the name `sign`."""
+    def look(one: Object) -> Object:
+        return world.api.get(ns, PLURALS[one["kind"]], one["metadata"]["name"])
+
+    kondctl(world, ns, "barrier", "create", sign, "--expected", "1")
+    wait_for("the operator decides", lambda: world.api.get(ns, "barriers", sign).get("status", {}).get("phase") == "Waiting")
+    changed = {one["metadata"]["name"]: missing for one in before if (missing := lost(meaning(one), meaning(look(one))))}
+    assert not changed, changed
+
+
 def test_what_it_stored_opens_whole(world: World) -> None:
     with restored(world) as (ns, before):
-        def look(one: Object) -> Object:
-            return world.api.get(ns, PLURALS[one["kind"]], one["metadata"]["name"])
-
         with world.operator():
-            kondctl(world, ns, "barrier", "create", "new", "--expected", "1")
-            wait_for("the operator decides", lambda: world.api.get(ns, "barriers", "new").get("status", {}).get("phase") == "Waiting")
-            changed = {one["metadata"]["name"]: missing for one in before if (missing := lost(meaning(one), meaning(look(one))))}
-            assert not changed, changed
+            is_whole(world, ns, before, "new")
 
             permits = lambda: {one["spec"]["holder"]: one for one in world.api.list(ns, "permits")}
             newest = max(one["status"].get("token", 0) for one in permits().values())
@@ -71,6 +78,22 @@ def test_what_it_stored_opens_whole(world: World) -> None:
             wait_for("the third opens it", lambda: opened("later") == 1)
             wait_for("rounds go on", lambda: opened("rounds") == 3)
             assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
+
+
+@needs_release
+def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world: World) -> None:
+    release = Release(world)
+    former = release.apply_manifests, release.operator
+    todays = world.apply_manifests, lambda: Operator(world)
+    with restored(world) as (ns, before), crds_as_before(world):
+        for sign, (apply, make) in {"first": former, "upgraded": todays, "last": former}.items():
+            apply()
+            operator = make()
+            try:
+                operator.start()
+                is_whole(world, ns, before, sign)
+            finally:
+                operator.kill()
 
 
 def test_a_plugin_that_was_built_with_it_serves(world: World) -> None:
