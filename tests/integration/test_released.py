@@ -62,22 +62,21 @@ def is_whole(world: World, ns: str, before: list[Object], sign: str) -> None:
 
 
 def test_what_it_stored_opens_whole(world: World) -> None:
-    with restored(world) as (ns, before):
-        with world.operator():
-            is_whole(world, ns, before, "new")
+    with restored(world) as (ns, before), world.operator():
+        is_whole(world, ns, before, "new")
 
-            permits = lambda: {one["spec"]["holder"]: one for one in world.api.list(ns, "permits")}
-            newest = max(one["status"].get("token", 0) for one in permits().values())
-            kondctl(world, ns, "semaphore", "release", "api-quota", "--holder", "h1")
-            wait_for("the first in line is next", lambda: phase(permits()["w5"]) == "Granted")
-            assert permits()["w5"]["status"]["token"] > newest and phase(permits()["w4"]) == "Pending"
+        permits = lambda: {one["spec"]["holder"]: one for one in world.api.list(ns, "permits")}
+        newest = max(one["status"].get("token", 0) for one in permits().values())
+        kondctl(world, ns, "semaphore", "release", "api-quota", "--holder", "h1")
+        wait_for("the first in line is next", lambda: phase(permits()["w5"]) == "Granted")
+        assert permits()["w5"]["status"]["token"] > newest and phase(permits()["w4"]) == "Pending"
 
-            world.api.create(ns, "arrivals", arrival("c", "later", "c"))
-            world.api.create(ns, "arrivals", arrival("again", "rounds", "a", round=3))
-            opened = lambda name: world.api.get(ns, "barriers", name)["status"]["openedRound"]
-            wait_for("the third opens it", lambda: opened("later") == 1)
-            wait_for("rounds go on", lambda: opened("rounds") == 3)
-            assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
+        world.api.create(ns, "arrivals", arrival("c", "later", "c"))
+        world.api.create(ns, "arrivals", arrival("again", "rounds", "a", round=3))
+        opened = lambda name: world.api.get(ns, "barriers", name)["status"]["openedRound"]
+        wait_for("the third opens it", lambda: opened("later") == 1)
+        wait_for("rounds go on", lambda: opened("rounds") == 3)
+        assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
 
 
 @needs_release
