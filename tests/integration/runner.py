@@ -48,6 +48,11 @@ def say(line):
     sys.stdout.flush()
 
 
+def tail_of_the_log(world):
+    log = world.dir / "operator.log"
+    return "the operator's last lines:\n" + log.read_text(errors="replace")[-4000:] if log.exists() else ""
+
+
 class Runner:
     def __init__(self, world, again):
         self.world, self.again = world, again
@@ -63,7 +68,7 @@ class Runner:
             say(f"ok    {name} ({time.monotonic() - began:.1f} s)")
         except Exception:  # a test may fail in any way; the others go on
             self.failed.append(name)
-            say(f"FAIL  {name} ({time.monotonic() - began:.1f} s)\n{traceback.format_exc()}"
+            say(f"FAIL  {name} ({time.monotonic() - began:.1f} s)\n{traceback.format_exc()}{tail_of_the_log(self.world)}"
                 f"      again: {self.again} --only '{name}$'")
 
 
@@ -115,7 +120,6 @@ class Neighbour:
             results.send((runner.passed, runner.failed))
         finally:
             undisturbed()
-            tail_of_the_log(runner)
             world.down()
 
     def join(self, runner):
@@ -149,16 +153,11 @@ def undisturbed():
         signal.signal(number, signal.SIG_IGN)
 
 
-def tail_of_the_log(runner):
-    log = runner.world.dir / "operator.log"
-    if runner.failed and log.exists():
-        say("the operator's last lines:\n" + log.read_text(errors="replace")[-4000:])
-
-
 def main(folder, kind, make_world, doc, at_once=1, worlds=1):
     """`at_once` tests side by side in each of so many worlds, but for those that have the attribute `alone`, which come last."""
     parser = argparse.ArgumentParser(description=doc)
     parser.add_argument("--only", default="")
+    parser.add_argument("--times", type=int, help="runs the tests so many times, all in one world")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     tests = tests_in(folder, options.only)
@@ -166,6 +165,8 @@ def main(folder, kind, make_world, doc, at_once=1, worlds=1):
         print(f"no {kind} test matches")
         return 0
     tests = not_passed_yet(tests)
+    if options.times:
+        worlds = 1
     crowd = [test for test in tests if at_once * worlds > 1 and not hasattr(test[1], "alone")]
     crowd.sort(key=lambda test: not hasattr(test[1], "slow"))
     turns = multiprocessing.Value("i", 0)
@@ -179,20 +180,23 @@ def main(folder, kind, make_world, doc, at_once=1, worlds=1):
         began = time.monotonic()
         world.up()
         say(f"cluster up in {time.monotonic() - began:.1f} s")
-        side_by_side(at_once, lambda _: take_turns(runner, crowd, turns), range(at_once))
-        while neighbours:
-            neighbours[-1].join(runner)
-            neighbours.pop()
-        for test in tests:
-            if test not in crowd:
-                runner.run(test)
+        for number in range(1, (options.times or 1) + 1):
+            side_by_side(at_once, lambda _: take_turns(runner, crowd, turns), range(at_once))
+            while neighbours:
+                neighbours[-1].join(runner)
+                neighbours.pop()
+            for test in tests:
+                if test not in crowd:
+                    runner.run(test)
+            if options.times:
+                say(f"run {number} of {options.times} is over")
+                turns.value = 0
         run_again(runner, tests)
     finally:
         undisturbed()
         turns.value = len(crowd)  # who is told to end begins no more of them
         for neighbour in neighbours:
             neighbour.end()
-        tail_of_the_log(runner)
         world.down()
     print(f"{len(runner.passed)} passed, {len(runner.failed)} failed")
     return 1 if runner.failed else 0
