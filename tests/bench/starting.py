@@ -76,7 +76,7 @@ class Line:
         free, and until the next Job has its Pod."""
         ending, pod = self.running, self.pod(self.running)[0]
         began = time.monotonic()
-        self.api.patch(self.ns, "pods", pod, {"status": {"phase": "Succeeded"}}, "status")
+        self.api.end_pod(self.ns, pod)
         started = self.pod(following)[1]
         complete = heard(self.jobs, lambda _, one: one["metadata"]["name"] == ending and has_condition(one, "Complete"))
         free = heard(self.permits, lambda what, one: what == "DELETED" and one["spec"]["holder"] == f"job/{ending}")

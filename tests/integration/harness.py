@@ -113,6 +113,10 @@ class Api:
     def patch(self, ns, plural, name, body, sub="", expect_ok=True):
         return self.request("PATCH", self.path(ns, plural, name, sub), body, "application/merge-patch+json", expect_ok)
 
+    def end_pod(self, ns, name, phase="Succeeded"):
+        """Says what a kubelet would say."""
+        self.patch(ns, "pods", name, {"status": {"phase": phase}}, "status")
+
     def delete(self, ns, plural, name, expect_ok=True):
         return self.request("DELETE", self.path(ns, plural, name), {"propagationPolicy": "Background"}, expect_ok=expect_ok)
 

@@ -46,7 +46,7 @@ def shown(world, ns, name="g", timeout=30.0, **wanted):
 
 
 def end_pod(world, ns, pod, phase):
-    world.api.patch(ns, "pods", pod["metadata"]["name"], {"status": {"phase": phase}}, "status")
+    world.api.end_pod(ns, pod["metadata"]["name"], phase)
 
 
 def end_pods(world, ns, name, count=1, phase="Succeeded"):

@@ -98,7 +98,7 @@ def everything_happens(world: World, ns: str) -> None:
     world.api.create(ns, "barriers", barrier("b", 1))
     world.api.create(ns, "arrivals", arrival("arrives", "b", pod=named(worker)))
     wait_for("the barrier opens", lambda: phase(world.api.get(ns, "barriers", "b")) == "Open")
-    world.api.patch(ns, "pods", worker["metadata"]["name"], {"status": {"phase": "Succeeded"}}, "status")
+    world.api.end_pod(ns, worker["metadata"]["name"])
     wait_for("the gate opens", lambda: phase(world.api.get(ns, "gates", "g")) == "Open")
 
     world.api.create(ns, "semaphores", semaphore("lasting", 1, ttl="1s", lifetime="Pod"))

@@ -61,7 +61,7 @@ class Jobs:
         self.end(self.pod(name))
 
     def end(self, pod: Object) -> None:
-        self.api.patch(self.ns, "pods", pod["metadata"]["name"], {"status": {"phase": "Succeeded"}}, "status")
+        self.api.end_pod(self.ns, pod["metadata"]["name"])
 
     def kill_pods(self, name: str) -> None:
         for one in self.pods(name):

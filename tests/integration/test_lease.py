@@ -97,7 +97,7 @@ def test_a_pod_holds_it_once_and_until_it_ends(world: World) -> None:
             world.api.create(ns, "leaserequests", LEASE.claim(name, "l", **of))
             wait_for(f"{name} is answered", lambda name=name: requests(world, ns).get(name))
         wait_for("one holds", lambda: requests(world, ns) == {"first": "Granted", "second": "Pending", "next": "Pending"})
-        world.api.patch(ns, "pods", "worker", {"status": {"phase": "Succeeded"}}, "status")
+        world.api.end_pod(ns, "worker")
         wait_for("the next one holds", lambda: requests(world, ns) == {"first": "Expired", "second": "Expired", "next": "Granted"})
 
 

@@ -46,7 +46,7 @@ def test_it_is_held_until_the_pod_has_ended_whoever_says_so(world):
             mine = world.api.get(ns, "permits", "mine")
             assert (phase(mine), mine["status"]["lifetime"]) == ("Granted", "Pod"), mine["status"]
             assert phase(world.api.get(ns, "permits", "next")) == "Pending"
-            world.api.patch(ns, "pods", "worker", {"status": {"phase": "Succeeded"}}, "status")
+            world.api.end_pod(ns, "worker")
             goes_to_the_next(world, ns)
 
 

@@ -48,7 +48,7 @@ def test_a_claim_goes_with_its_deleted_pod(world):
 
 def test_a_finished_pod_has_let_go(world):
     with held_by_a_pod(world) as ns:
-        world.api.patch(ns, "pods", "worker", {"status": {"phase": "Succeeded"}}, "status")
+        world.api.end_pod(ns, "worker")
         goes_to_the_next(world, ns)
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from client import kondctl
-from harness import BUILD, ROOT, Operator, World, wait_for
+from harness import BUILD, ROOT, World, wait_for
 from kinds import arrival, phase
 from releases import Release, crds_as_before, needs_release
 from test_plugins import folder
@@ -82,17 +82,13 @@ def test_what_it_stored_opens_whole(world: World) -> None:
 @needs_release
 def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world: World) -> None:
     release = Release(world)
-    former = release.apply_manifests, release.operator
-    todays = world.apply_manifests, lambda: Operator(world)
+    former = release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}
+    todays = world.apply_manifests, {}
     with restored(world) as (ns, before), crds_as_before(world):
-        for sign, (apply, make) in {"first": former, "upgraded": todays, "last": former}.items():
+        for sign, (apply, files) in {"first": former, "upgraded": todays, "last": former}.items():
             apply()
-            operator = make()
-            try:
-                operator.start()
+            with world.operator(**files):
                 is_whole(world, ns, before, sign)
-            finally:
-                operator.kill()
 
 
 def test_a_plugin_that_was_built_with_it_serves(world: World) -> None:
