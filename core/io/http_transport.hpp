@@ -20,7 +20,7 @@ namespace konductor::io {
 struct TransportSettings {
   std::size_t max_connections = 32;               // streams have connections of their own
   std::size_t max_body = std::size_t{64} << 20U;  // limit for the body of an answer, in bytes
-  std::string user_agent = "konductor/0.1.0";
+  std::string user_agent = "konductor";
   std::string path_prefix;         // path in the server's URL, without a slash at the end
   bool streams_take_idle = false;  // a stream may go on with the connection of an earlier request
 };

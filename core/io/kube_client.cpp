@@ -1,5 +1,6 @@
 #include "io/kube_client.hpp"
 
+#include "client/exact_time.hpp"
 #include "io/clock.hpp"
 
 #include <boost/asio/this_coro.hpp>
@@ -21,27 +22,22 @@ Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_execut
                                                        const Environment& environment, TransportSettings settings) {
   auto credentials = Credentials::load(executor, access, environment);
   if (!credentials) return credentials.error();
-  auto server = (*credentials)->server();
-  std::string origin = server->origin;
   settings.path_prefix = access.server.base_path;
-  auto transport = std::make_unique<HttpTransport>(executor, std::move(server), std::move(settings));
-  return std::unique_ptr<KubeClient>(
-      new KubeClient(std::move(transport), std::move(*credentials), std::move(origin), access.server.base_path));
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, std::move(*credentials), std::move(settings)));
 }
 
-std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor,
-                                                TransportSettings settings) const {
-  settings.path_prefix = path_prefix_;
-  auto transport = std::make_unique<HttpTransport>(executor, credentials_->server(), std::move(settings));
-  return std::unique_ptr<KubeClient>(new KubeClient(std::move(transport), credentials_, origin_, path_prefix_));
+std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor, std::size_t connections) const {
+  TransportSettings settings = settings_;
+  settings.max_connections = connections;
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
 }
 
-KubeClient::KubeClient(std::unique_ptr<HttpTransport> transport, std::shared_ptr<Credentials> credentials,
-                       std::string origin, std::string path_prefix)
-    : transport_(std::move(transport)),
+KubeClient::KubeClient(const asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
+                       TransportSettings settings)
+    : transport_(std::make_unique<HttpTransport>(executor, credentials->server(), settings)),
       credentials_(std::move(credentials)),
-      origin_(std::move(origin)),
-      path_prefix_(std::move(path_prefix)) {}
+      origin_(credentials_->server()->origin),
+      settings_(std::move(settings)) {}
 KubeClient::~KubeClient() = default;
 
 asio::awaitable<Result<Credentials::Pass>> KubeClient::pass(runtime::MonoTime until) {
@@ -117,6 +113,10 @@ std::string KubeClient::delay() const {
 runtime::Now KubeClient::now() {
   const auto mono = mono_now();
   return {.mono = mono, .server = clock_.now(mono, wall_now())};
+}
+
+runtime::Now KubeClient::exact_now() {
+  return runtime::with_exact_time(now(), wall_now());
 }
 
 }  // namespace konductor::io

@@ -13,6 +13,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
@@ -29,10 +30,10 @@ class KubeClient {
   static Result<std::unique_ptr<KubeClient>> create(const boost::asio::any_io_executor& executor,
                                                     const kube::ClusterAccess& access, const Environment& environment,
                                                     TransportSettings settings = {});
-  /// Another client of the same server, with connections of its own. Both have the same credentials, so an exec plugin
-  /// runs once for both, and close() of either ends it.
+  /// Another client of the same server, with up to `connections` of its own. Both have the same credentials, so an exec
+  /// plugin runs once for both, and close() of either ends it.
   [[nodiscard]] std::unique_ptr<KubeClient> sibling(const boost::asio::any_io_executor& executor,
-                                                    TransportSettings settings) const;
+                                                    std::size_t connections) const;
   ~KubeClient();
   KubeClient(const KubeClient&) = delete;
   KubeClient& operator=(const KubeClient&) = delete;
@@ -55,6 +56,8 @@ class KubeClient {
 
   /// Reads both clocks.
   [[nodiscard]] runtime::Now now();
+  /// Like now(), for those who create claims: see runtime::with_exact_time().
+  [[nodiscard]] runtime::Now exact_now();
   /// Returns the API server's time, or our own before its first answer.
   [[nodiscard]] runtime::WallTime server_now() { return now().server; }
   /// Says, for people, why requests may have to wait: an exec plugin takes long. Otherwise empty.
@@ -63,8 +66,8 @@ class KubeClient {
   [[nodiscard]] const std::string& origin() const { return origin_; }
 
  private:
-  KubeClient(std::unique_ptr<HttpTransport> transport, std::shared_ptr<Credentials> credentials, std::string origin,
-             std::string path_prefix);
+  KubeClient(const boost::asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
+             TransportSettings settings);
   boost::asio::awaitable<Result<Credentials::Pass>> pass(runtime::MonoTime until);
   bool renew(const Credentials::Pass& used, const Error& error);
   void learn(const kube::Response& response);
@@ -74,7 +77,7 @@ class KubeClient {
   ServerClock clock_;
   std::function<void(const std::string& text)> hear_warning_;  // may be empty
   std::string origin_;
-  std::string path_prefix_;
+  TransportSettings settings_;
 };
 
 }  // namespace konductor::io

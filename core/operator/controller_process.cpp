@@ -19,7 +19,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr const char* user_agent = "konductor/" KONDUCTOR_VERSION;
+constexpr std::size_t connections_of_lock = 2;
 
 /// `access` names the namespace of the lock if the command line does not.
 runtime::ElectorSettings election_settings(const Options& options, const kube::ClusterAccess& access,
@@ -46,7 +46,7 @@ Result<void> ControllerProcess::run(const io::Environment& environment) {
   const auto access = io::load_config({options_.kubeconfig, options_.context}, environment);
   if (!access) return access.error();
   io::TransportSettings transport;
-  transport.user_agent = user_agent;
+  transport.user_agent = "konductor/" KONDUCTOR_VERSION;
   transport.max_connections = std::max(transport.max_connections, settings_.connections);
   auto client = io::KubeClient::create(context_.get_executor(), *access, environment, transport);
   if (!client) return client.error();
@@ -77,10 +77,7 @@ Result<void> ControllerProcess::serve_probes() {
 
 void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   // The lock has connections of its own. So its renewal never waits behind other requests.
-  io::TransportSettings own;
-  own.user_agent = user_agent;
-  own.max_connections = 2;
-  election_client_ = client_->sibling(context_.get_executor(), own);
+  election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
   const auto settings = election_settings(options_, access, settings_.lock);
   spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
   const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {

@@ -1,6 +1,5 @@
 #include "operator/job_runner.hpp"
 
-#include "client/exact_time.hpp"
 #include "io/background.hpp"
 #include "io/clock.hpp"
 #include "operator/namespace_watch.hpp"
@@ -20,10 +19,6 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr auto answer_deadline = std::chrono::seconds{10};
-
-runtime::Now now_of(io::KubeClient& client) {
-  return runtime::with_exact_time(client.now(), io::wall_now());
-}
 
 }  // namespace
 
@@ -108,7 +103,7 @@ void JobRunner::schedule() {
 void JobRunner::pump() {
   if (stopped_) return;
   machine_.lead(may_lead_());
-  for (auto& outgoing : machine_.work(now_of(client_))) io::run_in_background(executor_, send(std::move(outgoing)));
+  for (auto& outgoing : machine_.work(client_.exact_now())) io::run_in_background(executor_, send(std::move(outgoing)));
   for (const auto& line : machine_.take_log())
     spdlog::log(line.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", line.text);
   const auto at = machine_.wake_at();
@@ -125,7 +120,7 @@ asio::awaitable<void> JobRunner::send(jobs::Outgoing outgoing) {
   const auto answer = co_await client_.send(outgoing.request, answer_deadline);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
                 answer ? std::to_string(answer->status) : answer.error().detail);
-  machine_.on_answer(outgoing.id, answer, now_of(client_));
+  machine_.on_answer(outgoing.id, answer, client_.exact_now());
   schedule();
 }
 

@@ -1,6 +1,5 @@
 #include "kondctl/client/dialogue_driver.hpp"
 
-#include "client/exact_time.hpp"
 #include "io/clock.hpp"
 #include "io/signals.hpp"
 #include "kube/line_splitter.hpp"
@@ -60,7 +59,7 @@ class Dialogue::Impl {
   void tell(const DialogueEvent& event) {
     if (over_) return;
     DialogueStep step;
-    over_ = !resume_(event, now(), step);
+    over_ = !resume_(event, session_.client->exact_now(), step);
     for (DialogueStep::Sending& sending : step.send) send(std::move(sending));
     if (step.watch) watch(std::move(*step.watch));
     if (step.prepare) session_.client->prepare();
@@ -74,8 +73,6 @@ class Dialogue::Impl {
   }
 
  private:
-  Now now() { return runtime::with_exact_time(session_.client->now(), io::wall_now()); }
-
   void send(DialogueStep::Sending sending) {
     log(sending.request);
     asio::co_spawn(session_.io, send_one(std::move(sending)), asio::detached);

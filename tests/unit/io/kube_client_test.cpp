@@ -126,7 +126,7 @@ TEST_F(WithExec, sends_what_the_plugin_gave) {
 TEST_F(WithExec, shares_the_login_with_its_sibling_and_no_connection) {
   connect_with_exec({{ReadRequest{}, answer(200, "1")}, {ReadRequest{}, answer(200, "2")}});
   EXPECT_EQ(get().value().body, "1");
-  client_ = client_->sibling(context_.get_executor(), {});
+  client_ = client_->sibling(context_.get_executor(), 1);
   EXPECT_EQ(get().value().body, "2");
   EXPECT_EQ(server_->connections(), 2U);
   for (const auto& request : server_->requests()) EXPECT_THAT(request, HasSubstr("Authorization: Bearer first\r\n"));
