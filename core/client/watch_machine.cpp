@@ -20,6 +20,7 @@ namespace {
 
 /// A stream that lasted so long has worked, even if no event came.
 constexpr Duration proven = std::chrono::seconds{10};
+constexpr int larger_pages = 10;
 
 ViewEvent view_event(ViewEvent::Kind kind, std::shared_ptr<const nlohmann::json> object, std::string version) {
   return {.kind = kind, .object = std::move(object), .resource_version = std::move(version), .message = {}};
@@ -179,7 +180,8 @@ void WatchMachine::prove_stream() {
 }
 
 WatchMachine::Step WatchMachine::send_list() {
-  list_ = PagedList(settings_.page);
+  // Like client-go, a list that begins again comes in one page, unless it may be too long for that.
+  list_ = PagedList(settings_.page, settings_.by_page ? settings_.page * larger_pages : 0);
   return first_page();
 }
 
@@ -268,7 +270,6 @@ std::optional<Error> WatchMachine::check_version(const std::string& version) con
 
 WatchMachine::Step WatchMachine::on_failed_list(const Error& error, const Moment& moment) {
   list_next_ = true;
-  // Like client-go, the list that begins again comes in one page.
   if (list_.restart_after(error)) return first_page();
   if (error.code == Errc::expired && !std::exchange(expired_once_, true)) return send_list();
   return back_off(error, moment);

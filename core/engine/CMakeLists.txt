@@ -6,6 +6,7 @@ konductor_library(engine
     breaches.cpp
     claim_index.cpp
     claim_keeper.cpp
+    claim_list.cpp
     claim_view.cpp
     counted_policy.cpp
     decision.cpp
@@ -42,6 +43,7 @@ konductor_library(engine
     breaches.hpp
     claim_index.hpp
     claim_keeper.hpp
+    claim_list.hpp
     claim_notes.hpp
     claim_view.hpp
     counted_policy.hpp

@@ -9,6 +9,7 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 namespace konductor::runtime {
@@ -32,6 +33,8 @@ class ClaimView {
   Change remove(const Claim& claim);
   Change finish_list(std::uint64_t rv);
   void progress(std::uint64_t rv) noexcept;
+  /// Takes the place of apply() for a claim of a list, if the view already has this state or a newer one.
+  void keep(std::string key) { listed_.insert(std::move(key)); }
 
   /// Overlays the view with a claim from the answer to a write or a list. Does nothing if the view already has a newer
   /// state, or if the claim is gone.
@@ -50,8 +53,6 @@ class ClaimView {
   /// Returns the resourceVersion up to which the view is complete. 0: there was no list yet.
   [[nodiscard]] std::uint64_t rv() const noexcept { return rv_; }
   [[nodiscard]] bool is_synced() const noexcept { return synced_; }
-  /// Returns true between begin() and finish_list(). The view then mixes old and new states.
-  [[nodiscard]] bool is_listing() const noexcept { return listing_; }
   [[nodiscard]] const Claim* find(const std::string& key) const;
   /// Returns null if there is no such claim, or if it has another UID. An empty `uid` matches every claim.
   [[nodiscard]] KnownClaim* known(const std::string& key, const std::string& uid = {});

@@ -49,28 +49,30 @@ void KindMachine::Impl::on_primitive(const ViewEvent& event, Now now) {
 void KindMachine::Impl::on_claim(const ViewEvent& event, Now now) {
   auto& claims = context_.claims;
   switch (event.kind) {
-    case ViewEvent::Kind::begin: note(claims.begin(), now); break;
+    case ViewEvent::Kind::begin: claim_list_.emplace(); break;
     case ViewEvent::Kind::apply:
     case ViewEvent::Kind::remove: {
       auto claim = parse_claim(*event.object, context_.kind);
       if (!claim) {
         context_.journal.log(Journal::Level::warning, "left out: " + claim.error().detail);
-        claims.progress(rv_of(event));
-        break;
-      }
-      if (event.kind == ViewEvent::Kind::remove) {
+        if (!claim_list_) claims.progress(rv_of(event));
+      } else if (event.kind == ViewEvent::Kind::remove) {
         note(claims.remove(*claim), now);
+      } else if (claim_list_) {
+        claim_list_->add(std::move(*claim), claims);
       } else {
         note(claims.apply(std::move(*claim)), now);
       }
       break;
     }
     case ViewEvent::Kind::synced:
-      note(claims.finish_list(rv_of(event)), now);
+      std::exchange(claim_list_, std::nullopt)
+          .value_or(ClaimList{})
+          .apply_to(claims, rv_of(event), [&](const ClaimView::Change& change) { note(change, now); });
       primitives_.wake_all();
       break;
     case ViewEvent::Kind::progress: claims.progress(rv_of(event)); break;
-    case ViewEvent::Kind::failed: break;
+    case ViewEvent::Kind::failed: claim_list_.reset(); break;
   }
   // Each event makes the view of the claims newer. So primitives that wait for a newer view have a turn, even if their
   // own claims did not change.
@@ -182,10 +184,10 @@ bool KindMachine::Impl::synced() const {
   return context_.kind.mode == Mode::observed || (context_.claims.is_synced() && context_.pods.is_synced());
 }
 
-/// Returns false in the middle of a list. The objects that are still to come may hold, so nothing may be decided or
-/// sent.
+/// Returns false before the first lists, and in the middle of a list of primitives. Nothing may be decided or sent
+/// then, because objects are missing.
 bool KindMachine::Impl::can_decide() const {
-  return synced() && !primitives_.is_listing() && !context_.claims.is_listing();
+  return synced() && !primitives_.is_listing();
 }
 
 std::vector<Outgoing> KindMachine::Impl::work(Now now) {

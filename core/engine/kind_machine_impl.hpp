@@ -3,6 +3,7 @@
 #include "engine/access_keeper.hpp"
 #include "engine/breaches.hpp"
 #include "engine/claim_keeper.hpp"
+#include "engine/claim_list.hpp"
 #include "engine/kind_context.hpp"
 #include "engine/kind_machine.hpp"
 #include "engine/namespace_keeper.hpp"
@@ -11,6 +12,7 @@
 #include "engine/status_writer.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -83,6 +85,7 @@ class KindMachine::Impl {
   NamespaceKeeper namespaces_;
   ClaimKeeper keeper_;
   StatusWriter status_;
+  std::optional<ClaimList> claim_list_;  // while its pages come
   bool leading_ = false;
   Takeover takeover_;
 };

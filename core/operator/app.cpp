@@ -127,6 +127,7 @@ class App final : public ControllerProcess {
     pods.resource = {"", "v1", "pods"};
     pods.field_selector = runtime::running_pods;
     pods.metadata_only = true;
+    pods.by_page = true;
     pods_ = std::make_unique<io::WatchDriver>(executor(), client(), pods, [this](const runtime::ViewEvent& event) {
       pods_trouble_.see(event);
       for (auto& runner : runners_) runner->on_pod(event);

@@ -45,6 +45,7 @@ JobRunner::JobRunner(asio::any_io_executor executor, io::KubeClient& client, run
       runtime::WatchSettings claims;
       claims.resource = known[kind].claim_resource();
       claims.label_selector = jobs::job_uid_label;
+      claims.by_page = true;
       add_watch(claims, [this, kind](const runtime::ViewEvent& event) { machine_.on_claim(kind, event); });
     }
     if (known[kind].mode != runtime::Mode::granted) {

@@ -28,6 +28,12 @@ runtime::WatchSettings watch_of(const kube::Resource& resource) {
   return settings;
 }
 
+runtime::WatchSettings watch_of_claims(const runtime::KindDeclaration& kind) {
+  auto settings = watch_of(kind.claim_resource());
+  settings.by_page = true;
+  return settings;
+}
+
 void write_log(const runtime::KindMachine::LogLine& line) {
   using Level = runtime::KindMachine::LogLine::Level;
   switch (line.level) {
@@ -53,7 +59,7 @@ KindRunner::KindRunner(asio::any_io_executor executor, io::KubeClient& client, r
                   io::WatchDriver(executor_, client_, watch_of(machine_.kind().primitive_resource()),
                                   feed(&runtime::KindMachine::on_primitive, primitives_.trouble))},
       claims_{{},
-              io::WatchDriver(executor_, client_, watch_of(machine_.kind().claim_resource()),
+              io::WatchDriver(executor_, client_, watch_of_claims(machine_.kind()),
                               feed(&runtime::KindMachine::on_claim, claims_.trouble))},
       timer_(executor_),
       observed_(executor_, client_, observe()) {}

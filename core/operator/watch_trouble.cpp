@@ -5,10 +5,13 @@
 namespace konductor::app {
 
 void WatchTrouble::see(const runtime::ViewEvent& event) {
-  if (event.kind == runtime::ViewEvent::Kind::failed) {
+  using Kind = runtime::ViewEvent::Kind;
+  // The first pages of a list are no recovery yet, because a later one may fail again.
+  const bool is_current = event.kind == Kind::synced || event.kind == Kind::progress;
+  if (event.kind == Kind::failed) {
     if (why_ != event.message) spdlog::warn("{}", event.message);
     why_ = event.message;
-  } else if (!why_.empty()) {
+  } else if (is_current && !why_.empty()) {
     spdlog::info("recovered: {}", why_);
     why_.clear();
   }

@@ -26,21 +26,24 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
   runtime::WatchSettings settings;
   settings.metadata_only = resource.plural == "pods" || resource == namespaces;
   settings.with_labels = resource == namespaces;
+  settings.by_page = claims || resource.plural == "pods";
   settings.resource = std::move(resource);
   settings.field_selector = selector;
   settings.page = world_.rng().chance(500) ? 3 : 500;
   settings.timeout_s = 20;
   settings.idle_timeout = seconds{25};
   settings.retry_most = seconds{5};
-  watches_.push_back(
-      std::make_unique<SimWatch>(world_, process(), settings, [this, sink, claims](const runtime::ViewEvent& event) {
-        if (claims && !event.resource_version.empty() && event.kind != runtime::ViewEvent::Kind::failed) {
-          // Objects of a list that is not complete yet say nothing about what else is there.
-          const bool complete = event.kind != runtime::ViewEvent::Kind::apply || machine_->synced();
-          if (complete) claims_seen_ = std::max<std::uint64_t>(claims_seen_, std::stoull(event.resource_version));
-        }
-        (machine_.get()->*sink)(event, clock_->now());
-      }));
+  auto feed = [this, sink, claims, listing = false](const runtime::ViewEvent& event) mutable {
+    using Kind = runtime::ViewEvent::Kind;
+    listing = event.kind == Kind::begin || (listing && event.kind == Kind::apply);
+    if (claims && !event.resource_version.empty() && event.kind != Kind::failed) {
+      // Objects of a list that is not complete yet say nothing about what else is there.
+      const bool complete = event.kind != Kind::apply || (!listing && machine_->synced());
+      if (complete) claims_seen_ = std::max<std::uint64_t>(claims_seen_, std::stoull(event.resource_version));
+    }
+    (machine_.get()->*sink)(event, clock_->now());
+  };
+  watches_.push_back(std::make_unique<SimWatch>(world_, process(), settings, std::move(feed)));
   watches_.back()->start();
 }
 

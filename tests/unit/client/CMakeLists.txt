@@ -8,6 +8,7 @@ konductor_test(NAME unit_client
     paged_list_test.cpp
     retry_test.cpp
   APART
+    watch_by_page_test.cpp
     watch_machine_test.cpp
   LINK
     konductor::client

@@ -1,4 +1,4 @@
-#include "client/watch_machine.hpp"
+#include "tests/unit/client/watch_bench.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::runtime::test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -20,102 +20,6 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using State = WatchMachine::State;
-
-kube::Response answer(int status, const json& body, int retry_after_s = 0) {
-  return {.status = status, .body = body.dump(), .retry_after_s = retry_after_s, .date = {}};
-}
-
-kube::Response refusal(int status, const std::string& message, int retry_after_s = 0) {
-  return answer(status, {{"kind", "Status"}, {"code", status}, {"message", message}}, retry_after_s);
-}
-
-json object(const std::string& name, const std::string& version) {
-  return {{"metadata", {{"name", name}, {"resourceVersion", version}}}};
-}
-
-kube::Response page(const std::string& version, const std::vector<std::string>& names, const std::string& next = {}) {
-  json list = {{"metadata", {{"resourceVersion", version}, {"continue", next}}}, {"items", json::array()}};
-  for (const std::string& name : names) list["items"].push_back(object(name, "1"));
-  return answer(200, list);
-}
-
-std::string line(const std::string& type, const std::string& name, const std::string& version) {
-  return json{{"type", type}, {"object", object(name, version)}}.dump();
-}
-
-std::string error_line(int code, const std::string& message) {
-  return json{{"type", "ERROR"}, {"object", {{"kind", "Status"}, {"code", code}, {"message", message}}}}.dump();
-}
-
-/// "apply x@7", "begin", "synced @5", ...
-std::string text_of(const ViewEvent& event) {
-  const std::string name = event.object ? (*event.object)["metadata"]["name"].get<std::string>() : "";
-  switch (event.kind) {
-    case ViewEvent::Kind::begin: return "begin";
-    case ViewEvent::Kind::apply: return "apply " + name + '@' + event.resource_version;
-    case ViewEvent::Kind::remove: return "remove " + name + '@' + event.resource_version;
-    case ViewEvent::Kind::synced: return "synced @" + event.resource_version;
-    case ViewEvent::Kind::progress: return "progress @" + event.resource_version;
-    case ViewEvent::Kind::failed: return "failed " + event.message;
-  }
-  return "?";
-}
-
-/// What a driver saw: the action as text, and the deltas.
-class WatchMachineTest : public testing::Test {
- protected:
-  static WatchSettings settings() {
-    WatchSettings settings;
-    settings.resource = {"example.com", "v1", "widgets"};
-    settings.ns = "team-a";
-    return settings;
-  }
-
-  std::string resume(const WatchMachine::Event& event) {
-    WatchMachine::Step step = machine.resume(event, now, 0);
-    deltas.clear();
-    objects.clear();
-    for (const ViewEvent& delta : step.deltas) {
-      deltas.push_back(text_of(delta));
-      if (delta.object) objects.push_back(*delta.object);
-    }
-    if (const auto* list = std::get_if<WatchMachine::SendList>(&step.action)) return "list " + query(list->request);
-    if (const auto* wait = std::get_if<WatchMachine::Wait>(&step.action)) {
-      return "wait " + std::to_string(wait->duration / 1ms);
-    }
-    if (std::holds_alternative<WatchMachine::KeepReading>(step.action)) return "read";
-    const auto& watch = std::get<WatchMachine::OpenWatch>(step.action);
-    idle_timeout = watch.idle_timeout;
-    return "watch " + query(watch.request);
-  }
-
-  std::string list(kube::Response response) { return resume(WatchMachine::ListAnswered{std::move(response)}); }
-  std::string read(const std::string& text) { return resume(WatchMachine::Line{text}); }
-  std::string cut() { return resume(WatchMachine::StreamEnded{Error{Errc::unavailable, "connection reset"}}); }
-  std::string end() { return resume(WatchMachine::StreamEnded{}); }
-
-  /// With x known at version 5 and a stream open.
-  void start_watching() {
-    ASSERT_EQ(resume(WatchMachine::Started{}), first_list);
-    ASSERT_EQ(list(page("5", {"x"})), watch_from("5"));
-    ASSERT_EQ(resume(WatchMachine::StreamOpened{}), "read");
-  }
-
-  static std::string watch_from(const std::string& version) {
-    return "watch watch=true&allowWatchBookmarks=true&resourceVersion=" + version + "&timeoutSeconds=290";
-  }
-  static std::string query(const kube::Request& request) {
-    const std::size_t mark = request.target.find('?');
-    return mark == std::string::npos ? "" : request.target.substr(mark + 1);
-  }
-
-  const std::string first_list = "list limit=500";
-  WatchMachine machine{settings()};
-  MonoTime now{1000s};
-  std::vector<std::string> deltas;
-  std::vector<json> objects;  // of the deltas
-  Duration idle_timeout{};
-};
 
 TEST_F(WatchMachineTest, lists_then_watches_from_the_lists_version) {
   EXPECT_EQ(machine.state(), State::start);
@@ -135,22 +39,6 @@ TEST_F(WatchMachineTest, delivers_a_list_of_pages_at_once_and_at_the_version_of_
   EXPECT_THAT(deltas, IsEmpty());
   EXPECT_EQ(list(page("6", {"z"})), watch_from("5"));
   EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1", "apply y@1", "apply z@1", "synced @5"));
-}
-
-TEST_F(WatchMachineTest, delivers_a_list_by_pages_where_it_may_be_long_and_begins_again_after_a_failure) {
-  auto by_page = settings();
-  by_page.by_page = true;
-  machine = WatchMachine(by_page);
-  resume(WatchMachine::Started{});
-  list(page("5", {"x"}, "c1"));
-  EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1"));
-  list(refusal(500, "no"));
-  EXPECT_THAT(deltas, ElementsAre(HasSubstr("failed")));
-  EXPECT_EQ(resume(WatchMachine::WaitOver{}), first_list);
-  list(page("6", {"x"}, "c1"));
-  EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1"));
-  EXPECT_EQ(list(page("7", {"y"})), watch_from("6"));
-  EXPECT_THAT(deltas, ElementsAre("apply y@1", "synced @6"));
 }
 
 TEST_F(WatchMachineTest, leaves_out_who_wrote_which_field) {
@@ -497,4 +385,4 @@ TEST_F(WatchMachineTest, backs_off_and_lists_after_an_event_out_of_turn) {
 }
 
 }  // namespace
-}  // namespace konductor::runtime
+}  // namespace konductor::runtime::test

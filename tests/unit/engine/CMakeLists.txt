@@ -5,6 +5,7 @@ konductor_test(NAME unit_engine
     binding_test.cpp
     breaches_test.cpp
     claim_index_test.cpp
+    claim_list_test.cpp
     claim_view_test.cpp
     counted_namespaces_test.cpp
     decision_test.cpp

@@ -359,6 +359,7 @@ TEST(KindMachineView, of_half_a_list_decides_nothing) {
   // Who holds the one place comes later in the list: lists are in the order of names.
   bench.ticket(Ticket{.name = "b", .rv = 115, .status = granted(9)}.object());
   bench.machine.on_claim({Kind::synced, nullptr, "130", {}}, bench.now);
+  bench.pass(seconds{1});  // a claim that has just come is not told yet that it waits
   const auto sent = bench.work();
   ASSERT_THAT(about(sent), ElementsAre("PATCH widgets/w/status", "PATCH tickets/a/status"));
   EXPECT_THAT(pending_of(sent[0]), IsEmpty());

@@ -1,0 +1,40 @@
+#include "tests/unit/client/watch_bench.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace konductor::runtime::test {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+TEST_F(WatchMachineTest, delivers_a_list_by_pages_where_it_may_be_long_and_begins_again_after_a_failure) {
+  auto by_page = settings();
+  by_page.by_page = true;
+  machine = WatchMachine(by_page);
+  resume(WatchMachine::Started{});
+  list(page("5", {"x"}, "c1"));
+  EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1"));
+  list(refusal(500, "no"));
+  EXPECT_THAT(deltas, ElementsAre(HasSubstr("failed")));
+  EXPECT_EQ(resume(WatchMachine::WaitOver{}), first_list);
+  list(page("6", {"x"}, "c1"));
+  EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1"));
+  EXPECT_EQ(list(page("7", {"y"})), watch_from("6"));
+  EXPECT_THAT(deltas, ElementsAre("apply y@1", "synced @6"));
+}
+
+TEST_F(WatchMachineTest, goes_on_with_larger_pages_when_the_continue_token_of_a_long_list_is_too_old) {
+  auto by_page = settings();
+  by_page.by_page = true;
+  machine = WatchMachine(by_page);
+  resume(WatchMachine::Started{});
+  list(page("5", {"gone"}, "c1"));
+  EXPECT_EQ(list(refusal(410, "token too old")), "list limit=5000");
+  EXPECT_EQ(list(page("9", {"x"})), watch_from("9"));
+  EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1", "synced @9"));
+}
+
+}  // namespace
+}  // namespace konductor::runtime::test
