@@ -25,7 +25,7 @@ def copied_into(world, archive, base, path, name):
     with tarfile.open(fileobj=layer, mode="w") as tar:
         add(tar, path, PLUGIN.read_bytes())
     target = world.dir / f"{name.replace('/', '_')}.tar"
-    with tarfile.open(world.dir / archive) as old, tarfile.open(target, "w") as new:
+    with tarfile.open(world.first_dir / archive) as old, tarfile.open(target, "w") as new:
         image = next(one for one in json.load(old.extractfile("manifest.json")) if base in one["RepoTags"])
         settings = json.load(old.extractfile(image["Config"]))
         settings["rootfs"]["diff_ids"].append(f"sha256:{hashlib.sha256(layer.getvalue()).hexdigest()}")

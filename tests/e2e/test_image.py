@@ -30,7 +30,7 @@ def images_of(path):
 
 
 def test_the_images_are_small_and_have_no_shell(world):
-    images = dict(images_of(world.dir / "konductor.tar"))
+    images = dict(images_of(world.first_dir / "konductor.tar"))
     assert images.keys() == PROGRAMS.keys(), images.keys()
     for image, files in images.items():
         assert PARTS <= files.keys(), PARTS - files.keys()
@@ -42,8 +42,8 @@ def test_the_images_are_small_and_have_no_shell(world):
 
 
 def test_a_list_in_spdx_names_what_is_in_the_images(world):
-    world.run(str(ROOT / "packaging/spdx"), str(world.dir / "konductor.tar"))
-    document = json.loads((world.dir / "konductor.spdx.json").read_text())
+    world.run(str(ROOT / "packaging/spdx"), str(world.first_dir / "konductor.tar"))
+    document = json.loads((world.first_dir / "konductor.spdx.json").read_text())
     names = {package["SPDXID"]: package["name"] for package in document["packages"]}
     contents = {names[one["relatedSpdxElement"]] for one in document["relationships"]
                 if one["relationshipType"] == "CONTAINS" and names[one["spdxElementId"]] == CLI}

@@ -43,7 +43,7 @@ def new_cluster(world: World) -> Iterator[User]:
     cluster = world.dir / "new-cluster"
     world.run(world.cluster, "up", "--node", "--dir", str(cluster))
     try:
-        world.run(world.cluster, "image", str(world.dir / "konductor.tar"), str(world.dir / "work.tar"), "--dir", str(cluster))
+        world.run(world.cluster, "image", str(world.first_dir / "konductor.tar"), str(world.first_dir / "work.tar"), "--dir", str(cluster))
         user = User(world, cluster)
         user.types(f"kubectl create namespace {SYSTEM} && kubectl label namespace {SYSTEM} default {RESTRICTED}")
         yield user

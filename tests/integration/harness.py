@@ -222,7 +222,7 @@ class World:
     FLAGS = ()  # of the cluster's programs, and of `up`
 
     def __init__(self):
-        self.dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-integration-"))
+        self.dir = self.first_dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-integration-"))
         self.cluster_dir = self.dir / "cluster"
         self.kubeconfig = self.cluster_dir / "kubeconfig"
         self.cluster = str(ROOT / "tests/cluster/cluster")
@@ -246,6 +246,10 @@ class World:
         self.wait_until_served()
         return self
 
+    def new_dir(self):
+        """For tests that run once more: they give their files in `dir` the same names again."""
+        self.dir = pathlib.Path(tempfile.mkdtemp(dir=self.first_dir))
+
     def wait_until_served(self):
         """A kind that was just installed is answered with 429 for a moment, which some test would take for a slow server."""
         definitions = self.api.request("GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions")["items"]
@@ -267,7 +271,7 @@ class World:
 
     def down(self):
         subprocess.run([self.cluster, "down", "--dir", str(self.cluster_dir)], check=False, stdout=subprocess.DEVNULL)
-        shutil.rmtree(self.dir, ignore_errors=True)
+        shutil.rmtree(self.first_dir, ignore_errors=True)
 
     def run(self, *command, check=True, input=None, env=None, timeout=60):
         stdin = {"stdin": subprocess.DEVNULL} if input is None else {"input": input}  # never the terminal of who runs the tests

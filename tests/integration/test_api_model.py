@@ -74,7 +74,7 @@ def differences(world, ns, script):
 
 
 def test_the_model_answers_as_the_api_server_does(world):
-    world.api.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", CRD)
+    world.kubectl("apply", "--server-side", "-f", "-", input=json.dumps(CRD))
     wait_for("things are served", lambda: world.api.request("GET", f"{GROUP}/things", expect_ok=False)[0] == 200)
     for seed in range(1, 5):
         script = world.run(str(BUILD / "bin/sim_differential_script"), str(seed)).stdout.splitlines()

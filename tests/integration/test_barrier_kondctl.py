@@ -98,8 +98,10 @@ def test_all_who_wait_end_when_it_is_deleted(world):
 @alone
 def test_a_thousand_who_wait_end_when_it_is_deleted(world):
     with a_barrier(world, 1001) as ns:
-        waits = [world.start_kondctl("barrier", "arrive", "b", "-q", "-n", ns, "--participant", f"p{i}", "--wait", piped=False) for i in range(1000)]
+        waits = []
         try:
+            for i in range(1000):
+                waits.append(world.start_kondctl("barrier", "arrive", "b", "-q", "-n", ns, "--participant", f"p{i}", "--wait", piped=False))
             shown(world, ns, timeout=120, progress="1000/1001")  # so each has seen it
             began = time.monotonic()
             world.api.delete(ns, "barriers", "b")
