@@ -118,4 +118,4 @@ def test_the_flow_schemas_are_those_of_the_operator(world):
         assert flow_schema_of(world, other, claims) != "konductor"
     finally:
         world.kubectl("delete", "-f", str(file), check=False)
-        world.kubectl("delete", "namespace", "konductor-system", "--wait=false", check=False)
+        world.kubectl("delete", "namespace", "konductor-system", check=False)  # waits, because a later test may create it
