@@ -183,20 +183,20 @@ def test_an_administrator_lets_the_operator_observe_more(world):
 
 
 def test_the_printed_role_is_enough_for_the_operator(world):
-    with operator_user(world, "operator-of-its-own") as kubeconfig, world.operator("--leader-elect", "--leader-elect-namespace=default",
-                                                                                   kubeconfig=kubeconfig) as operator:
-        with world.namespace() as ns:
-            world.api.create(ns, "semaphores", semaphore("q", 1))
-            world.api.create(ns, "permits", permit("a-silent", "q", ttl="4s"))
-            world.api.create(ns, "permits", permit("b-next", "q"))
-            wait_for("the silent one expired", lambda: phase(world.api.get(ns, "permits", "a-silent")) == "Expired")
-            wait_for("the next one is served", lambda: phase(world.api.get(ns, "permits", "b-next")) == "Granted")
-            wait_for("an Event on the claim", lambda: ("Warning", "TTLExpired") in events(world, ns, "a-silent"))
-            message = wait_for("an Event on its primitive", lambda: events(world, ns, "q").get(("Warning", "TTLExpired")))
-            assert f"{ns}/a-silent" in message and "not renewed for its time to live of 4s" in message, message
-            world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
-            world.api.create(ns, "beacons", beacon("b", "switch"))
-            shown(world, ns, "beacons", "b", phase="Lit")
+    # A lock of its own: behind that of a killed operator it would lead only after the silent claim's time.
+    with (operator_user(world, "operator-of-its-own") as kubeconfig, world.namespace() as ns,
+          world.operator("--leader-elect", "--leader-elect-namespace", ns, kubeconfig=kubeconfig) as operator):
+        world.api.create(ns, "semaphores", semaphore("q", 1))
+        world.api.create(ns, "permits", permit("a-silent", "q", ttl="4s"))
+        world.api.create(ns, "permits", permit("b-next", "q"))
+        wait_for("the silent one expired", lambda: phase(world.api.get(ns, "permits", "a-silent")) == "Expired")
+        wait_for("the next one is served", lambda: phase(world.api.get(ns, "permits", "b-next")) == "Granted")
+        wait_for("an Event on the claim", lambda: ("Warning", "TTLExpired") in events(world, ns, "a-silent"))
+        message = wait_for("an Event on its primitive", lambda: events(world, ns, "q").get(("Warning", "TTLExpired")))
+        assert f"{ns}/a-silent" in message and "not renewed for its time to live of 4s" in message, message
+        world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
+        world.api.create(ns, "beacons", beacon("b", "switch"))
+        shown(world, ns, "beacons", "b", phase="Lit")
         # A Beacon of another test may still be there, and asks for more.
         assert not [line for line in operator.lines if "forbidden" in line and "deployments" not in line], operator.lines
 

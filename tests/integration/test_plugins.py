@@ -217,7 +217,8 @@ def quarantined(world, bad, words, whole_kind=False):
         operator.says("quarantined: ", words)
         assert phase(world.api.get(ns, "switches", "l")) in ("", "Pending"), "nothing is granted"
         assert world.api.get(ns, "lamps", "l")["status"].get("ledger", {}).get("pending", []) == []
-        assert "PluginQuarantined" in kondctl(world, "status", "lamp", "l", "-n", ns, plugin_dir=path).stdout
+        done = kondctl(world, "status", "lamp", "l", "-n", ns, plugin_dir=path)
+        assert "PluginQuarantined" in done.stdout, done
         assert operator.probe("/readyz")[0] == 200 and operator.probe("/healthz")[0] == 200
 
 
