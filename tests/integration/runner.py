@@ -57,6 +57,7 @@ class Runner:
     def __init__(self, world, again):
         self.world, self.again = world, again
         self.passed, self.failed = [], []
+        self.ending = False  # the world is being taken away from the tests that still run
 
     def run(self, named):
         name, test = named
@@ -67,6 +68,8 @@ class Runner:
             note_passed(name)
             say(f"ok    {name} ({time.monotonic() - began:.1f} s)")
         except Exception:  # a test may fail in any way; the others go on
+            if self.ending:
+                return
             self.failed.append(name)
             say(f"FAIL  {name} ({time.monotonic() - began:.1f} s)\n{traceback.format_exc()}{tail_of_the_log(self.world)}"
                 f"      again: {self.again} --only '{name}$'")
@@ -200,6 +203,7 @@ def main(folder, kind, make_world, doc, at_once=1, worlds=1):
         run_again(runner, tests)
     finally:
         undisturbed()
+        runner.ending = True
         turns.value = len(crowd)  # who is told to end begins no more of them
         for neighbour in neighbours:
             neighbour.end()
