@@ -57,7 +57,7 @@ inline std::string text_of(const ViewEvent& event) {
   return "?";
 }
 
-/// What a driver saw: the action as text, and the deltas.
+/// Drives a WatchMachine. Each step returns the next action as text, and keeps its events in `deltas`.
 class WatchMachineTest : public testing::Test {
  protected:
   static WatchSettings settings() {

@@ -9,10 +9,16 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TEST_F(WatchMachineTest, delivers_a_list_by_pages_where_it_may_be_long_and_begins_again_after_a_failure) {
-  auto by_page = settings();
-  by_page.by_page = true;
-  machine = WatchMachine(by_page);
+class WatchByPage : public WatchMachineTest {
+ protected:
+  WatchByPage() {
+    auto by_page = settings();
+    by_page.by_page = true;
+    machine = WatchMachine(by_page);
+  }
+};
+
+TEST_F(WatchByPage, delivers_a_list_by_pages_where_it_may_be_long_and_begins_again_after_a_failure) {
   resume(WatchMachine::Started{});
   list(page("5", {"x"}, "c1"));
   EXPECT_THAT(deltas, ElementsAre("begin", "apply x@1"));
@@ -25,10 +31,7 @@ TEST_F(WatchMachineTest, delivers_a_list_by_pages_where_it_may_be_long_and_begin
   EXPECT_THAT(deltas, ElementsAre("apply y@1", "synced @6"));
 }
 
-TEST_F(WatchMachineTest, goes_on_with_larger_pages_when_the_continue_token_of_a_long_list_is_too_old) {
-  auto by_page = settings();
-  by_page.by_page = true;
-  machine = WatchMachine(by_page);
+TEST_F(WatchByPage, goes_on_with_larger_pages_when_the_continue_token_of_a_long_list_is_too_old) {
   resume(WatchMachine::Started{});
   list(page("5", {"gone"}, "c1"));
   EXPECT_EQ(list(refusal(410, "token too old")), "list limit=5000");
