@@ -18,6 +18,6 @@ function(konductor_library name)
   endif()
 endfunction()
 
-# Of Asio, what a file with a coroutine and a connection includes.
+# The Asio headers that a file with a coroutine and a connection includes.
 set(konductor_asio_headers <boost/asio/as_tuple.hpp> <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp>
   <boost/asio/io_context.hpp> <boost/asio/ip/tcp.hpp> <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp>)

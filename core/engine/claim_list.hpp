@@ -13,7 +13,7 @@ namespace konductor::runtime {
 /// Collects a list of all claims while its pages come. The view gets the list only when it is complete, so it never
 /// mixes old and new states, and the TTL of no claim begins while pages are missing.
 ///
-/// A claim takes a fifth of the memory of its JSON, and of a claim that the view already has only the key is kept. So a
+/// A claim takes far less memory than its JSON, and of a claim that the view already has only the key is kept. So a
 /// list needs little more memory than the view.
 class ClaimList {
  public:

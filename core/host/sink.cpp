@@ -92,21 +92,21 @@ void Sink::fail(const std::string& what) {
   if (breach_.empty()) breach_ = kube::one_line(what);
 }
 
-std::string_view Sink::view(konductor_str text, std::string_view what) {
+std::string_view Sink::take_view(konductor_str text, std::string_view what) {
   if (text.size == 0) return {};
   if (text.data != nullptr) return {text.data, text.size};
   fail(std::string(what) + " is a null pointer with a length");
   return {};
 }
 
-std::string Sink::words(konductor_str text, std::size_t max_bytes, std::string_view what) {
-  auto cut = cut_text(view(text, what), max_bytes);
+std::string Sink::take_words(konductor_str text, std::size_t max_bytes, std::string_view what) {
+  auto cut = cut_text(take_view(text, what), max_bytes);
   if (!is_text(cut)) fail(std::string(what) + " is not UTF-8 text");
   return cut;
 }
 
-std::string Sink::sentence(konductor_str text, std::string_view what) {
-  auto cut = cut_text(view(text, what), max_message);
+std::string Sink::take_sentence(konductor_str text, std::string_view what) {
+  auto cut = cut_text(take_view(text, what), max_message);
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
   // Each waiting claim has such a message, and nearly all are plain. So this must be fast.
   if (is_text(cut) && std::ranges::none_of(cut, is_control)) return cut;
@@ -114,8 +114,8 @@ std::string Sink::sentence(konductor_str text, std::string_view what) {
   return kube::one_line(cut, max_message - cut_mark);
 }
 
-std::string Sink::reason_word(konductor_str text, bool required, std::string_view what) {
-  auto word = words(text, max_word + 1, what);
+std::string Sink::take_reason_word(konductor_str text, bool required, std::string_view what) {
+  auto word = take_words(text, max_word + 1, what);
   if (word.empty() && !required) return word;
   if (word.size() > max_word || !is_reason_word(word)) {
     fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_word) + " characters");
@@ -123,8 +123,8 @@ std::string Sink::reason_word(konductor_str text, bool required, std::string_vie
   return word;
 }
 
-std::string Sink::object_text(konductor_str json, std::string_view what) {
-  const auto text = view(json, what);
+std::string Sink::take_object_text(konductor_str json, std::string_view what) {
+  const auto text = take_view(json, what);
   const auto parsed = parse_object(text, max_object);
   if (!parsed) {
     fail(std::string(what) + " " + parsed.error().detail);
@@ -180,18 +180,18 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
     return fail("gives a grace of " + std::to_string(copy.grace) + " microseconds; right is 0 to a year");
   }
   if (plan_.verdicts.empty()) plan_.verdicts.reserve(judged_.size());
-  plan_.verdicts.push_back({index, *kind, reason_word(copy.reason, false, "the reason of a verdict"),
-                            sentence(copy.message, "the message of a verdict"), copy.grace});
+  plan_.verdicts.push_back({index, *kind, take_reason_word(copy.reason, false, "the reason of a verdict"),
+                            take_sentence(copy.message, "the message of a verdict"), copy.grace});
 }
 
 void Sink::state(konductor_str json) {
   if (plan_.state) return fail("gives its state twice");
-  plan_.state = object_text(json, "state");
+  plan_.state = take_object_text(json, "state");
 }
 
 void Sink::status(konductor_str json) {
   if (plan_.status) return fail("gives its status twice");
-  plan_.status = object_text(json, "status");
+  plan_.status = take_object_text(json, "status");
 }
 
 void Sink::condition(konductor_str type, konductor_condition_status status, konductor_str reason,
@@ -199,23 +199,23 @@ void Sink::condition(konductor_str type, konductor_condition_status status, kond
   if (plan_.conditions.size() >= max_entries)
     return fail("gives more than " + std::to_string(max_entries) + " conditions");
   runtime::PlanCondition condition;
-  condition.type = reason_word(type, true, "the type of a condition");
+  condition.type = take_reason_word(type, true, "the type of a condition");
   condition.status = status == KONDUCTOR_TRUE    ? runtime::ConditionStatus::true_
                      : status == KONDUCTOR_FALSE ? runtime::ConditionStatus::false_
                                                  : runtime::ConditionStatus::unknown;
   if (status < KONDUCTOR_FALSE || status > KONDUCTOR_UNKNOWN) {
     fail("gives the condition " + condition.type + " the unknown status " + std::to_string(status));
   }
-  condition.reason = reason_word(reason, true, "the reason of condition " + condition.type);
-  condition.message = sentence(message, "the message of condition " + condition.type);
+  condition.reason = take_reason_word(reason, true, "the reason of condition " + condition.type);
+  condition.message = take_sentence(message, "the message of condition " + condition.type);
   const auto same = [&](const auto& other) { return other.type == condition.type; };
   if (std::ranges::any_of(plan_.conditions, same)) fail("gives the condition " + condition.type + " twice");
   plan_.conditions.push_back(std::move(condition));
 }
 
 /// A need can quote a user's text. So an invalid text makes the need malformed, and is not a breach by the plugin.
-std::string Sink::need_text(konductor_str from, std::string_view what, std::string& malformed) {
-  const auto text = view(from, what);
+std::string Sink::take_need_text(konductor_str from, std::string_view what, std::string& malformed) {
+  const auto text = take_view(from, what);
   std::string_view trouble;
   if (text.size() > max_message) trouble = " is longer than 1024 bytes";
   if (trouble.empty() && !is_text(text)) trouble = " is not UTF-8 text, or has a NUL in it";
@@ -229,25 +229,25 @@ void Sink::need(const konductor_need* given) {
   if (plan_.needs.size() >= max_entries) return fail("gives more than " + std::to_string(max_entries) + " needs");
   const auto copy = copy_growing(given);
   runtime::Need need;
-  need.id = words(copy.id, max_message, "the id of a need");
+  need.id = take_words(copy.id, max_message, "the id of a need");
   if (need.id.empty()) return fail("gives a need without an id");
   const auto same = [&](const auto& other) { return other.id == need.id; };
   if (std::ranges::any_of(plan_.needs, same)) return fail("gives the need \"" + need.id + "\" twice");
 
   std::string malformed;
-  need.group = need_text(copy.group, "the API group", malformed);
-  need.version = need_text(copy.version, "the version", malformed);
-  need.plural = need_text(copy.plural, "the type", malformed);
-  need.ns = need_text(copy.namespace_name, "the namespace", malformed);
-  need.object_name = need_text(copy.object_name, "the name of the object", malformed);
-  need.label_selector = need_text(copy.label_selector, "the label selector", malformed);
-  need.kind = need_text(copy.kind, "the kind", malformed);
+  need.group = take_need_text(copy.group, "the API group", malformed);
+  need.version = take_need_text(copy.version, "the version", malformed);
+  need.plural = take_need_text(copy.plural, "the type", malformed);
+  need.ns = take_need_text(copy.namespace_name, "the namespace", malformed);
+  need.object_name = take_need_text(copy.object_name, "the name of the object", malformed);
+  need.label_selector = take_need_text(copy.label_selector, "the label selector", malformed);
+  need.kind = take_need_text(copy.kind, "the kind", malformed);
   if (copy.field_count > 0 && copy.fields == nullptr) return fail("gives a need whose fields are a null pointer");
   if (copy.field_count > max_entries) {
     malformed = "more than " + std::to_string(max_entries) + " fields are asked for";
   } else {
     for (std::size_t i = 0; i < copy.field_count; ++i)
-      need.fields.push_back(need_text(copy.fields[i], "the path of a field", malformed));
+      need.fields.push_back(take_need_text(copy.fields[i], "the path of a field", malformed));
   }
   need.malformed = malformed.empty() ? why_malformed(need) : malformed;
   plan_.needs.push_back(std::move(need));
@@ -265,8 +265,8 @@ void Sink::event(konductor_event_type type, konductor_str reason, konductor_str 
   if (type != KONDUCTOR_EVENT_NORMAL && type != KONDUCTOR_EVENT_WARNING) {
     fail("gives an event of the unknown type " + std::to_string(type));
   }
-  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, reason_word(reason, true, "the reason of an event"),
-                          sentence(message, "the message of an event")});
+  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, take_reason_word(reason, true, "the reason of an event"),
+                          take_sentence(message, "the message of an event")});
 }
 
 }  // namespace konductor::host

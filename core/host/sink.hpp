@@ -43,16 +43,16 @@ class Sink {
  private:
   void fail(const std::string& what);
   /// Returns the text. A length without a pointer is a breach.
-  std::string_view view(konductor_str text, std::string_view what);
+  std::string_view take_view(konductor_str text, std::string_view what);
   /// Returns the text, cut to `max_bytes`. Text that the API would refuse is a breach.
-  std::string words(konductor_str text, std::size_t max_bytes, std::string_view what);
+  std::string take_words(konductor_str text, std::size_t max_bytes, std::string_view what);
   /// Returns a message for people, on one line. It may quote a user's text, so nothing in it is a breach.
-  std::string sentence(konductor_str text, std::string_view what);
+  std::string take_sentence(konductor_str text, std::string_view what);
   /// Returns a reason, which must be a CamelCase word for conditions and Events.
-  std::string reason_word(konductor_str text, bool required, std::string_view what);
-  std::string object_text(konductor_str json, std::string_view what);
+  std::string take_reason_word(konductor_str text, bool required, std::string_view what);
+  std::string take_object_text(konductor_str json, std::string_view what);
   std::string check_transition(std::size_t index, runtime::VerdictKind kind) const;
-  std::string need_text(konductor_str from, std::string_view what, std::string& malformed);
+  std::string take_need_text(konductor_str from, std::string_view what, std::string& malformed);
 
   runtime::Mode mode_;
   konductor_sink c_sink_;

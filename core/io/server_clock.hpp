@@ -14,7 +14,7 @@ class ServerClock {
   /// `date` is the header's value. Anything else is ignored.
   void learn(std::string_view date, runtime::MonoTime now);
 
-  /// Returns `own`, our wall clock, until the server has told its time.
+  /// Returns `own`, our wall clock, until the server has told its time. After that each call returns a later time.
   runtime::WallTime now(runtime::MonoTime now, runtime::WallTime own);
 
  private:

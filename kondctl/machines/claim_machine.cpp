@@ -89,7 +89,7 @@ class ClaimMachine::Impl {
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
   void send_due();
-  kube::Request request_for(Ask ask);
+  kube::Request compose_request(Ask ask);
 
   void give_up(ClaimOutcome verdict, MonoTime until);
   void fail(const Error& error);
@@ -265,10 +265,10 @@ void ClaimMachine::Impl::send_due() {
   if (stage_ == Stage::waiting) return waiting_.send_due();
   Duration most = context_.settings.request_time;
   if (stage_ == Stage::withdrawing) most = std::min(most, withdrawal_.until() - context_.now.mono);
-  context_.send_due(slot_, most, [this](Ask ask) { return request_for(ask); });
+  context_.send_due(slot_, most, [this](Ask ask) { return compose_request(ask); });
 }
 
-kube::Request ClaimMachine::Impl::request_for(Ask ask) {
+kube::Request ClaimMachine::Impl::compose_request(Ask ask) {
   const ClaimWish& wish = context_.wish;
   const kube::Resource claims = wish.kind->claim_resource();
   if (ask == Ask::look_up) return kube::get(wish.kind->primitive_resource(), wish.primitive);

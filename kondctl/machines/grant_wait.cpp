@@ -290,13 +290,13 @@ void GrantWait::watch() {
 
 void GrantWait::send_due() {
   if (!watch_.runs() && slot_.is_idle()) slot_.plan(Ask::refresh, watch_.look_at());
-  const auto compose = [this](Ask ask) { return request_for(ask); };
+  const auto compose = [this](Ask ask) { return compose_request(ask); };
   context_.send_due(slot_, context_.settings.request_time, compose);
   context_.send_due(renewal_, context_.settings.request_time, compose);
   line_.send_due(context_);
 }
 
-kube::Request GrantWait::request_for(Ask ask) {
+kube::Request GrantWait::compose_request(Ask ask) {
   const ClaimWish& wish = context_.wish;
   if (ask == Ask::look_again) return kube::get(wish.kind->primitive_resource(), wish.primitive);
   if (ask == Ask::refresh) return kube::get(wish.kind->claim_resource(), wish.claim);

@@ -72,7 +72,7 @@ class GrantWait {
   Next retry(Ask ask, const Error& error);
 
   void watch();
-  kube::Request request_for(Ask ask);
+  kube::Request compose_request(Ask ask);
   [[nodiscard]] Duration ttl() const;
   [[nodiscard]] bool lasts_with_pod() const;
 

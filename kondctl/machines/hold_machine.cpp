@@ -169,7 +169,7 @@ void HoldMachine::on_due(Due due) {
 
 void HoldMachine::send_due() {
   const Duration most = state_.settings.request_time;
-  const auto compose = [this](Ask ask) { return request_for(ask); };
+  const auto compose = [this](Ask ask) { return compose_request(ask); };
   if (stage_ == Stage::releasing) {
     return state_.send_due(release_.slot, std::min(most, release_.until - state_.now.mono), compose);
   }
@@ -179,7 +179,7 @@ void HoldMachine::send_due() {
   state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
 }
 
-kube::Request HoldMachine::request_for(Ask ask) {
+kube::Request HoldMachine::compose_request(Ask ask) {
   const kube::Resource claims = held_.kind->claim_resource();
   const std::string& uid = held_.grant.uid;
   if (ask == Ask::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});

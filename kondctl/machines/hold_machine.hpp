@@ -50,7 +50,7 @@ class HoldMachine {
   void on_due(Due due);
   void look_now() { look_.plan(Ask::refresh, state_.now.mono); }
   void send_due();
-  [[nodiscard]] kube::Request request_for(Ask ask);
+  [[nodiscard]] kube::Request compose_request(Ask ask);
   [[nodiscard]] std::string doing(Ask ask) const;
 
   void lose(Loss loss);

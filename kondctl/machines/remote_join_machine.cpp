@@ -45,7 +45,7 @@ WaitStep RemoteJoinMachine::resume(const DialogueEvent& event, Now now) {
   if (const auto end = until(); !finished_ && end && now.mono >= *end) give_up();
   if (!finished_) {
     if (counts_) follow();
-    state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return request_for(ask); });
+    state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return compose_request(ask); });
     state_.step.wake_at = earlier(until(), slot_.due());
   }
   return std::exchange(state_.step, {});
@@ -155,7 +155,7 @@ void RemoteJoinMachine::give_up() {
   finish(ExitCode::unreachable, "no answer within " + time + why);
 }
 
-kube::Request RemoteJoinMachine::request_for(Ask ask) {
+kube::Request RemoteJoinMachine::compose_request(Ask ask) {
   const ClaimWish& claim = *wish_.join;
   if (ask != Ask::create) return establishing_.request_for(ask, claim);
   const runtime::WallTime requested_at = establishing_.stamp(state_.now.server);

@@ -33,7 +33,7 @@ class RemoteJoinMachine {
 
   [[nodiscard]] std::optional<MonoTime> until() const;
   void give_up();
-  kube::Request request_for(Ask ask);
+  kube::Request compose_request(Ask ask);
 
   void fail(const Error& error);
   void finish(ExitCode code, std::string message);

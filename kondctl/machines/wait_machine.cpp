@@ -60,7 +60,7 @@ class WaitMachine::Impl {
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
   void send_due();
-  kube::Request request_for(Ask ask);
+  kube::Request compose_request(Ask ask);
 
   void fail(const Error& error);
   void finish(ExitCode code, std::string message);
@@ -324,10 +324,10 @@ void WaitMachine::Impl::send_due() {
       state_.watch(turn, wish_.kind->primitive_resource(), wish_.primitive, watch_.take_version());
     }
   }
-  state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return request_for(ask); });
+  state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return compose_request(ask); });
 }
 
-kube::Request WaitMachine::Impl::request_for(Ask ask) {
+kube::Request WaitMachine::Impl::compose_request(Ask ask) {
   if (ask == Ask::look_up) {
     watch_.turn().drop();  // an older watch may still show a state that is older than the answer
     return watch_.look(wish_);

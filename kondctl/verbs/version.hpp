@@ -4,7 +4,7 @@
 
 namespace konductor::kondctl {
 
-/// Whether there is more than one minor version between them. What is no version is near to all.
+/// Returns whether two versions differ by more than one minor version. False if either text is no version.
 [[nodiscard]] bool are_far_apart(std::string_view one, std::string_view other);
 
 }  // namespace konductor::kondctl
