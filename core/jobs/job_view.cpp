@@ -65,6 +65,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     if (needs.all.empty() && needs.remark.reason.empty()) return {};
   }
   see(std::move(*job));
+  jobs_[key].list = marks.number();
   return {key};
 }
 
@@ -89,7 +90,8 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
   if (event.kind == ViewEvent::Kind::remove) {
     lose_claim(key, claim->claim.uid);
   } else {
-    see(std::move(*claim), kind);
+    claim->list = marks.number();
+    see(std::move(*claim));
   }
   return {key};
 }
@@ -120,13 +122,13 @@ std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
 
 void JobView::see(Job job) {
   auto& known = jobs_[job.key()];
-  known.list = job_marks_[static_cast<std::size_t>(job.type - workload_types().data())].number();
+  // A list that is under way may have passed this Job before anything led to it.
+  if (!known.job) known.list = job_marks_[static_cast<std::size_t>(job.type - workload_types().data())].number();
   const bool is_old = known.job && known.job->rv > job.rv;
   if (!is_old && !known.is_gone) known.job = std::move(job);
 }
 
-void JobView::see(KeptClaim claim, std::size_t kind) {
-  claim.list = claim_marks_[kind].number();
+void JobView::see(KeptClaim claim) {
   auto& job = jobs_[claim.job_key()];
   if (job.lost.contains(claim.claim.uid)) return;
   auto& claims = job.claims;
@@ -137,11 +139,11 @@ void JobView::see(KeptClaim claim, std::size_t kind) {
     std::ranges::sort(claims, {}, [](const KeptClaim& one) {
       return std::tie(one.kind->names.singular, one.claim.primitive.ns, one.claim.primitive.name);
     });
-  } else if (known->claim.rv > claim.claim.rv) {
-    known->list = claim.list;
-  } else {
-    *known = std::move(claim);
+    return;
   }
+  const std::uint64_t list = std::max(known->list, claim.list);
+  if (known->claim.rv <= claim.claim.rv) *known = std::move(claim);
+  known->list = list;
 }
 
 /// Returns whether a Job may now pass, or may no longer pass.
@@ -165,7 +167,9 @@ void JobView::put_job(const json& object, const WorkloadType& type) {
 }
 
 void JobView::put_claim(std::size_t kind, const json& object) {
-  if (auto claim = parse_kept_claim(object, kinds_[kind])) see(std::move(*claim), kind);
+  auto claim = parse_kept_claim(object, kinds_[kind]);
+  // The view has every claim up to the last list, unless it is gone.
+  if (claim && claim->claim.rv > claim_marks_[kind].version()) see(std::move(*claim));
 }
 
 void JobView::lose_job(const std::string& key) {
@@ -195,7 +199,7 @@ Needs JobView::needs_of(const Job& job) const {
     const auto& ns = need.ns.empty() ? job.name.ns : need.ns;
     const auto passage = passages_.find({kind, {ns, need.primitive}});
     if (passage == passages_.end()) continue;
-    // One that does not allow the Job's namespace must look as if it did not exist.
+    // A primitive that does not allow the Job's namespace must look as if it did not exist.
     if (!need.ns.empty() && !passage->second.allowed.includes(namespaces_.labels_of(job.name.ns))) continue;
     need.primitive_uid = passage->second.uid;
     need.is_open = need.round > 0 ? passage->second.served_round >= need.round : passage->second.is_open;

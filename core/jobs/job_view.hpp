@@ -43,7 +43,8 @@ class JobView {
   std::vector<std::string> on_primitive(std::size_t kind, const runtime::ViewEvent& event);
   std::vector<std::string> on_namespace(const runtime::ViewEvent& event);
 
-  /// Takes the answer to a write or a GET. Does nothing if a newer state is known.
+  /// Takes the answer to a write or a GET. Does nothing if a newer state is known. An answer can come late, so it does
+  /// not keep what a list lacks.
   void put_job(const nlohmann::json& object, const WorkloadType& type);
   void put_claim(std::size_t kind, const nlohmann::json& object);
   void lose_job(const std::string& key);
@@ -84,7 +85,7 @@ class JobView {
   using PassageKey = std::pair<std::size_t, kube::NamespacedName>;
 
   void see(Job job);
-  void see(KeptClaim claim, std::size_t kind);
+  void see(KeptClaim claim);
   bool see_passage(std::size_t kind, const nlohmann::json& object);
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;
   [[nodiscard]] const ListMarks* unlisted(std::size_t kind) const;

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "client/view_event.hpp"
+#include "kube/resource_version.hpp"
 
 #include <cstdint>
 #include <string>
@@ -16,6 +17,7 @@ class ListMarks {
   bool take(const runtime::ViewEvent& event) {
     using Kind = runtime::ViewEvent::Kind;
     if (event.kind == Kind::begin) ++number_;
+    if (event.kind == Kind::synced) version_ = kube::parse_resource_version(event.resource_version).value_or(0);
     trouble_ = event.kind == Kind::failed ? event.message : "";
     // Without its CRD a type has no objects.
     const bool no_such_type = event.kind == Kind::failed && event.code == Errc::not_installed;
@@ -31,11 +33,14 @@ class ListMarks {
   void do_without() { synced_ = true; }
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
+  /// Returns the resourceVersion of the last complete list. 0: there was none.
+  [[nodiscard]] std::uint64_t version() const { return version_; }
   /// Returns whether the view has been complete at least once.
   [[nodiscard]] bool synced() const { return synced_; }
 
  private:
   std::uint64_t number_ = 0;
+  std::uint64_t version_ = 0;
   bool synced_ = false;
   std::string trouble_;
 };

@@ -4,6 +4,7 @@ konductor_test(NAME unit_jobs
     job_bench.cpp
     job_machine_end_test.cpp
     job_machine_test.cpp
+    job_view_test.cpp
     needs_test.cpp
     next_step_test.cpp
     other_namespaces_test.cpp

@@ -30,7 +30,7 @@ void list(const std::vector<json>& objects, const Feed& feed) {
   feed(event);
   for (const auto& object : objects) feed(event_about(ViewEvent::Kind::apply, object));
   event.kind = ViewEvent::Kind::synced;
-  event.resource_version = "1000";
+  event.resource_version = "100";
   feed(event);
 }
 
