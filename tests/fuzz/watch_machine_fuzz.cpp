@@ -38,10 +38,12 @@ Machine::Event event_of(std::string_view line) {
 /// What a consumer may rely on.
 class Consumer {
  public:
+  explicit Consumer(bool by_page) : by_page_(by_page) {}
+
   void take(const runtime::ViewEvent& event) {
     using Kind = runtime::ViewEvent::Kind;
     if (event.kind == Kind::begin) {
-      expect(!listing_, "a list begins once");
+      expect(!listing_ || by_page_, "a list begins once");
       listing_ = true;
     } else if (event.kind == Kind::synced) {
       expect(listing_ && !event.resource_version.empty(), "a list that ends has begun, and has a version");
@@ -54,6 +56,7 @@ class Consumer {
       expect(event.object && event.object->is_object(), "an event has an object");
       expect(listing_ || synced_, "nothing is told before a list");
     }
+    expect(!listing_ || (event.kind != Kind::remove && event.kind != Kind::progress), "a list is no stream");
     if (!listing_ && (event.kind == Kind::apply || event.kind == Kind::remove)) grow(event.resource_version);
   }
   [[nodiscard]] bool listing() const { return listing_; }
@@ -65,28 +68,36 @@ class Consumer {
     expect(now && (!before || *now >= *before), "versions of a stream never go back");
     version_ = version;
   }
+  bool by_page_;
   bool listing_ = false;
   bool synced_ = false;
   std::string version_;
 };
 
-}  // namespace
-
-/// An answer or an event a line, in whatever order: none of them may make a view that is wrong.
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  Machine machine({.resource = {"example.com", "v1", "widgets"}, .ns = {}, .field_selector = {}, .label_selector = {}});
-  Consumer consumer;
+void play(std::string_view lines, bool by_page) {
+  runtime::WatchSettings settings{
+      .resource = {"example.com", "v1", "widgets"}, .ns = {}, .field_selector = {}, .label_selector = {}};
+  settings.by_page = by_page;
+  Machine machine(settings);
+  Consumer consumer(by_page);
   runtime::MonoTime now{};
   const auto resume = [&](const Machine::Event& event) {
     const auto step = machine.resume(event, now, 0.5);
     for (const auto& delta : step.deltas) consumer.take(delta);
-    expect(!consumer.listing(), "a list is told as a whole");
+    expect(by_page || !consumer.listing(), "a list is told as a whole");
     if (const auto* wait = std::get_if<Machine::Wait>(&step.action)) {
       expect(wait->duration > runtime::Duration{} && wait->duration <= std::chrono::hours{1}, "a pause is one");
     }
     now += std::chrono::seconds{1};
   };
   resume(Machine::Started{});
-  for (const std::string& line : fuzz::split(fuzz::text_of(data, size))) resume(event_of(line));
+  for (const std::string& line : fuzz::split(lines)) resume(event_of(line));
+}
+
+}  // namespace
+
+/// An answer or an event a line, in whatever order: none of them may make a view that is wrong.
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  for (const bool by_page : {false, true}) play(fuzz::text_of(data, size), by_page);
   return 0;
 }

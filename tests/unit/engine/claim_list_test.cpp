@@ -52,7 +52,8 @@ TEST(ClaimList, that_takes_long_shortens_no_ttl) {
   auto bench = held_by(holder());
   mark(bench, Kind::begin);
   bench.ticket(Ticket{.rv = 120, .renewed = "2026-01-01T00:00:00Z", .status = granted(9, 1, "10s")}.object());
-  bench.pass(seconds{30});
+  bench.conflict(bench.only_within(seconds{12}));  // its end, for the state before that renewal
+  bench.pass(seconds{20});
   mark(bench, Kind::synced, "130");
   EXPECT_THAT(bench.work_within(seconds{9}), IsEmpty());
 }

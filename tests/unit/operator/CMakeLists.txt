@@ -3,4 +3,5 @@ konductor_test(NAME unit_operator
     metrics_test.cpp
     missing_plugin_test.cpp
     options_test.cpp
+    watch_trouble_test.cpp
   LINK konductor::operator nlohmann_json::nlohmann_json)
