@@ -2,5 +2,8 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME Layering.holds COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 set_tests_properties(Layering.holds PROPERTIES LABELS lint)
 
+add_test(NAME Architecture.names_functions_that_exist COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/walk.py)
+set_tests_properties(Architecture.names_functions_that_exist PROPERTIES LABELS lint)
+
 add_test(NAME Manifests.are_what_the_plugins_declare COMMAND ${PROJECT_SOURCE_DIR}/manifests/update --check)
 set_tests_properties(Manifests.are_what_the_plugins_declare PROPERTIES LABELS lint ENVIRONMENT KONDUCTOR_BUILD=${PROJECT_BINARY_DIR})
