@@ -3,12 +3,13 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 from collections.abc import Iterator
 from typing import Any
 
 from client import kondctl
-from harness import BUILD, ROOT, World, wait_for
+from harness import BUILD, ROOT, Operator, World, wait_for
 from kinds import arrival, phase
 from releases import Release, crds_as_before, needs_release
 from test_plugins import folder
@@ -61,22 +62,26 @@ def is_whole(world: World, ns: str, before: list[Object], sign: str) -> None:
     assert not changed, changed
 
 
+def goes_on(world: World, ns: str) -> None:
+    """The running operator serves the stored line, and counts the stored arrivals."""
+    permits = lambda: {one["spec"]["holder"]: one for one in world.api.list(ns, "permits")}
+    newest = max(one["status"].get("token", 0) for one in permits().values())
+    kondctl(world, ns, "semaphore", "release", "api-quota", "--holder", "h1")
+    wait_for("the first in line is next", lambda: phase(permits()["w5"]) == "Granted")
+    assert permits()["w5"]["status"]["token"] > newest and phase(permits()["w4"]) == "Pending"
+
+    world.api.create(ns, "arrivals", arrival("c", "later", "c"))
+    world.api.create(ns, "arrivals", arrival("again", "rounds", "a", round=3))
+    opened = lambda name: world.api.get(ns, "barriers", name)["status"]["openedRound"]
+    wait_for("the third opens it", lambda: opened("later") == 1)
+    wait_for("rounds go on", lambda: opened("rounds") == 3)
+    assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
+
+
 def test_what_it_stored_opens_whole(world: World) -> None:
     with restored(world) as (ns, before), world.operator():
         is_whole(world, ns, before, "new")
-
-        permits = lambda: {one["spec"]["holder"]: one for one in world.api.list(ns, "permits")}
-        newest = max(one["status"].get("token", 0) for one in permits().values())
-        kondctl(world, ns, "semaphore", "release", "api-quota", "--holder", "h1")
-        wait_for("the first in line is next", lambda: phase(permits()["w5"]) == "Granted")
-        assert permits()["w5"]["status"]["token"] > newest and phase(permits()["w4"]) == "Pending"
-
-        world.api.create(ns, "arrivals", arrival("c", "later", "c"))
-        world.api.create(ns, "arrivals", arrival("again", "rounds", "a", round=3))
-        opened = lambda name: world.api.get(ns, "barriers", name)["status"]["openedRound"]
-        wait_for("the third opens it", lambda: opened("later") == 1)
-        wait_for("rounds go on", lambda: opened("rounds") == 3)
-        assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
+        goes_on(world, ns)
 
 
 @needs_release
@@ -89,6 +94,35 @@ def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world:
             apply()
             with world.operator(**files):
                 is_whole(world, ns, before, sign)
+
+
+@needs_release
+def test_its_plugins_serve_in_todays_operator(world: World) -> None:
+    plugins = Release(world).plugins
+    with restored(world) as (ns, before), crds_as_before(world):
+        world.apply_manifests(plugins)
+        world.wait_until_served()
+        with world.operator(plugin_dir=plugins):
+            is_whole(world, ns, before, "new")
+            goes_on(world, ns)
+
+
+def series(operator: Operator) -> set[tuple[str, ...]]:
+    """Each metric's name, followed by the names of its labels."""
+    return {(key.partition("{")[0], *sorted(re.findall(r'(\w+)="', key))) for key in operator.metrics()}
+
+
+@needs_release
+def test_its_metrics_have_the_same_names_and_labels(world: World) -> None:
+    release, seen = Release(world), []
+    with crds_as_before(world):
+        for apply, files in ((release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}), (world.apply_manifests, {})):
+            apply()
+            with restored(world) as (ns, _), world.operator(**files) as operator:
+                goes_on(world, ns)
+                seen.append(series(operator))
+    former, todays = seen
+    assert len(former) > 15 and former <= todays, former - todays
 
 
 def test_a_plugin_that_was_built_with_it_serves(world: World) -> None:
