@@ -75,14 +75,11 @@ class Reader:
 @contextlib.contextmanager
 def reader(world: World, clone: Path) -> Iterator[Reader]:
     cluster = clone.parent / "readers-cluster"
-    world.run(world.cluster, "up", "--node", "--dir", str(cluster), timeout=600)
-    try:
+    with world.another_cluster(cluster, "--node"):
         busybox = str(clone.parent / "busybox.tar")
         world.make_image("busybox.tar", "--shell", "--name", BUSYBOX)
         world.run(world.cluster, "image", busybox, "--dir", str(cluster))
         yield Reader(clone, cluster)
-    finally:
-        world.run(world.cluster, "down", "--dir", str(cluster))
 
 
 @thorough

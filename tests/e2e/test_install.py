@@ -41,14 +41,11 @@ class User:
 @contextlib.contextmanager
 def new_cluster(world: World) -> Iterator[User]:
     cluster = world.dir / "new-cluster"
-    world.run(world.cluster, "up", "--node", "--dir", str(cluster))
-    try:
+    with world.another_cluster(cluster, "--node"):
         world.run(world.cluster, "image", str(world.first_dir / "konductor.tar"), str(world.first_dir / "work.tar"), "--dir", str(cluster))
         user = User(world, cluster)
         user.types(f"kubectl create namespace {SYSTEM} && kubectl label namespace {SYSTEM} default {RESTRICTED}")
         yield user
-    finally:
-        world.run(world.cluster, "down", "--dir", str(cluster))
 
 
 @thorough

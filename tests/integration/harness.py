@@ -273,6 +273,15 @@ class World:
         subprocess.run([self.cluster, "down", "--dir", str(self.cluster_dir)], check=False, stdout=subprocess.DEVNULL)
         shutil.rmtree(self.first_dir, ignore_errors=True)
 
+    @contextlib.contextmanager
+    def another_cluster(self, folder, *flags):
+        """Starts an empty one in `folder`. It is taken down also if its start is interrupted."""
+        try:
+            self.run(self.cluster, "up", *flags, "--dir", str(folder), timeout=600)
+            yield
+        finally:
+            self.run(self.cluster, "down", "--dir", str(folder))
+
     def run(self, *command, check=True, input=None, env=None, timeout=60):
         stdin = {"stdin": subprocess.DEVNULL} if input is None else {"input": input}  # never the terminal of who runs the tests
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, env={**os.environ, **(env or {})}, **stdin)

@@ -49,8 +49,9 @@ def say(line):
 
 
 def tail_of_the_log(world):
-    log = world.dir / "operator.log"
-    return "the operator's last lines:\n" + log.read_text(errors="replace")[-4000:] if log.exists() else ""
+    """An operator that runs as long as its world goes on writing in the first folder."""
+    logs = [log for folder in (world.dir, world.first_dir) if (log := folder / "operator.log").exists()]
+    return "the operator's last lines:\n" + logs[0].read_text(errors="replace")[-4000:] if logs else ""
 
 
 class Runner:

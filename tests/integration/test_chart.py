@@ -167,10 +167,7 @@ class Cluster:
 
     def __init__(self, program: Helm, directory: Path) -> None:
         self.program, self.world = program, program.world
-        self.directory, self.kubeconfig = str(directory), str(directory / "kubeconfig")
-
-    def control(self, command: str) -> None:
-        self.world.run(self.world.cluster, command, "--dir", self.directory)
+        self.kubeconfig = str(directory / "kubeconfig")
 
     def helm(self, *arguments: str) -> None:
         self.program(*arguments, "--namespace", SYSTEM, kubeconfig=self.kubeconfig)
@@ -217,12 +214,8 @@ def on_new_clusters(test: Callable[[Cluster], None]) -> Callable[[World], None]:
     """One for each Helm."""
     def on_each(world: World) -> None:
         for program in helms(world):
-            cluster = Cluster(program, world.dir / "empty")
-            cluster.control("up")
-            try:
-                test(cluster)
-            finally:
-                cluster.control("down")
+            with world.another_cluster(world.dir / "empty"):
+                test(Cluster(program, world.dir / "empty"))
     return thorough(on_each)
 
 
