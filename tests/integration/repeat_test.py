@@ -20,7 +20,7 @@ PLANS = [
 SUITE = """
 import pathlib, sys, types, runner
 here = pathlib.Path(__file__).parent
-world = types.SimpleNamespace(dir=here, up=list, down=list, new_dir=list, runs=0)
+world = types.SimpleNamespace(dir=here, first_dir=here, up=list, down=list, new_dir=list, runs=0)
 sys.exit(runner.main(here, "toy", lambda: world, "", worlds=2))
 """
 TESTS = """
