@@ -75,7 +75,7 @@ class Reader:
 @contextlib.contextmanager
 def reader(world: World, clone: Path) -> Iterator[Reader]:
     cluster = clone.parent / "readers-cluster"
-    with world.another_cluster(cluster, "--node"):
+    with world.another_cluster(cluster, "--node", timeout=600):
         busybox = str(clone.parent / "busybox.tar")
         world.make_image("busybox.tar", "--shell", "--name", BUSYBOX)
         world.run(world.cluster, "image", busybox, "--dir", str(cluster))

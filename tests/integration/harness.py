@@ -274,10 +274,10 @@ class World:
         shutil.rmtree(self.first_dir, ignore_errors=True)
 
     @contextlib.contextmanager
-    def another_cluster(self, folder, *flags):
+    def another_cluster(self, folder, *flags, timeout=60):
         """Starts an empty one in `folder`. It is taken down also if its start is interrupted."""
         try:
-            self.run(self.cluster, "up", *flags, "--dir", str(folder), timeout=600)
+            self.run(self.cluster, "up", *flags, "--dir", str(folder), timeout=timeout)
             yield
         finally:
             self.run(self.cluster, "down", "--dir", str(folder))
