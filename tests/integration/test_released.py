@@ -5,7 +5,7 @@ import contextlib
 import json
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from client import kondctl
@@ -19,6 +19,7 @@ from test_plugins import folder
 STORED = ROOT / "tests/integration/stored/f63b314.jsonl"
 PLURALS = {"Semaphore": "semaphores", "Permit": "permits", "Barrier": "barriers", "Arrival": "arrivals"}
 Object = dict[str, Any]
+Installation = tuple[Callable[[], Any], dict[str, Any]]  # what applies its manifests, and the options of its operator
 
 
 @contextlib.contextmanager
@@ -78,6 +79,11 @@ def goes_on(world: World, ns: str) -> None:
     assert "Failed" in kondctl(world, ns, "barrier", "wait", "late", expect=5).stderr
 
 
+def former_and_todays(world: World) -> tuple[Installation, Installation]:
+    release = Release(world)
+    return (release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}), (world.apply_manifests, {})
+
+
 def test_what_it_stored_opens_whole(world: World) -> None:
     with restored(world) as (ns, before), world.operator():
         is_whole(world, ns, before, "new")
@@ -86,9 +92,7 @@ def test_what_it_stored_opens_whole(world: World) -> None:
 
 @needs_release
 def test_what_it_stored_is_whole_before_an_upgrade_and_after_the_way_back(world: World) -> None:
-    release = Release(world)
-    former = release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}
-    todays = world.apply_manifests, {}
+    former, todays = former_and_todays(world)
     with restored(world) as (ns, before), crds_as_before(world):
         for sign, (apply, files) in {"first": former, "upgraded": todays, "last": former}.items():
             apply()
@@ -114,9 +118,9 @@ def series(operator: Operator) -> set[tuple[str, ...]]:
 
 @needs_release
 def test_its_metrics_have_the_same_names_and_labels(world: World) -> None:
-    release, seen = Release(world), []
+    seen = []
     with crds_as_before(world):
-        for apply, files in ((release.apply_manifests, {"program": release.konductor, "plugin_dir": release.plugins}), (world.apply_manifests, {})):
+        for apply, files in former_and_todays(world):
             apply()
             with restored(world) as (ns, _), world.operator(**files) as operator:
                 goes_on(world, ns)
