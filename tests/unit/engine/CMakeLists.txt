@@ -25,6 +25,7 @@ konductor_test(NAME unit_engine
     kind_machine_participants_test.cpp
     kind_machine_plan_test.cpp
     kind_machine_refusals_test.cpp
+    kind_machine_start_test.cpp
     kind_machine_upkeep_test.cpp
     next_step_test.cpp
     observed_view_property_test.cpp
