@@ -230,11 +230,11 @@ void JobMachine::take(const InFlight& about, const json& object, Now now) {
       notes.confirmed.insert(kube::text_at(object, "metadata.uid"));
       return view_.put_claim(about.kind, object);
     case Sent::removal: return view_.lose_claim(about.job, about.claim_uid);
-    case Sent::spend: return view_.put_job(object, *about.type);
+    case Sent::spend: return view_.put_job(object, *about.type, about.list);
     case Sent::job: {
       const auto job = parse_job(object, *about.type);
       if (job && job->key() != about.job) return view_.lose_job(about.job);
-      return view_.put_job(object, *about.type);
+      return view_.put_job(object, *about.type, about.list);
     }
     case Sent::members: {
       const auto* known = view_.find(about.job);
@@ -247,7 +247,7 @@ void JobMachine::take(const InFlight& about, const json& object, Now now) {
       if (!notes.pods_ended) notes.look_at_pods = now.mono + settings_.look_at_pods;
       return;
     case Sent::start: {
-      view_.put_job(object, *about.type);
+      view_.put_job(object, *about.type, about.list);
       const auto* known = view_.find(about.job);
       if (known != nullptr) tell(about.job, remark_on_start(known->claims), now);
       return;
@@ -297,6 +297,7 @@ void JobMachine::tell(const std::string& key, const runtime::PlanEvent& remark, 
 
 void JobMachine::send(InFlight about, kube::Request request) {
   if (about.what != Sent::event) notes_[about.job].busy = true;
+  if (about.type != nullptr) about.list = view_.list_number(*about.type);
   in_flight_.emplace(next_id_, std::move(about));
   out_.push_back({next_id_++, std::move(request)});
 }

@@ -83,6 +83,7 @@ class JobMachine {
     std::size_t kind = 0;                // of the claim
     std::string doing;                   // for messages
     const WorkloadType* type = nullptr;  // of the Job, if the answer is the Job
+    std::uint64_t list = 0;              // number of the newest list of that type when the request was sent
   };
   /// When to look at a Job, its creation time, and its key. Of Jobs that are due together, the oldest asks first.
   using Due = std::tuple<runtime::MonoTime, std::int64_t, std::string>;

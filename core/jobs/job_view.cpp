@@ -2,12 +2,10 @@
 
 #include "kube/json_fields.hpp"
 #include "kube/object_meta.hpp"
-#include "kube/resource_version.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <limits>
 #include <tuple>
 
 namespace konductor::jobs {
@@ -17,12 +15,6 @@ using nlohmann::json;
 using runtime::Mode;
 using runtime::ViewEvent;
 using Keys = std::vector<std::string>;
-
-/// Returns the version up to which a list is complete. An answer to a write may be newer than the list, and its object
-/// is then missing there.
-std::uint64_t version_of(const ViewEvent& list) {
-  return kube::parse_resource_version(list.resource_version).value_or(std::numeric_limits<std::uint64_t>::max());
-}
 
 }  // namespace
 
@@ -43,9 +35,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   if (marks.take(event)) {
     Keys gone;
     for (const auto& [key, known] : jobs_)
-      if (known.job && known.job->type == &workload && known.list < marks.number() &&
-          known.job->rv <= version_of(event))
-        gone.push_back(key);
+      if (known.job && known.job->type == &workload && marks.shows_gone(known.list, known.job->rv)) gone.push_back(key);
     for (const auto& key : gone) lose_job(key);
     return gone;
   }
@@ -64,8 +54,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     const auto needs = jobs::needs_of(*job, kinds_);
     if (needs.all.empty() && needs.remark.reason.empty()) return {};
   }
-  see(std::move(*job));
-  jobs_[key].list = marks.number();
+  see(std::move(*job), marks.number());
   return {key};
 }
 
@@ -76,7 +65,7 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
     Keys changed;
     for (auto& [key, known] : jobs_) {
       const auto lost = std::erase_if(known.claims, [&](const KeptClaim& claim) {
-        return claim.kind == &kinds_[kind] && claim.list < marks.number() && claim.claim.rv <= version_of(event);
+        return claim.kind == &kinds_[kind] && marks.shows_gone(claim.list, claim.claim.rv);
       });
       if (lost > 0) changed.push_back(key);
     }
@@ -120,10 +109,9 @@ std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
   return waiting;
 }
 
-void JobView::see(Job job) {
+void JobView::see(Job job, std::uint64_t list) {
   auto& known = jobs_[job.key()];
-  // A list that is under way may have passed this Job before anything led to it.
-  if (!known.job) known.list = job_marks_[static_cast<std::size_t>(job.type - workload_types().data())].number();
+  known.list = std::max(known.list, list);
   const bool is_old = known.job && known.job->rv > job.rv;
   if (!is_old && !known.is_gone) known.job = std::move(job);
 }
@@ -162,14 +150,24 @@ bool JobView::see_passage(std::size_t kind, const json& object) {
          before.allowed != now.allowed;
 }
 
-void JobView::put_job(const json& object, const WorkloadType& type) {
-  if (auto job = parse_job(object, type)) see(std::move(*job));
+std::uint64_t JobView::list_number(const WorkloadType& type) const {
+  return job_marks_[static_cast<std::size_t>(&type - workload_types().data())].number();
+}
+
+void JobView::put_job(const json& object, const WorkloadType& type, std::uint64_t list_when_asked) {
+  auto job = parse_job(object, type);
+  if (!job) return;
+  const auto* known = find(job->key());
+  const bool is_first_sight = known == nullptr || !known->job;
+  // The Job may have been deleted between the server's answer and the newer list. No watch would ever tell that.
+  if (is_first_sight && list_when_asked != list_number(type)) return;
+  see(std::move(*job), list_when_asked);
 }
 
 void JobView::put_claim(std::size_t kind, const json& object) {
   auto claim = parse_kept_claim(object, kinds_[kind]);
   // The view has every claim up to the last list, unless it is gone.
-  if (claim && claim->claim.rv > claim_marks_[kind].version()) see(std::move(*claim));
+  if (claim && !claim_marks_[kind].covers(claim->claim.rv)) see(std::move(*claim));
 }
 
 void JobView::lose_job(const std::string& key) {

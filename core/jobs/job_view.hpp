@@ -44,8 +44,8 @@ class JobView {
   std::vector<std::string> on_namespace(const runtime::ViewEvent& event);
 
   /// Takes the answer to a write or a GET. Does nothing if a newer state is known. An answer can come late, so it does
-  /// not keep what a list lacks.
-  void put_job(const nlohmann::json& object, const WorkloadType& type);
+  /// not keep what a newer list lacks. `list_when_asked` is list_number() at the time of the request.
+  void put_job(const nlohmann::json& object, const WorkloadType& type, std::uint64_t list_when_asked);
   void put_claim(std::size_t kind, const nlohmann::json& object);
   void lose_job(const std::string& key);
   void lose_claim(const std::string& job, const std::string& claim_uid);
@@ -54,6 +54,8 @@ class JobView {
 
   /// Returns the Job with this key, or null.
   [[nodiscard]] const KnownJob* find(const std::string& key) const;
+  /// Returns the number of the newest list of this type that has begun.
+  [[nodiscard]] std::uint64_t list_number(const WorkloadType& type) const;
   /// Returns what the Job waits for, with the state of those primitives.
   [[nodiscard]] Needs needs_of(const Job& job) const;
   /// Returns how many Jobs wait for the same primitive and are served before this claim. Other workloads can be, too.
@@ -84,7 +86,7 @@ class JobView {
   };
   using PassageKey = std::pair<std::size_t, kube::NamespacedName>;
 
-  void see(Job job);
+  void see(Job job, std::uint64_t list);
   void see(KeptClaim claim);
   bool see_passage(std::size_t kind, const nlohmann::json& object);
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;

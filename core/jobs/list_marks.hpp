@@ -5,6 +5,7 @@
 #include "kube/resource_version.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace konductor::jobs {
@@ -17,12 +18,12 @@ class ListMarks {
   bool take(const runtime::ViewEvent& event) {
     using Kind = runtime::ViewEvent::Kind;
     if (event.kind == Kind::begin) ++number_;
-    if (event.kind == Kind::synced) version_ = kube::parse_resource_version(event.resource_version).value_or(0);
     trouble_ = event.kind == Kind::failed ? event.message : "";
     // Without its CRD a type has no objects.
     const bool no_such_type = event.kind == Kind::failed && event.code == Errc::not_installed;
     if (no_such_type) ++number_;
     const bool complete = event.kind == Kind::synced || no_such_type;
+    if (complete) version_ = kube::parse_resource_version(event.resource_version);
     synced_ = synced_ || complete;
     return complete;
   }
@@ -33,14 +34,20 @@ class ListMarks {
   void do_without() { synced_ = true; }
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
-  /// Returns the resourceVersion of the last complete list. 0: there was none.
-  [[nodiscard]] std::uint64_t version() const { return version_; }
+  /// Returns whether the list that has just ended proves that an object is gone. `list` is the number that the object
+  /// has. An object from the answer to a write can be newer than the list, and is then missing there although it
+  /// exists.
+  [[nodiscard]] bool shows_gone(std::uint64_t list, std::uint64_t rv) const {
+    return list < number_ && (!version_ || rv <= *version_);
+  }
+  /// Returns whether the last complete list is at least as new as this resourceVersion.
+  [[nodiscard]] bool covers(std::uint64_t rv) const { return version_ && rv <= *version_; }
   /// Returns whether the view has been complete at least once.
   [[nodiscard]] bool synced() const { return synced_; }
 
  private:
   std::uint64_t number_ = 0;
-  std::uint64_t version_ = 0;
+  std::optional<std::uint64_t> version_;  // of the last complete list
   bool synced_ = false;
   std::string trouble_;
 };

@@ -1,11 +1,12 @@
 #include "tests/support/kind_bench.hpp"
 
+#include "tests/support/view_events.hpp"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 #include <utility>
 
 namespace konductor::test {
@@ -15,18 +16,6 @@ using runtime::Outgoing;
 using runtime::ViewEvent;
 
 namespace {
-
-std::string rv_of(const json& object) {
-  return object["metadata"]["resourceVersion"].get<std::string>();
-}
-
-ViewEvent event(ViewEvent::Kind kind, const json& object) {
-  return {kind, std::make_shared<const json>(object), rv_of(object), {}};
-}
-
-ViewEvent mark(ViewEvent::Kind kind, std::uint64_t rv = 0) {
-  return {kind, nullptr, rv == 0 ? std::string{} : std::to_string(rv), {}};
-}
 
 constexpr auto begin = ViewEvent::Kind::begin;
 constexpr auto apply = ViewEvent::Kind::apply;
@@ -45,11 +34,11 @@ KindBench::KindBench(runtime::KindDeclaration kind, runtime::KindSettings settin
 
 void KindBench::start(const Start& start) {
   machine.on_primitive(mark(begin), now);
-  for (const auto& object : start.widgets) machine.on_primitive(event(apply, object), now);
+  for (const auto& object : start.widgets) machine.on_primitive(event_about(apply, object), now);
   machine.on_primitive(mark(synced, start.rv), now);
   list_tickets(start.tickets, start.rv);
   machine.on_pod(mark(begin), now);
-  for (const auto& uid : start.pods) machine.on_pod(event(apply, pod(uid, 50)), now);
+  for (const auto& uid : start.pods) machine.on_pod(event_about(apply, pod(uid, 50)), now);
   machine.on_pod(mark(synced, start.rv), now);
   machine.on_namespace(mark(begin), now);
   for (const auto& name : start.namespaces) labels(name, json::object());
@@ -59,16 +48,16 @@ void KindBench::start(const Start& start) {
 
 void KindBench::list_tickets(const std::vector<json>& tickets, std::uint64_t rv) {
   machine.on_claim(mark(begin), now);
-  for (const auto& object : tickets) machine.on_claim(event(apply, object), now);
+  for (const auto& object : tickets) machine.on_claim(event_about(apply, object), now);
   machine.on_claim(mark(synced, rv), now);
 }
 
 void KindBench::ticket(const json& object) {
-  machine.on_claim(event(apply, object), now);
+  machine.on_claim(event_about(apply, object), now);
 }
 
 void KindBench::ticket_gone(const json& object, std::uint64_t rv) {
-  machine.on_claim(event(gone, patched(object, "{}", rv)), now);
+  machine.on_claim(event_about(gone, patched(object, "{}", rv)), now);
 }
 
 void KindBench::tickets_until(std::uint64_t rv) {
@@ -76,25 +65,25 @@ void KindBench::tickets_until(std::uint64_t rv) {
 }
 
 void KindBench::widget(const json& object) {
-  machine.on_primitive(event(apply, object), now);
+  machine.on_primitive(event_about(apply, object), now);
 }
 
 void KindBench::widget_gone(const json& object) {
-  machine.on_primitive(event(gone, object), now);
+  machine.on_primitive(event_about(gone, object), now);
 }
 
 void KindBench::pod_gone(const std::string& uid, std::uint64_t rv) {
-  machine.on_pod(event(gone, pod(uid, rv)), now);
+  machine.on_pod(event_about(gone, pod(uid, rv)), now);
 }
 
 void KindBench::labels(const std::string& ns, const json& all) {
   const json object = {{"metadata", {{"name", ns}, {"uid", ns}, {"resourceVersion", "60"}, {"labels", all}}}};
-  machine.on_namespace(event(apply, object), now);
+  machine.on_namespace(event_about(apply, object), now);
 }
 
 void KindBench::observed(const runtime::WatchTarget& target, const std::vector<json>& objects) {
   machine.on_observed(target, mark(begin), now);
-  for (const auto& object : objects) machine.on_observed(target, event(apply, object), now);
+  for (const auto& object : objects) machine.on_observed(target, event_about(apply, object), now);
   machine.on_observed(target, mark(synced, 1000), now);
 }
 
@@ -171,7 +160,7 @@ KindBench::Granted KindBench::grant(const json& widget, const json& ticket, std:
   const auto publication = only();
   EXPECT_EQ(news(publication), name + " Granted Granted");
   after.ticket = store(publication, ticket, rv + 1);
-  machine.on_claim(event(apply, after.ticket), now);
+  machine.on_claim(event_about(apply, after.ticket), now);
   return after;
 }
 

@@ -1,8 +1,9 @@
 #include "tests/unit/jobs/job_bench.hpp"
 
+#include "tests/support/view_events.hpp"
+
 #include <gtest/gtest.h>
 
-#include <memory>
 #include <utility>
 
 namespace konductor::test {
@@ -17,21 +18,11 @@ json texts(const Annotations& pairs) {
   return object;
 }
 
-ViewEvent event_about(ViewEvent::Kind kind, const json& object) {
-  ViewEvent event{.kind = kind, .object = {}, .resource_version = {}, .message = {}};
-  event.object = std::make_shared<const json>(object);
-  event.resource_version = object["metadata"]["resourceVersion"].get<std::string>();
-  return event;
-}
-
 template <typename Feed>
 void list(const std::vector<json>& objects, const Feed& feed) {
-  ViewEvent event{.kind = ViewEvent::Kind::begin, .object = {}, .resource_version = {}, .message = {}};
-  feed(event);
+  feed(mark(ViewEvent::Kind::begin));
   for (const auto& object : objects) feed(event_about(ViewEvent::Kind::apply, object));
-  event.kind = ViewEvent::Kind::synced;
-  event.resource_version = "100";
-  feed(event);
+  feed(mark(ViewEvent::Kind::synced, 100));
 }
 
 }  // namespace
@@ -76,7 +67,7 @@ JobBench::JobBench(std::vector<runtime::KindDeclaration> kinds) : machine(std::m
 
 void JobBench::start(const std::vector<json>& jobs, const std::vector<json>& tickets) {
   list(jobs, [this](const ViewEvent& event) { machine.on_job(event); });
-  ViewEvent missing{.kind = ViewEvent::Kind::failed, .object = {}, .resource_version = {}, .message = {}};
+  auto missing = mark(ViewEvent::Kind::failed);
   missing.code = Errc::not_installed;
   machine.on_job(missing, 1);
   list(tickets, [this](const ViewEvent& event) { machine.on_claim(0, event); });
@@ -108,9 +99,7 @@ void JobBench::widget(const json& object) {
 }
 
 void JobBench::widgets_listed() {
-  ViewEvent listed;
-  listed.kind = ViewEvent::Kind::synced;
-  machine.on_primitive(0, listed);
+  machine.on_primitive(0, mark(ViewEvent::Kind::synced));
 }
 
 void JobBench::name_space(const std::string& name, const Annotations& labels) {

@@ -1,4 +1,5 @@
 #include "jobs/job_machine.hpp"
+#include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -97,6 +98,25 @@ TEST(JobMachineEnd, finds_claims_of_jobs_that_were_deleted_while_it_was_away) {
   EXPECT_THAT(bench.work(), IsEmpty());
   bench.pass(1s);
   expect_release_after_the_pods(bench);
+}
+
+TEST(JobMachineEnd, asks_again_about_a_job_that_a_newer_list_lacks) {
+  using Kind = runtime::ViewEvent::Kind;
+  for (const bool is_between_pages : {false, true}) {
+    JobBench bench;
+    bench.start({}, {KeptTicket{.phase = "Granted"}.object()});
+    const auto first = bench.only();
+    bench.machine.on_job(mark(Kind::begin));
+    if (is_between_pages) bench.answer(first, running.object());
+    bench.machine.on_job(mark(Kind::synced, 400));
+    if (!is_between_pages) bench.answer(first, running.object());
+    const auto second = bench.only();
+    ASSERT_EQ(about(second), "GET jobs/nightly") << is_between_pages;
+    bench.refuse(second, 404, "NotFound");
+    EXPECT_THAT(bench.work(), IsEmpty());
+    bench.pass(1s);
+    expect_release_after_the_pods(bench);
+  }
 }
 
 // Somebody removes the label while the Job runs: it must not lose its place.
