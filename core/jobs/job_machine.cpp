@@ -25,6 +25,13 @@ std::string verb_on_claim(const char* verb, const runtime::KindDeclaration& kind
   return std::string(verb) + " " + kube::to_string(kind.claim_resource()) + " " + claim;
 }
 
+Error no_longer_ours(const std::string& doing) {
+  return {Errc::invalid,
+          doing + ": the stored claim no longer says which Job it is for; restore its label " + job_uid_label +
+              " and its annotation " + job_name_annotation,
+          0};
+}
+
 /// Returns how long ago this program showed that it takes care of the claim. The time is by the server's clock, so that
 /// another replica can go on.
 runtime::Duration unrenewed_for(const KeptClaim& kept, Now now) {
@@ -211,11 +218,14 @@ void JobMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answe
   }
   auto& notes = notes_[about.job];
   notes.busy = false;
-  if (object) {
+  const bool wrote_claim = about.what == Sent::claim || about.what == Sent::renewal;
+  if (!object) {
+    fail(about, object.error(), now);
+  } else if (wrote_claim && !parse_kept_claim(*object, view_.kinds()[about.kind])) {
+    fail(about, no_longer_ours(about.doing), now);  // the view cannot take it, and would ask for the same write at once
+  } else {
     notes.retry = {};
     take(about, *object, now);
-  } else {
-    fail(about, object.error(), now);
   }
   schedule(about.job, MonoTime::min());
 }
@@ -258,9 +268,8 @@ void JobMachine::take(const InFlight& about, const json& object, Now now) {
 
 void JobMachine::fail(const InFlight& about, const Error& error, Now now) {
   auto& retry = notes_[about.job].retry;
-  // If the type itself is gone, so are its objects.
   if (about.what == Sent::job && about.type->is_optional && error.code == Errc::not_installed)
-    return view_.lose_job(about.job);
+    return view_.miss_job(about.job);
   if (error.code == Errc::not_found) {
     if (!about.claim_uid.empty()) return view_.lose_claim(about.job, about.claim_uid);
     if (about.what != Sent::claim) return view_.lose_job(about.job);

@@ -28,9 +28,9 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   const auto& workload = workload_types()[type];
   auto& marks = job_marks_[type];
   if (event.kind == ViewEvent::Kind::failed) {
-    // This does not show that the Jobs are gone. Those of other types need not wait for them.
-    if (workload.is_optional) marks.do_without();
-    return {};
+    if (!workload.is_optional) return {};
+    marks.do_without();  // Jobs of other types need not wait for these
+    return event.code == Errc::not_installed ? doubt_jobs(workload) : Keys{};
   }
   if (marks.take(event)) {
     Keys gone;
@@ -109,8 +109,21 @@ std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
   return waiting;
 }
 
+/// Drops what is known of the Jobs of a type that is no longer served, so that each is asked for. The watch may have
+/// missed their deletion.
+std::vector<std::string> JobView::doubt_jobs(const WorkloadType& type) {
+  Keys doubted;
+  for (auto& [key, known] : jobs_) {
+    if (!known.job || known.job->type != &type) continue;
+    known.job.reset();
+    doubted.push_back(key);
+  }
+  return doubted;
+}
+
 void JobView::see(Job job, std::uint64_t list) {
   auto& known = jobs_[job.key()];
+  if (std::exchange(known.may_return, false)) known.is_gone = false;
   known.list = std::max(known.list, list);
   const bool is_old = known.job && known.job->rv > job.rv;
   if (!is_old && !known.is_gone) known.job = std::move(job);
@@ -175,6 +188,15 @@ void JobView::lose_job(const std::string& key) {
   if (known == jobs_.end()) return;
   known->second.job.reset();
   known->second.is_gone = true;
+  known->second.may_return = false;
+}
+
+void JobView::miss_job(const std::string& key) {
+  const auto known = jobs_.find(key);
+  // A watch may have told more since the request.
+  if (known == jobs_.end() || known->second.job || known->second.is_gone) return;
+  known->second.is_gone = true;
+  known->second.may_return = true;
 }
 
 void JobView::lose_claim(const std::string& job, const std::string& claim_uid) {

@@ -22,6 +22,7 @@ namespace konductor::jobs {
 struct KnownJob {
   std::optional<Job> job;
   bool is_gone = false;           // it no longer exists. If this is false and `job` is absent, nobody has looked yet
+  bool may_return = false;        // it only counts as gone because its type is not served
   std::uint64_t list = 0;         // number of the list or watch that showed the Job last
   std::vector<KeptClaim> claims;  // in the order in which they are asked
   std::set<std::string> lost;     // UIDs of claims that are gone. An answer that comes late may still show them
@@ -48,6 +49,8 @@ class JobView {
   void put_job(const nlohmann::json& object, const WorkloadType& type, std::uint64_t list_when_asked);
   void put_claim(std::size_t kind, const nlohmann::json& object);
   void lose_job(const std::string& key);
+  /// Takes the answer that the server does not have the Job's type. The Job counts as gone until a watch shows it.
+  void miss_job(const std::string& key);
   void lose_claim(const std::string& job, const std::string& claim_uid);
   /// Drops a Job that has no claims and waits for nothing.
   void forget(const std::string& key) { jobs_.erase(key); }
@@ -86,6 +89,7 @@ class JobView {
   };
   using PassageKey = std::pair<std::size_t, kube::NamespacedName>;
 
+  std::vector<std::string> doubt_jobs(const WorkloadType& type);
   void see(Job job, std::uint64_t list);
   void see(KeptClaim claim);
   bool see_passage(std::size_t kind, const nlohmann::json& object);

@@ -67,9 +67,7 @@ JobBench::JobBench(std::vector<runtime::KindDeclaration> kinds) : machine(std::m
 
 void JobBench::start(const std::vector<json>& jobs, const std::vector<json>& tickets) {
   list(jobs, [this](const ViewEvent& event) { machine.on_job(event); });
-  auto missing = mark(ViewEvent::Kind::failed);
-  missing.code = Errc::not_installed;
-  machine.on_job(missing, 1);
+  jobsets_missing();
   list(tickets, [this](const ViewEvent& event) { machine.on_claim(0, event); });
   machine.lead(true);
 }
@@ -84,6 +82,12 @@ void JobBench::job_gone(const json& object) {
 
 void JobBench::jobset(const json& object) {
   machine.on_job(event_about(ViewEvent::Kind::apply, object), 1);
+}
+
+void JobBench::jobsets_missing() {
+  auto missing = mark(ViewEvent::Kind::failed);
+  missing.code = Errc::not_installed;
+  machine.on_job(missing, 1);
 }
 
 void JobBench::ticket(const json& object) {

@@ -57,6 +57,8 @@ class JobBench {
   void job(const nlohmann::json& object);
   void job_gone(const nlohmann::json& object);
   void jobset(const nlohmann::json& object);
+  /// The list of JobSets fails, because the server does not have that type.
+  void jobsets_missing();
   void ticket(const nlohmann::json& object);
   void ticket_gone(const nlohmann::json& object);
   void widget(const nlohmann::json& object);

@@ -165,6 +165,20 @@ TEST(JobMachine, renews_its_claims_every_five_minutes) {
   EXPECT_EQ(body(renewal)["spec"]["renewTime"], "1970-01-01T00:55:00.000000Z");
 }
 
+TEST(JobMachine, pauses_and_tells_if_a_claim_no_longer_names_its_job) {
+  JobBench bench;
+  const JobObject runs{.suspended = false, .annotations = {{"sync.konductor.io/started", "t1"}}};
+  auto ticket = KeptTicket{.phase = "Granted"}.object();
+  bench.start({runs.object()}, {ticket});
+  bench.pass(5min);
+  const auto renewal = bench.only();
+  ticket["metadata"].erase("annotations");
+  bench.answer(renewal, patched(ticket, renewal.request.body, 301));
+  EXPECT_THAT(bench.work(), IsEmpty());
+  EXPECT_EQ(bench.machine.wake_at(), bench.now.mono + 30s);
+  EXPECT_THAT(bench.events, ElementsAre(testing::HasSubstr("annotation sync.konductor.io/job-name")));
+}
+
 TEST(JobMachine, shows_each_reason_to_wait_once) {
   JobBench bench;
   auto ticket = KeptTicket{.phase = "Pending", .reason = "LimitReached", .message = "not its turn"};

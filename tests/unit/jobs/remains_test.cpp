@@ -87,5 +87,40 @@ TEST(JobMachineJobSet, keeps_the_claim_until_its_jobs_and_their_pods_have_ended)
   EXPECT_EQ(about(bench.only()), "DELETE tickets/nightly-w-j1");
 }
 
+const JobObject running_jobset{.suspended = false, .annotations = {{jobs::started_annotation, "t1"}}};
+
+void answer_that_there_is_no_such_type(JobBench& bench, const jobs::Outgoing& question) {
+  EXPECT_EQ(about(question), "GET jobsets/nightly");
+  bench.machine.on_answer(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},
+                          bench.now);
+}
+
+TEST(JobMachineJobSet, keeps_the_claim_if_the_type_was_missing_only_for_a_while) {
+  for (const bool answer_is_late : {false, true}) {
+    JobBench bench;
+    bench.start({}, {ticket_of_jobset("Granted")});
+    const auto question = bench.only();
+    if (answer_is_late) bench.jobset(running_jobset.object());
+    answer_that_there_is_no_such_type(bench, question);
+    EXPECT_THAT(bench.work(), IsEmpty());
+    if (!answer_is_late) bench.jobset(running_jobset.object());
+    bench.pass(1min);
+    EXPECT_THAT(bench.work(), IsEmpty()) << answer_is_late;
+  }
+}
+
+TEST(JobMachineJobSet, ends_with_its_type_although_the_watch_missed_its_deletion) {
+  JobBench bench;
+  bench.start({}, {ticket_of_jobset("Granted")});
+  bench.jobset(running_jobset.object());
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.jobsets_missing();
+  answer_that_there_is_no_such_type(bench, bench.only());
+  bench.jobsets_missing();
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.pass(1s);
+  EXPECT_EQ(about(bench.only()), "GET jobs") << "the claim is kept until these and their Pods have ended";
+}
+
 }  // namespace
 }  // namespace konductor::test
