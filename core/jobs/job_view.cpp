@@ -32,13 +32,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     marks.do_without();  // Jobs of other types need not wait for these
     return event.code == Errc::not_installed ? doubt_jobs(workload) : Keys{};
   }
-  if (marks.take(event)) {
-    Keys gone;
-    for (const auto& [key, known] : jobs_)
-      if (known.job && known.job->type == &workload && marks.shows_gone(known.list, known.job->rv)) gone.push_back(key);
-    for (const auto& key : gone) lose_job(key);
-    return gone;
-  }
+  if (marks.take(event)) return lose_unlisted_jobs(workload, marks);
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
   auto job = parse_job(*event.object, workload);
   if (!job) return {};
@@ -107,6 +101,14 @@ std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
   Keys waiting = waiting_jobs();
   std::erase_if(waiting, [&](const std::string& key) { return !changed.contains(key.substr(0, key.find('/'))); });
   return waiting;
+}
+
+std::vector<std::string> JobView::lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks) {
+  Keys gone;
+  for (const auto& [key, known] : jobs_)
+    if (known.job && known.job->type == &type && marks.shows_gone(known.list, known.job->rv)) gone.push_back(key);
+  for (const auto& key : gone) lose_job(key);
+  return gone;
 }
 
 /// Drops what is known of the Jobs of a type that is no longer served, so that each is asked for. The watch may have

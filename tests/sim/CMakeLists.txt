@@ -48,7 +48,8 @@ target_link_libraries(sim_soak PRIVATE konductor_sim_soak konductor_warnings)
 
 konductor_test(NAME sim_oracle LABEL sim SOURCES oracle_test.cpp round_oracle_test.cpp LINK konductor_sim_world)
 konductor_test(NAME sim_stories LABEL sim SOURCES first_claims_test.cpp gathering_test.cpp binding_test.cpp rounds_test.cpp shrink_test.cpp
-  ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp LINK konductor_sim_kinds)
+  ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
+  ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp LINK konductor_sim_kinds)
 konductor_test(NAME sim_jobs LABEL sim SOURCES jobs_away_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
   LINK konductor_sim_model konductor::engine konductor::jobs)
 # Nothing here that includes all of the JSON library: what it brings along unoptimised would be linked in place of ours.

@@ -2,6 +2,7 @@ konductor_test(NAME unit_engine
   SOURCES
     ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp
     binding_test.cpp
     breaches_test.cpp
     claim_index_test.cpp
