@@ -28,9 +28,10 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   const auto& workload = workload_types()[type];
   auto& marks = job_marks_[type];
   if (event.kind == ViewEvent::Kind::failed) {
-    if (!workload.is_optional) return {};
-    marks.do_without();  // Jobs of other types need not wait for these
-    return event.code == Errc::not_installed ? doubt_jobs(workload) : Keys{};
+    // This does not show that the Jobs are gone: a type that is not served can come back, and its Jobs would then run
+    // without their claims. Jobs of other types need not wait for them.
+    if (workload.is_optional) marks.do_without();
+    return {};
   }
   if (marks.take(event)) return lose_unlisted_jobs(workload, marks);
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
@@ -109,18 +110,6 @@ std::vector<std::string> JobView::lose_unlisted_jobs(const WorkloadType& type, c
     if (known.job && known.job->type == &type && marks.shows_gone(known.list, known.job->rv)) gone.push_back(key);
   for (const auto& key : gone) lose_job(key);
   return gone;
-}
-
-/// Drops what is known of the Jobs of a type that is no longer served, so that each is asked for. The watch may have
-/// missed their deletion.
-std::vector<std::string> JobView::doubt_jobs(const WorkloadType& type) {
-  Keys doubted;
-  for (auto& [key, known] : jobs_) {
-    if (!known.job || known.job->type != &type) continue;
-    known.job.reset();
-    doubted.push_back(key);
-  }
-  return doubted;
 }
 
 void JobView::see(Job job, std::uint64_t list) {

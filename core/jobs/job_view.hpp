@@ -90,7 +90,6 @@ class JobView {
   using PassageKey = std::pair<std::size_t, kube::NamespacedName>;
 
   std::vector<std::string> lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks);
-  std::vector<std::string> doubt_jobs(const WorkloadType& type);
   void see(Job job, std::uint64_t list);
   void see(KeptClaim claim);
   bool see_passage(std::size_t kind, const nlohmann::json& object);

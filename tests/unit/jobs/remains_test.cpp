@@ -109,17 +109,15 @@ TEST(JobMachineJobSet, keeps_the_claim_if_the_type_was_missing_only_for_a_while)
   }
 }
 
-TEST(JobMachineJobSet, ends_with_its_type_although_the_watch_missed_its_deletion) {
+TEST(JobMachineJobSet, that_runs_keeps_its_claim_while_its_type_is_not_served) {
   JobBench bench;
   bench.start({}, {ticket_of_jobset("Granted")});
   bench.jobset(running_jobset.object());
   EXPECT_THAT(bench.work(), IsEmpty());
   bench.jobsets_missing();
-  answer_that_there_is_no_such_type(bench, bench.only());
-  bench.jobsets_missing();
   EXPECT_THAT(bench.work(), IsEmpty());
-  bench.pass(1s);
-  EXPECT_EQ(about(bench.only()), "GET jobs") << "the claim is kept until these and their Pods have ended";
+  bench.pass(1min);
+  EXPECT_THAT(bench.work(), IsEmpty());
 }
 
 }  // namespace
