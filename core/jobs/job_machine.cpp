@@ -25,9 +25,9 @@ std::string verb_on_claim(const char* verb, const runtime::KindDeclaration& kind
   return std::string(verb) + " " + kube::to_string(kind.claim_resource()) + " " + claim;
 }
 
-Error no_longer_ours(const std::string& doing) {
+Error claim_names_no_job(const std::string& doing) {
   return {Errc::invalid,
-          doing + ": the stored claim no longer says which Job it is for; restore its label " + job_uid_label +
+          doing + ": the stored claim does not name its Job; restore its label " + job_uid_label +
               " and its annotation " + job_name_annotation,
           0};
 }
@@ -218,14 +218,11 @@ void JobMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answe
   }
   auto& notes = notes_[about.job];
   notes.busy = false;
-  const bool wrote_claim = about.what == Sent::claim || about.what == Sent::renewal;
-  if (!object) {
-    fail(about, object.error(), now);
-  } else if (wrote_claim && !parse_kept_claim(*object, view_.kinds()[about.kind])) {
-    fail(about, no_longer_ours(about.doing), now);  // the view cannot take it, and would ask for the same write at once
-  } else {
+  if (object) {
     notes.retry = {};
     take(about, *object, now);
+  } else {
+    fail(about, object.error(), now);
   }
   schedule(about.job, MonoTime::min());
 }
@@ -234,11 +231,15 @@ void JobMachine::take(const InFlight& about, const json& object, Now now) {
   auto& notes = notes_[about.job];
   switch (about.what) {
     case Sent::claim:
-    case Sent::renewal: return view_.put_claim(about.kind, object);
+    case Sent::renewal:
+      // Without a pause, the unchanged view would ask for the same write at once.
+      if (!view_.put_claim(about.kind, object)) fail(about, claim_names_no_job(about.doing), now);
+      return;
     case Sent::confirmation:
       if (kube::text_at(object, "metadata.uid") != about.claim_uid) view_.lose_claim(about.job, about.claim_uid);
       notes.confirmed.insert(kube::text_at(object, "metadata.uid"));
-      return view_.put_claim(about.kind, object);
+      view_.put_claim(about.kind, object);
+      return;
     case Sent::removal: return view_.lose_claim(about.job, about.claim_uid);
     case Sent::spend: return view_.put_job(object, *about.type, about.list);
     case Sent::job: {

@@ -168,10 +168,12 @@ void JobView::put_job(const json& object, const WorkloadType& type, std::uint64_
   see(std::move(*job), list_when_asked);
 }
 
-void JobView::put_claim(std::size_t kind, const json& object) {
+bool JobView::put_claim(std::size_t kind, const json& object) {
   auto claim = parse_kept_claim(object, kinds_[kind]);
+  if (!claim) return false;
   // The view has every claim up to the last list, unless it is gone.
-  if (claim && !claim_marks_[kind].covers(claim->claim.rv)) see(std::move(*claim));
+  if (!claim_marks_[kind].covers(claim->claim.rv)) see(std::move(*claim));
+  return true;
 }
 
 void JobView::lose_job(const std::string& key) {

@@ -47,7 +47,8 @@ class JobView {
   /// Takes the answer to a write or a GET. Does nothing if a newer state is known. An answer can come late, so it does
   /// not keep what a newer list lacks. `list_when_asked` is list_number() at the time of the request.
   void put_job(const nlohmann::json& object, const WorkloadType& type, std::uint64_t list_when_asked);
-  void put_claim(std::size_t kind, const nlohmann::json& object);
+  /// Like put_job(). Returns false if the object is not a claim that this program made.
+  bool put_claim(std::size_t kind, const nlohmann::json& object);
   void lose_job(const std::string& key);
   /// Takes the answer that the server does not have the Job's type. The Job counts as gone until a watch shows it.
   void miss_job(const std::string& key);

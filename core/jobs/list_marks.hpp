@@ -38,7 +38,7 @@ class ListMarks {
   /// has. An object from the answer to a write can be newer than the list, and is then missing there although it
   /// exists.
   [[nodiscard]] bool shows_gone(std::uint64_t list, std::uint64_t rv) const {
-    return list < number_ && (!version_ || rv <= *version_);
+    return list < number_ && (!version_ || covers(rv));
   }
   /// Returns whether the last complete list is at least as new as this resourceVersion.
   [[nodiscard]] bool covers(std::uint64_t rv) const { return version_ && rv <= *version_; }

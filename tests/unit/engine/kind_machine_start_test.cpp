@@ -1,4 +1,5 @@
 #include "tests/support/kind_bench.hpp"
+#include "tests/support/view_events.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -75,10 +76,10 @@ TEST(KindMachineView, that_catches_up_needs_no_list) {
 TEST(KindMachineView, is_not_complete_because_of_a_malformed_claim_in_an_unfinished_list) {
   KindBench bench;
   bench.start({.widgets = {Widget{.rv = 200, .status = ledger(100009, "150")}.object()}});
-  bench.machine.on_claim({runtime::ViewEvent::Kind::begin, nullptr, {}, {}}, bench.now);
+  bench.machine.on_claim(mark(runtime::ViewEvent::Kind::begin), bench.now);
   bench.ticket(Ticket{.name = "bad", .rv = 160, .widget = ""}.object());
   bench.ticket(Ticket{}.object());
-  bench.machine.on_claim({runtime::ViewEvent::Kind::synced, nullptr, "140", {}}, bench.now);
+  bench.machine.on_claim(mark(runtime::ViewEvent::Kind::synced, 140), bench.now);
   EXPECT_THAT(bench.work_within(milliseconds{50}), IsEmpty());
 }
 
@@ -95,13 +96,13 @@ TEST(KindMachineView, of_half_a_list_decides_nothing) {
   using Kind = runtime::ViewEvent::Kind;
   KindBench bench;
   settle(bench);
-  bench.machine.on_claim({Kind::begin, nullptr, {}, {}}, bench.now);
+  bench.machine.on_claim(mark(Kind::begin), bench.now);
   bench.ticket(Ticket{.rv = 120}.object());
   EXPECT_THAT(bench.work_within(seconds{1}), IsEmpty());
   EXPECT_FALSE(bench.machine.wake_at()) << "it would spin";
-  // Who holds the one place comes later in the list: lists are in the order of names.
+  // Lists are sorted by name, so the holder of the only unit comes after the waiting ticket.
   bench.ticket(Ticket{.name = "b", .rv = 115, .status = granted(9)}.object());
-  bench.machine.on_claim({Kind::synced, nullptr, "130", {}}, bench.now);
+  bench.machine.on_claim(mark(Kind::synced, 130), bench.now);
   bench.pass(seconds{1});  // a claim that has just come is not told yet that it waits
   const auto sent = bench.work();
   ASSERT_THAT(about(sent), ElementsAre("PATCH widgets/w/status", "PATCH tickets/a/status"));
@@ -114,11 +115,11 @@ TEST(KindMachineView, of_half_a_list_of_primitives_decides_nothing) {
   using Kind = runtime::ViewEvent::Kind;
   KindBench bench;
   const auto w = settle(bench);
-  bench.machine.on_primitive({Kind::begin, nullptr, {}, {}}, bench.now);
+  bench.machine.on_primitive(mark(Kind::begin), bench.now);
   bench.ticket(Ticket{.rv = 120}.object());
   EXPECT_THAT(bench.work_within(seconds{1}), IsEmpty());
   bench.widget(w);
-  bench.machine.on_primitive({Kind::synced, nullptr, "130", {}}, bench.now);
+  bench.machine.on_primitive(mark(Kind::synced, 130), bench.now);
   EXPECT_THAT(pending_of(bench.only()), ElementsAre("ns/a"));
 }
 
