@@ -130,14 +130,15 @@ def test_what_does_not_exist_and_what_is_not_allowed_get_the_same_answer_at_the_
             seconds = (ended - datetime.fromisoformat(there()["metadata"]["creationTimestamp"])).total_seconds()
             return (said["reason"], said["message"].replace(full, "IT")), seconds
 
-        for kind, spec, least, most in (("hasty", {"wait": False}, 0, 5), ("patient", {}, 29, 40)):
+        for kind, spec, due, most in (("hasty", {"wait": False}, 0, 5), ("patient", {}, 30, 40)):
             for case, full in names.items():
                 ns, _, name = full.partition("/")
                 world.api.create(team.near, "permits", permit(f"{kind}-{case}", name, namespace=ns, **spec))
             found = [answer(f"{kind}-{case}", full) for case, full in names.items()]
             assert len({said for said, _ in found}) == 1 and found[0][0][0] == "NotAvailable", found
             took = [seconds for _, seconds in found]
-            assert least <= min(took) and max(took) < most and max(took) - min(took) < 3, found
+            # The operator knows the server's clock to a second, so endedAt can even be before creationTimestamp.
+            assert due - 1 <= min(took) and max(took) < most and max(took) - min(took) < 3, found
         assert granted(world, *team.all) == []
 
 
