@@ -7,6 +7,7 @@ import signal
 
 from harness import BUILD, Operator, wait_for
 from kinds import permit, phase, semaphore
+from runner import alone
 from test_refusals import ready
 
 ZOO = {"wrong-major": "is of plugin ABI 7, expected draft 1",
@@ -218,9 +219,7 @@ def quarantined(world, bad, words, whole_kind=False):
         assert phase(world.api.get(ns, "switches", "l")) in ("", "Pending"), "nothing is granted"
         assert world.api.get(ns, "lamps", "l")["status"].get("ledger", {}).get("pending", []) == []
         done = kondctl(world, "status", "lamp", "l", "-n", ns, plugin_dir=path)
-        # The slow plugin uses 1.5 s of processor time. On a busy machine that lasts longer than kondctl waits for a decision.
-        gave_up = bad == "slow" and done.returncode == 1 and f"/slow.so hangs: it has been deciding on Lamp {ns}/l for 5 s" in done.stderr
-        assert "PluginQuarantined" in done.stdout or gave_up, done
+        assert "PluginQuarantined" in done.stdout, done
         assert operator.probe("/readyz")[0] == 200 and operator.probe("/healthz")[0] == 200
 
 
@@ -232,7 +231,9 @@ def test_a_plugin_that_keeps_garbage_is_quarantined(world):
     quarantined(world, "garbage", "state is not JSON: it is not UTF-8 text")
 
 
+@alone
 def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
+    """The plugin uses 1.5 s of processor time, and kondctl waits 5 s for a decision: it needs a third of a core."""
     quarantined(world, "slow", "took 1.", whole_kind=True)
 
 
