@@ -11,6 +11,7 @@
 #include "engine/kind_machine.hpp"
 #include "host/plugin_registry.hpp"
 #include "io/clock.hpp"
+#include "tests/support/view_events.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,7 +21,6 @@
 #include <cstdlib>
 #include <malloc.h>
 #include <map>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +30,7 @@ namespace {
 using namespace konductor;
 using nlohmann::json;
 using runtime::ViewEvent;
+using test::event_about;
 
 struct Scene {
   int holders;
@@ -52,7 +53,7 @@ class Table {
     primitive_["spec"] = {{"permits", scene.holders}};
     primitive_["status"] = {{"ledger", {{"lastToken", 100000}, {"seen", "101"}, {"pending", json::array()}}}};
     machine_.on_primitive(mark(ViewEvent::Kind::begin), now_);
-    machine_.on_primitive(event(ViewEvent::Kind::apply, primitive_), now_);
+    machine_.on_primitive(event_about(ViewEvent::Kind::apply, primitive_), now_);
     machine_.on_primitive(mark(ViewEvent::Kind::synced), now_);
     machine_.on_pod(mark(ViewEvent::Kind::begin), now_);
     machine_.on_pod(mark(ViewEvent::Kind::synced), now_);
@@ -74,15 +75,15 @@ class Table {
     double handoff = 0;
   };
 
-  /// A waiter comes, a holder goes.
+  /// A waiter comes, and the oldest holder goes. After the first holders, that is a former waiter.
   Times handoff(const Scene& scene, int round) {
     spent_us_ = 0;
     come(waiter(scene.waiting + round, false));
     settle();
     pass(std::chrono::seconds{1});
-    json gone = holder(round);
+    json gone = round < scene.holders ? holder(round) : written_.at(waiter_name(round - scene.holders));
     gone["metadata"]["resourceVersion"] = std::to_string(++rv_);
-    const auto leaves = event(ViewEvent::Kind::remove, gone);
+    const auto leaves = event_about(ViewEvent::Kind::remove, gone);
     Times times;
     std::vector<runtime::Outgoing> sent;
     times.to_record = timed([&] {
@@ -136,6 +137,8 @@ class Table {
     return prefix + std::string(8 - digits.size(), '0') + digits;
   }
 
+  static std::string waiter_name(int number) { return numbered("api-quota-w", number); }
+
   json claim(const std::string& name) {
     json object = meta(name, ++rv_);
     object["metadata"]["creationTimestamp"] = "2026-01-02T00:00:00Z";
@@ -155,7 +158,7 @@ class Table {
   }
 
   json waiter(int number, bool knows_why) {
-    json object = claim(numbered("api-quota-w", number));
+    json object = claim(waiter_name(number));
     if (knows_why) {
       object["status"] = {{"phase", "Pending"},
                           {"conditions", {{{"type", "Granted"}, {"status", "False"}, {"reason", "Waiting"}}}}};
@@ -164,15 +167,11 @@ class Table {
   }
 
   void come(const json& object) {
-    const auto comes = event(ViewEvent::Kind::apply, object);
+    const auto comes = event_about(ViewEvent::Kind::apply, object);
     timed([&] { machine_.on_claim(comes, now_); });
   }
 
-  static ViewEvent event(ViewEvent::Kind kind, const json& object) {
-    return {kind, std::make_shared<const json>(object), object["metadata"]["resourceVersion"].get<std::string>(), {}};
-  }
-
-  ViewEvent mark(ViewEvent::Kind kind) { return {kind, nullptr, std::to_string(++rv_), {}}; }
+  ViewEvent mark(ViewEvent::Kind kind) { return test::mark(kind, ++rv_); }
 
   void pass(runtime::Duration time) {
     now_.server += time;
