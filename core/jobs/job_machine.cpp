@@ -55,6 +55,15 @@ std::string place_in_line(const JobView& view, const KnownJob& known) {
 JobMachine::JobMachine(std::vector<runtime::KindDeclaration> kinds, const JobSettings& settings)
     : settings_(settings), view_(std::move(kinds)) {}
 
+void JobMachine::on_claim(std::size_t kind, const runtime::ViewEvent& event) {
+  wake(view_.on_claim(kind, event));
+  const auto& declared = view_.kinds()[kind];
+  if (event.kind != runtime::ViewEvent::Kind::apply || !is_stranded(*event.object, declared)) return;
+  const auto key =
+      kube::text_at(*event.object, "metadata.namespace") + "/" + kube::text_at(*event.object, "metadata.name");
+  log_.push_back({.is_warning = true, .text = claim_names_no_job(verb_on_claim("watch", declared, key)).detail});
+}
+
 void JobMachine::lead(bool leading) {
   if (leading && !leading_)
     for (const auto& [key, known] : view_.jobs()) schedule(key, MonoTime::min());
@@ -237,8 +246,8 @@ void JobMachine::take(const InFlight& about, const json& object, Now now) {
       return;
     case Sent::confirmation:
       if (kube::text_at(object, "metadata.uid") != about.claim_uid) view_.lose_claim(about.job, about.claim_uid);
+      if (!view_.put_claim(about.kind, object)) return fail(about, claim_names_no_job(about.doing), now);
       notes.confirmed.insert(kube::text_at(object, "metadata.uid"));
-      view_.put_claim(about.kind, object);
       return;
     case Sent::removal: return view_.lose_claim(about.job, about.claim_uid);
     case Sent::spend: return view_.put_job(object, *about.type, about.list);

@@ -58,7 +58,7 @@ class JobMachine {
 
   // Events of the watches. `kind` is an index of view().kinds(), and `type` one of workload_types().
   void on_job(const runtime::ViewEvent& event, std::size_t type = 0) { wake(view_.on_job(event, type)); }
-  void on_claim(std::size_t kind, const runtime::ViewEvent& event) { wake(view_.on_claim(kind, event)); }
+  void on_claim(std::size_t kind, const runtime::ViewEvent& event);
   void on_primitive(std::size_t kind, const runtime::ViewEvent& event) { wake(view_.on_primitive(kind, event)); }
   void on_namespace(const runtime::ViewEvent& event) { wake(view_.on_namespace(event)); }
   void on_answer(std::uint64_t id, const Result<kube::Response>& answer, runtime::Now now);

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <limits>
 #include <tuple>
 
 namespace konductor::jobs {
@@ -72,7 +73,8 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
   if (!claim) return {};
   const std::string key = claim->job_key();
   if (event.kind == ViewEvent::Kind::remove) {
-    lose_claim(key, claim->claim.uid);
+    // The watch selects by a label. A claim that has only lost its label can return.
+    lose_claim_up_to(key, claim->claim.uid, claim->claim.rv);
   } else {
     claim->list = marks.number();
     see(std::move(*claim));
@@ -122,7 +124,8 @@ void JobView::see(Job job, std::uint64_t list) {
 
 void JobView::see(KeptClaim claim) {
   auto& job = jobs_[claim.job_key()];
-  if (job.lost.contains(claim.claim.uid)) return;
+  const auto lost = job.lost.find(claim.claim.uid);
+  if (lost != job.lost.end() && claim.claim.rv <= lost->second) return;
   auto& claims = job.claims;
   const auto known = std::ranges::find_if(
       claims, [&claim](const KeptClaim& one) { return one.kind == claim.kind && one.claim.name == claim.claim.name; });
@@ -193,9 +196,14 @@ void JobView::miss_job(const std::string& key) {
 }
 
 void JobView::lose_claim(const std::string& job, const std::string& claim_uid) {
+  lose_claim_up_to(job, claim_uid, std::numeric_limits<std::uint64_t>::max());
+}
+
+void JobView::lose_claim_up_to(const std::string& job, const std::string& claim_uid, std::uint64_t rv) {
   const auto known = jobs_.find(job);
   if (known == jobs_.end()) return;
-  known->second.lost.insert(claim_uid);
+  auto& past = known->second.lost[claim_uid];
+  past = std::max(past, rv);
   std::erase_if(known->second.claims, [&claim_uid](const KeptClaim& one) { return one.claim.uid == claim_uid; });
 }
 

@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,7 +24,8 @@ struct KnownJob {
   bool may_return = false;        // it only counts as gone because its type is not served
   std::uint64_t list = 0;         // number of the list or watch that showed the Job last
   std::vector<KeptClaim> claims;  // in the order in which they are asked
-  std::set<std::string> lost;     // UIDs of claims that are gone. An answer that comes late may still show them
+  /// By the UID of a claim: its states up to this resourceVersion are past. A late answer or watch may still show them.
+  std::map<std::string, std::uint64_t> lost;
 };
 
 /// The state of the cluster as this program knows it: Jobs, the claims that it keeps for them, primitives that let Jobs
@@ -52,6 +52,7 @@ class JobView {
   void lose_job(const std::string& key);
   /// Takes the answer that the server does not have the Job's type. The Job counts as gone until a watch shows it.
   void miss_job(const std::string& key);
+  /// Takes the answer that the claim is deleted. It never returns.
   void lose_claim(const std::string& job, const std::string& claim_uid);
   /// Drops a Job that has no claims and waits for nothing.
   void forget(const std::string& key) { jobs_.erase(key); }
@@ -93,6 +94,7 @@ class JobView {
   std::vector<std::string> lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks);
   void see(Job job, std::uint64_t list);
   void see(KeptClaim claim);
+  void lose_claim_up_to(const std::string& job, const std::string& claim_uid, std::uint64_t rv);
   bool see_passage(std::size_t kind, const nlohmann::json& object);
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;
   [[nodiscard]] const ListMarks* unlisted(std::size_t kind) const;

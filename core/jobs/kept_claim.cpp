@@ -32,6 +32,12 @@ std::string started_mark(const Job& job) {
   return mark == job.annotations.end() ? "" : mark->second;
 }
 
+/// Returns an empty text if the annotations of a claim name no Job.
+std::string job_name_in(const Texts& annotations) {
+  const auto name = annotations.find(job_name_annotation);
+  return name != annotations.end() && kube::is_dns_subdomain(name->second) ? name->second : "";
+}
+
 kube::Request patch_job(const Job& job, json patch) {
   patch["metadata"]["uid"] = job.uid;
   patch["metadata"]["resourceVersion"] = job.resource_version;
@@ -50,9 +56,8 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const runtime::Kin
   KeptClaim kept{
       .kind = &kind, .claim = std::move(*claim), .job_uid = uid->get<std::string>(), .job_name = {}, .message = {}};
   const auto annotations = annotations_of(object);
-  const auto name = annotations.find(job_name_annotation);
-  if (name == annotations.end() || !kube::is_dns_subdomain(name->second)) return std::nullopt;
-  kept.job_name = name->second;
+  kept.job_name = job_name_in(annotations);
+  if (kept.job_name.empty()) return std::nullopt;
   const auto& round = kind.wait.round_field;
   if (!round.empty()) kept.round = kube::integer_at(object, "spec." + round).value_or(0);
   if (const auto type = annotations.find(job_kind_annotation); type != annotations.end()) {
@@ -62,6 +67,12 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const runtime::Kin
   }
   if (const json* granted = kube::condition_of(object, "Granted")) kept.message = kube::text_at(*granted, "message");
   return kept;
+}
+
+bool is_stranded(const json& object, const runtime::KindDeclaration& kind) {
+  if (!job_name_in(annotations_of(object)).empty()) return false;
+  const auto claim = runtime::parse_claim(object, kind);
+  return claim && claim->lifetime == runtime::ClaimLifetime::until_released;
 }
 
 std::string primitive_of(const KeptClaim& kept) {

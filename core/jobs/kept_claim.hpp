@@ -54,6 +54,9 @@ struct KeptClaim {
 [[nodiscard]] std::optional<KeptClaim> parse_kept_claim(const nlohmann::json& object,
                                                         const runtime::KindDeclaration& kind);
 
+/// Returns whether a claim with the job_uid_label never expires and does not name its Job. Nobody would release it.
+[[nodiscard]] bool is_stranded(const nlohmann::json& object, const runtime::KindDeclaration& kind);
+
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
 [[nodiscard]] std::string primitive_of(const KeptClaim& claim);
 

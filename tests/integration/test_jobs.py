@@ -187,6 +187,22 @@ def test_a_running_job_keeps_its_permit_while_nobody_takes_care_of_it(world: Wor
             wait_for("the permit is free", jobs.free)
 
 
+def test_a_permit_is_given_back_after_its_label_and_annotation_were_restored(world: World) -> None:
+    with world.operator(), world.namespace() as ns, world.operator("jobs", log_name="jobs.log") as program:
+        pod_exists(world, ns)
+        world.api.create(ns, "semaphores", semaphore("q", 1))
+        jobs = Jobs(world, ns)
+        jobs.create(job("a"))
+        jobs.pod("a")
+        kept = world.api.list(ns, "permits")[0]["metadata"]
+        for field in ("labels", "annotations"):
+            world.api.patch(ns, "permits", kept["name"], {"metadata": {field: None}})
+            world.api.patch(ns, "permits", kept["name"], {"metadata": {field: kept[field]}})
+        jobs.succeed("a")
+        wait_for("the permit is free", jobs.free)
+        program.says(f"{ns}/{kept['name']}", "annotation sync.konductor.io/job-name")
+
+
 def manifest(jobs: Jobs, *flags: str) -> str:
     """Applies the Job's manifest, and returns what kubectl says."""
     done = jobs.world.kubectl("-n", jobs.ns, "apply", *flags, "-f", "-", input=json.dumps(job("a")), check=False)

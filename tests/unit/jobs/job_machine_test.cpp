@@ -179,6 +179,58 @@ TEST(JobMachine, pauses_and_tells_if_a_claim_no_longer_names_its_job) {
   EXPECT_THAT(bench.events, ElementsAre(testing::HasSubstr("annotation sync.konductor.io/job-name")));
 }
 
+TEST(JobMachine, does_not_start_a_job_with_a_claim_that_it_can_no_longer_read) {
+  JobBench bench;
+  bench.start({JobObject{}.object()}, {KeptTicket{.phase = "Granted"}.object()});
+  auto revoking = KeptTicket{.rv = 310, .phase = "Revoking"}.object();
+  revoking["metadata"].erase("annotations");
+  bench.answer(bench.only(), revoking);
+  EXPECT_THAT(bench.work(), IsEmpty());
+  EXPECT_THAT(bench.events, ElementsAre(testing::HasSubstr("annotation sync.konductor.io/job-name")));
+  bench.pass(30s);
+  EXPECT_EQ(about(bench.only()), "GET tickets/nightly-w-j1");
+}
+
+TEST(JobMachine, warns_of_a_claim_that_does_not_name_its_job_and_that_nobody_would_release) {
+  auto ticket = KeptTicket{.phase = "Granted"}.object();
+  JobBench bench;
+  bench.start({}, {ticket});
+  ticket["metadata"].erase("annotations");
+  bench.ticket_gone(ticket);
+  auto expires = ticket;
+  expires["spec"].erase("lifetime");
+  bench.ticket(expires);
+  EXPECT_THAT(bench.machine.take_log(), IsEmpty());
+
+  bench.ticket(ticket);
+  const auto log = bench.machine.take_log();
+  ASSERT_EQ(log.size(), 1);
+  EXPECT_TRUE(log.front().is_warning);
+  EXPECT_THAT(log.front().text, testing::HasSubstr(" ns/nightly-w-j1: "));
+  EXPECT_THAT(log.front().text, testing::HasSubstr("annotation sync.konductor.io/job-name"));
+}
+
+// The watch selects claims by their label. So a claim that loses it looks deleted.
+TEST(JobMachine, keeps_a_claim_again_whose_label_was_restored) {
+  JobBench bench;
+  const JobObject runs{.suspended = false, .annotations = {{"sync.konductor.io/started", "t1"}}};
+  bench.start({runs.object()}, {KeptTicket{.phase = "Granted"}.object()});
+  bench.ticket_gone(KeptTicket{.rv = 310, .phase = "Granted"}.object());
+  bench.pass(5min);
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.ticket(KeptTicket{.rv = 320, .phase = "Granted"}.object());
+  EXPECT_EQ(about(bench.only()), "PATCH tickets/nightly-w-j1");
+}
+
+TEST(JobMachine, does_not_believe_a_watch_that_lags_behind_the_deletion_of_a_claim) {
+  JobBench bench;
+  bench.start({JobObject{}.object()}, {KeptTicket{.phase = "Granted"}.object()});
+  bench.refuse(bench.only(), 404, "NotFound");
+  bench.ticket_gone(KeptTicket{.rv = 310, .phase = "Granted"}.object());
+  bench.ticket(KeptTicket{.rv = 320, .phase = "Granted"}.object());
+  EXPECT_EQ(about(bench.only()), "POST tickets");
+}
+
 TEST(JobMachine, shows_each_reason_to_wait_once) {
   JobBench bench;
   auto ticket = KeptTicket{.phase = "Pending", .reason = "LimitReached", .message = "not its turn"};
