@@ -122,14 +122,14 @@ class Api:
 
 
 def wait_for(what, condition, timeout=30.0, every=0.05):
-    """Looks at the world until `condition` gives something true; fails with what was last seen."""
+    """Looks at the world until `condition` gives something true. `what` is a text, or a function that gives it at the failure."""
     until = time.monotonic() + timeout
     while True:
         seen = condition()
         if seen:
             return seen
         if time.monotonic() > until:
-            raise AssertionError(f"not within {timeout} s: {what}")
+            raise AssertionError(f"not within {timeout} s: {what() if callable(what) else what}")
         time.sleep(every)
 
 

@@ -34,10 +34,11 @@ class Shell:
         os.write(self.master, text.encode())
 
     def shows(self, pattern, timeout=20):
-        return wait_for(f"the terminal shows {pattern!r}, not only {self.shown!r}", lambda: re.search(pattern, self.shown), timeout)
+        return wait_for(lambda: f"the terminal shows {pattern!r}, not only {self.shown!r}", lambda: re.search(pattern, self.shown), timeout)
 
     def file(self, name, timeout=20):
-        return wait_for(f"{name} is written; the terminal shows {self.shown!r}", lambda: (self.folder / name).exists() and (self.folder / name).read_text(), timeout)
+        path = self.folder / name
+        return wait_for(lambda: f"{name} is written; the terminal shows {self.shown!r}", lambda: path.exists() and path.read_text(), timeout)
 
     def __enter__(self):
         return self
@@ -141,7 +142,9 @@ def test_an_interrupt_ends_the_script_that_runs_it(world):
         with shell_for(world, ns, "loop") as shell:
             for number, behind in enumerate(("", " > $D/log")):
                 loop = shell.folder / f"loop{number}"
-                loop.write_text(f"for i in 1 2 3; do echo $i >> $D/rounds{number}; " + run_line(world, ns, f"echo $$ > $D/pid{number}; sleep 1000", behind) + "done\n")
+                # Without exec, an interrupt that comes while dash starts `sleep` has no effect until `sleep` ends.
+                line = run_line(world, ns, f"echo $$ > $D/pid{number}; exec sleep 1000", behind)
+                loop.write_text(f"for i in 1 2 3; do echo $i >> $D/rounds{number}; {line}done\n")
                 shell.types(f"bash {loop}\n")
                 shell.file(f"pid{number}")
                 shell.types("\x03")
