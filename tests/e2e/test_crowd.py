@@ -10,6 +10,12 @@ COUNT, PERMITS, SECONDS = (100 if THOROUGH else 30), 5, 1
 IDEAL = COUNT / PERMITS * SECONDS
 
 
+def progress(world, ns):
+    """Tells a slow machine from permits that are not passed on."""
+    status = lambda plural: {key: value for key, value in world.api.get(ns, plural, "run").get("status", {}).items() if isinstance(value, int)}
+    return f"the Semaphore has {status('semaphores')}, the Job {status('jobs')}"
+
+
 @alone
 def test_a_crowd_of_pods_on_five_permits(world):
     with world.namespace() as ns:
@@ -20,9 +26,11 @@ def test_a_crowd_of_pods_on_five_permits(world):
         assert main["image"] == BOTH
         main["args"] = ["sh", "-c", f"/bin/date +%s%N; sleep {SECONDS}; /bin/date +%s%N"]
         world.api.create(ns, "jobs", job)
-        wait_for("all wait", lambda: world.api.get(ns, "semaphores", "run").get("status", {}).get("waiting") == COUNT, 180, 0.3)
+        wait_for(lambda: f"all wait; {progress(world, ns)}",
+                 lambda: world.api.get(ns, "semaphores", "run").get("status", {}).get("waiting") == COUNT, 180, 0.3)
         world.api.patch(ns, "semaphores", "run", {"spec": {"permits": PERMITS}})
-        wait_for("all are done", lambda: world.api.get(ns, "jobs", "run")["status"].get("succeeded") == COUNT, 120, 0.3)
+        wait_for(lambda: f"all are done; {progress(world, ns)}",
+                 lambda: world.api.get(ns, "jobs", "run")["status"].get("succeeded") == COUNT, 120, 0.3)
         logs = world.kubectl("-n", ns, "logs", "-l", "batch.kubernetes.io/job-name=run", "-c", "main", "--tail=-1", "--prefix",
                              f"--max-log-requests={COUNT}").stdout
         lines = {}
