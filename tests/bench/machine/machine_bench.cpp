@@ -255,15 +255,15 @@ void measure(const runtime::KindDeclaration& kind, const Scene& scene) {
 int run(const char* folder, const std::vector<Scene>& chosen) {
   const std::vector<host::PluginDirectory> folders{{folder}};
   const auto registry = host::load_plugins(folders, io::thread_now);
-  if (!registry || registry->loaded.empty()) {
-    std::fprintf(stderr, "no plugin in %s\n", folder);
-    return 2;
+  if (registry) {
+    for (const auto& kind : registry->kinds()) {
+      if (kind.names.singular != "semaphore") continue;
+      for (const auto& scene : chosen) measure(kind, scene);
+      return 0;
+    }
   }
-  for (const auto& kind : registry->kinds()) {
-    if (kind.names.singular != "semaphore") continue;
-    for (const auto& scene : chosen) measure(kind, scene);
-  }
-  return 0;
+  std::fprintf(stderr, "machine_bench: there is no plugin for semaphores in %s\n", folder);
+  return 2;
 }
 
 }  // namespace
