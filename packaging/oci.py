@@ -49,7 +49,7 @@ class Layout:
     def image(self, archive: tarfile.TarFile, config: str, layers: list[str]) -> Descriptor:
         text = member(archive, config)
         platform = {key: json.loads(text)[key] for key in ("architecture", "os")}
-        packed = [self.blob(LAYER, gzip.compress(member(archive, layer), 9, mtime=0)) for layer in layers]
+        packed = [self.blob(LAYER, gzip.compress(member(archive, layer), 6, mtime=0)) for layer in layers]
         return self.manifest(self.blob(CONFIG, text), packed, platform=platform)
 
     def add_chart(self, name: str, chart: bytes, description: Descriptor) -> None:
