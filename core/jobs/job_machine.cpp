@@ -57,11 +57,11 @@ JobMachine::JobMachine(std::vector<runtime::KindDeclaration> kinds, const JobSet
 
 void JobMachine::on_claim(std::size_t kind, const runtime::ViewEvent& event) {
   wake(view_.on_claim(kind, event));
+  if (event.kind != runtime::ViewEvent::Kind::apply) return;
   const auto& declared = view_.kinds()[kind];
-  if (event.kind != runtime::ViewEvent::Kind::apply || !is_stranded(*event.object, declared)) return;
-  const auto key =
-      kube::text_at(*event.object, "metadata.namespace") + "/" + kube::text_at(*event.object, "metadata.name");
-  log_.push_back({.is_warning = true, .text = claim_names_no_job(verb_on_claim("watch", declared, key)).detail});
+  const auto claim = parse_stranded_claim(*event.object, declared);
+  if (!claim) return;
+  log_.push_back({.is_warning = true, .text = claim_names_no_job(verb_on_claim("watch", declared, claim->key)).detail});
 }
 
 void JobMachine::lead(bool leading) {

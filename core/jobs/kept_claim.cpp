@@ -69,10 +69,11 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const runtime::Kin
   return kept;
 }
 
-bool is_stranded(const json& object, const runtime::KindDeclaration& kind) {
-  if (!job_name_in(annotations_of(object)).empty()) return false;
-  const auto claim = runtime::parse_claim(object, kind);
-  return claim && claim->lifetime == runtime::ClaimLifetime::until_released;
+std::optional<runtime::Claim> parse_stranded_claim(const json& object, const runtime::KindDeclaration& kind) {
+  if (!job_name_in(annotations_of(object)).empty()) return std::nullopt;
+  auto claim = runtime::parse_claim(object, kind);
+  if (!claim || claim->lifetime != runtime::ClaimLifetime::until_released) return std::nullopt;
+  return std::move(*claim);
 }
 
 std::string primitive_of(const KeptClaim& kept) {

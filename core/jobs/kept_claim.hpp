@@ -54,8 +54,10 @@ struct KeptClaim {
 [[nodiscard]] std::optional<KeptClaim> parse_kept_claim(const nlohmann::json& object,
                                                         const runtime::KindDeclaration& kind);
 
-/// Returns whether a claim with the job_uid_label never expires and does not name its Job. Nobody would release it.
-[[nodiscard]] bool is_stranded(const nlohmann::json& object, const runtime::KindDeclaration& kind);
+/// Takes a claim with the job_uid_label. Returns it if it never expires and does not name its Job: nobody would release
+/// it.
+[[nodiscard]] std::optional<runtime::Claim> parse_stranded_claim(const nlohmann::json& object,
+                                                                 const runtime::KindDeclaration& kind);
 
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
 [[nodiscard]] std::string primitive_of(const KeptClaim& claim);
