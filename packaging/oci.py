@@ -38,19 +38,20 @@ class Layout:
         found: dict[str, list[Descriptor]] = {}
         for path in archives:
             with tarfile.open(path) as archive:
-                for image in json.loads(member(archive, "manifest.json")):
-                    made = self.image(archive, image["Config"], image["Layers"])
+                images = json.loads(member(archive, "manifest.json"))
+                layers = {layer for image in images for layer in image["Layers"]}  # the images share some
+                packed = {layer: self.blob(LAYER, gzip.compress(member(archive, layer), 6, mtime=0)) for layer in layers}
+                for image in images:
+                    made = self.image(member(archive, image["Config"]), [packed[layer] for layer in image["Layers"]])
                     for name in image["RepoTags"]:
                         found.setdefault(name, []).append(made)
         for name, manifests in found.items():
             self.name(name, self.blob(INDEX, {"schemaVersion": 2, "mediaType": INDEX, "manifests": manifests}))
         return list(found)
 
-    def image(self, archive: tarfile.TarFile, config: str, layers: list[str]) -> Descriptor:
-        text = member(archive, config)
-        platform = {key: json.loads(text)[key] for key in ("architecture", "os")}
-        packed = [self.blob(LAYER, gzip.compress(member(archive, layer), 6, mtime=0)) for layer in layers]
-        return self.manifest(self.blob(CONFIG, text), packed, platform=platform)
+    def image(self, config: bytes, layers: list[Descriptor]) -> Descriptor:
+        platform = {key: json.loads(config)[key] for key in ("architecture", "os")}
+        return self.manifest(self.blob(CONFIG, config), layers, platform=platform)
 
     def add_chart(self, name: str, chart: bytes, description: Descriptor) -> None:
         self.name(name, self.manifest(self.blob(CHART_CONFIG, description), [self.blob(CHART, chart)]))
