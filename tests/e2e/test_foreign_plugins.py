@@ -119,11 +119,12 @@ def test_a_read_only_directory_of_root_needs_no_trust(world):
         (directory / PLUGIN.name).chmod(0o644)
     with world.namespace() as ns:
         assert is_served(world, ns, "shelf")
-        start(world, ns, "operator", OPERATOR, "manifests", *flags, directory=of_root)
+        # The role is short. Of a long text, such as the CRDs, the node's containerd can lose the end: tests/cluster/README.md.
+        start(world, ns, "operator", OPERATOR, "manifests", "--jobs", "role", *flags, directory=of_root)
         start(world, ns, "kondctl", CLI, *flags, "bookshelf", "borrow", "shelf", "--wait", "--timeout=60s", directory=of_root)
         start(world, ns, "refused", CLI, *flags, "plugin", "list", directory=of_all)
         code, said = result(world, ns, "operator")
-        assert code == 0 and "bookshelves.sync.konductor.io" in said and "semaphores.sync.konductor.io" in said, said[-2000:]
+        assert code == 0 and "- loans\n" in said and "- permits\n" in said, said
         code, said = result(world, ns, "kondctl")
         assert code == 0, said
         _, said = result(world, ns, "refused")
