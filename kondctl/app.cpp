@@ -200,6 +200,13 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
   return act(invocation, kinds, console, started);
 }
 
+// A command whose result could not be written has failed.
+int exit_code(Console& console, ExitCode code) {
+  if (code != ExitCode::done || !console.has_failed()) return static_cast<int>(code);
+  console.error("the result could not be written to standard output; what was done stands");
+  return static_cast<int>(ExitCode::failed);
+}
+
 }  // namespace
 
 int run(const std::string& program, const std::vector<std::string>& args, runtime::MonoTime started) {
@@ -212,7 +219,7 @@ int run(const std::string& program, const std::vector<std::string>& args, runtim
   if (const auto* farewell = std::get_if<Farewell>(&understood->line)) {
     std::cout << farewell->out << std::flush;
     std::cerr << farewell->err << std::flush;
-    return static_cast<int>(farewell->code);
+    return exit_code(early, farewell->code);
   }
   auto& invocation = std::get<Invocation>(understood->line);
   invocation.global.words_on_terminal = io::is_terminal(io::StandardFile::error);
@@ -222,10 +229,7 @@ int run(const std::string& program, const std::vector<std::string>& args, runtim
   for (const host::RefusedPlugin& plugin : understood->plugins.refused) {
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
-  const ExitCode code = carry_out(invocation, *understood, console, started);
-  if (code != ExitCode::done || !console.has_failed()) return static_cast<int>(code);
-  console.error("the result could not be written to standard output; what was done stands");
-  return static_cast<int>(ExitCode::failed);
+  return exit_code(console, carry_out(invocation, *understood, console, started));
 }
 
 }  // namespace konductor::kondctl

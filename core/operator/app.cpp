@@ -198,6 +198,12 @@ class App final : public ControllerProcess {
 
 }  // namespace
 
+int print_result(std::string_view text) {
+  if (std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0) return 0;
+  std::perror("konductor: the result could not be written to standard output");
+  return 1;
+}
+
 int run(const Options& options) {
   // `konductor manifests` prints its result. So its log has only warnings and errors.
   start_log(options.task == Task::manifests ? "warning" : options.log_level, options.log_format);
@@ -209,11 +215,9 @@ int run(const Options& options) {
   if (!registry) return complain(registry.error());
   if (options.task == Task::manifests) {
     const auto kinds = registry->kinds();
-    const auto text = options.guards ? host::guard_manifests(kinds, *options.guards)
-                      : options.jobs ? host::job_manifests(kinds, *options.jobs)
-                                     : host::manifests(kinds);
-    const bool written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
-    return written ? 0 : 1;
+    return print_result(options.guards ? host::guard_manifests(kinds, *options.guards)
+                        : options.jobs ? host::job_manifests(kinds, *options.jobs)
+                                       : host::manifests(kinds));
   }
   const auto done = options.task == Task::jobs ? run_jobs(options, registry->kinds(), environment)
                                                : App(options, *registry).run(environment);

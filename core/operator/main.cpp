@@ -12,14 +12,8 @@ int main(int argc, char** argv) {
       std::fprintf(stderr, "konductor: %s\n", options.error().detail.c_str());
       return 2;
     }
-    if (options->task == Task::help) {
-      std::fputs(options->help.c_str(), stdout);
-      return 0;
-    }
-    if (options->task == Task::version) {
-      std::puts("konductor " KONDUCTOR_VERSION);
-      return 0;
-    }
+    if (options->task == Task::help) return print_result(options->help);
+    if (options->task == Task::version) return print_result("konductor " KONDUCTOR_VERSION "\n");
     return run(*options);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "konductor: %s\n", error.what());

@@ -260,10 +260,13 @@ def test_a_result_that_nobody_gets_is_a_failure(world):
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 3))
         with open("/dev/full", "w") as full:
-            for words in (("semaphore", "list"), ("semaphore", "acquire", "q", "--holder", "h", "-o", "json"), ("version",)):
+            for words in (("semaphore", "list"), ("semaphore", "acquire", "q", "--holder", "h", "-o", "json"), ("version",), ("--help",)):
                 done = subprocess.run([str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), *words,
                                        "-n", ns], stdin=subprocess.DEVNULL, stdout=full, stderr=subprocess.PIPE, text=True, timeout=20)
                 assert done.returncode == 1 and "could not be written" in done.stderr, done
+            for words in (("manifests", "--plugin-dir", str(world.plugins)), ("version",), ("--help",)):
+                done = subprocess.run([str(BUILD / "bin/konductor"), *words], stdout=full, stderr=subprocess.PIPE, text=True, timeout=20)
+                assert done.returncode == 1 and "could not be written to standard output: No space left" in done.stderr, done
         assert not world.api.list(ns, "permits"), "a grant of which nobody hears is given back"
         ignoring = ("import os, signal, sys; signal.signal(signal.SIGPIPE, signal.SIG_IGN); os.execv(sys.argv[1], sys.argv[1:])")
         follower = subprocess.Popen([sys.executable, "-c", ignoring, str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig",
@@ -341,7 +344,7 @@ class Lines:
             self.text += line
 
     def show(self, what):
-        wait_for(f"it shows {what!r}: {self.text}", lambda: re.search(what, self.text))
+        wait_for(lambda: f"it shows {what!r}: {self.text}", lambda: re.search(what, self.text))
         return self
 
     def end(self, how=signal.SIGINT):
