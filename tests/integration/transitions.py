@@ -17,7 +17,6 @@ class History(threading.Thread):
         self.list = lambda: world.api.list(ns, plural)
         self.events, self.changed, self.error = [], threading.Condition(), None
         self.heard = {}  # resourceVersion: when, by the monotonic clock
-        self.selections = {}  # start of a name: how many events were looked at, and those that have it
         path = world.api.path(ns, plural)
         # A kind that was just installed is answered with 429 for a moment.
         served = lambda: (answer := world.api.request("GET", path, expect_ok=False))[0] == 200 and answer[1]
@@ -53,13 +52,7 @@ class History(threading.Thread):
             self.socket.shutdown(socket.SHUT_RDWR)
 
     def of(self, primitive, claim=""):
-        """Conditions call this after each event, so it looks only at the events that are new."""
-        start = f"{primitive}-{claim}"
-        with self.changed:
-            looked_at, found = self.selections.get(start, (0, []))
-            found = found + [event for event in self.events[looked_at:] if event[2]["metadata"]["name"].startswith(start)]
-            self.selections[start] = len(self.events), found
-        return found
+        return [event for event in list(self.events) if event[2]["metadata"]["name"].startswith(f"{primitive}-{claim}")]
 
     def wait(self, condition, timeout):
         """True once `condition` is; looks again after each event, and after `timeout` at the latest."""
