@@ -36,7 +36,7 @@ add_library(konductor_sim_world STATIC
 target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::engine
   konductor::io PRIVATE konductor_warnings)
 
-add_library(konductor_sim_kinds STATIC kinds.cpp stale_leader.cpp)
+add_library(konductor_sim_kinds STATIC kinds.cpp lagging_leader.cpp stage.cpp stale_leader.cpp)
 target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::host konductor::semaphore
   konductor::barrier konductor::lease konductor::plugin_api konductor_sim_plugin_semaphore konductor_sim_plugin_barrier konductor_sim_plugin_lease konductor_sim_plugin_rwlock konductor_sim_plugin_token_bucket
   konductor_sim_plugin_assembly PRIVATE konductor_warnings)
@@ -48,7 +48,7 @@ target_link_libraries(sim_soak PRIVATE konductor_sim_soak konductor_warnings)
 
 konductor_test(NAME sim_oracle LABEL sim SOURCES oracle_test.cpp round_oracle_test.cpp LINK konductor_sim_world)
 konductor_test(NAME sim_stories LABEL sim SOURCES first_claims_test.cpp gathering_test.cpp binding_test.cpp rounds_test.cpp shrink_test.cpp
-  ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
+  lagging_leader_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
   ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp LINK konductor_sim_kinds)
 konductor_test(NAME sim_jobs LABEL sim SOURCES jobs_away_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
   LINK konductor_sim_model konductor::engine konductor::jobs)

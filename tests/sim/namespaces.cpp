@@ -28,15 +28,10 @@ Namespaces::Namespaces(World& world, const Clients& clients, int others, std::ui
 
 void Namespaces::create(const std::string& of_primitive) {
   if (others_.empty()) return;
-  world_.api().serve({.resource = namespaces, .kind = "Namespace", .namespaced = false, .selectable = {}, .rules = {}});
   std::vector<std::string> all = others_;
   all.push_back(of_primitive);
   all.push_back(lease_name().ns);
-  for (const std::string& name : all) {
-    const Json metadata = {{"name", name}, {"labels", {{name_label, name}}}};
-    world_.command("user",
-                   kube::create(namespaces, "", {{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", metadata}}));
-  }
+  create_namespaces(world_, all);
 }
 
 std::string Namespaces::draw_home() {
@@ -96,6 +91,15 @@ void Namespaces::finish(const std::string& ns) {
   // Those outside of Pods have nothing left to ask for.
   for (const auto& client : clients_) {
     if (client->home() == ns) client->leave();
+  }
+}
+
+void create_namespaces(World& world, const std::vector<std::string>& names) {
+  world.api().serve({.resource = namespaces, .kind = "Namespace", .namespaced = false, .selectable = {}, .rules = {}});
+  for (const std::string& name : names) {
+    const Json metadata = {{"name", name}, {"labels", {{name_label, name}}}};
+    world.command("user",
+                  kube::create(namespaces, "", {{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", metadata}}));
   }
 }
 

@@ -22,7 +22,7 @@ class Namespaces {
   /// `clients` must outlive this object. Without `others` it does nothing and draws nothing.
   Namespaces(World& world, const Clients& clients, int others, std::uint64_t seed);
 
-  /// Creates the Namespaces. Nothing can be created in any other one afterwards.
+  /// Creates the others, and the namespaces of the primitive and of the operators' lock.
   void create(const std::string& of_primitive);
   /// Returns where the next client lives; empty: where the primitive is.
   std::string draw_home();
@@ -47,6 +47,9 @@ class Namespaces {
   bool pods_first_ = false;  // as Kubernetes 1.33 and later delete a namespace
   std::uint64_t deleted_ = 0;
 };
+
+/// Makes the API server serve Namespaces, and creates these. Nothing can be created in any other one afterwards.
+void create_namespaces(World& world, const std::vector<std::string>& names);
 
 /// The spec.allowedNamespaces of a primitive that serves all, as a merge patch.
 nlohmann::json all_allowed();

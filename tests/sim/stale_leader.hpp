@@ -1,14 +1,9 @@
 #pragma once
 
-#include "tests/sim/kinds.hpp"
-#include "tests/sim/oracle.hpp"
-#include "tests/sim/sim_operator.hpp"
-#include "tests/sim/world.hpp"
+#include "tests/sim/stage.hpp"
 
 #include <cstdint>
-#include <memory>
 #include <string>
-#include <vector>
 
 namespace konductor::sim {
 
@@ -26,13 +21,13 @@ class StaleLeader {
   StaleLeader(std::uint64_t seed, Early early);
 
   void run();
-  void run_for(Duration time);
+  void run_for(Duration time) { stage_.run_for(time); }
   void release(const std::string& claim);
 
   /// Null where it is gone.
   [[nodiscard]] ObjectPtr claim(const std::string& name) const;
-  [[nodiscard]] const SimOperator& stale() const { return *operators_.front(); }
-  [[nodiscard]] const Oracle& oracle() const { return oracle_; }
+  [[nodiscard]] const SimOperator& stale() const { return stage_.first; }
+  [[nodiscard]] const Oracle& oracle() const { return stage_.oracle; }
   [[nodiscard]] const ObjectPtr& first_life() const { return first_life_; }
   [[nodiscard]] const ObjectPtr& second_life() const { return second_life_; }
   [[nodiscard]] bool is_second_life() const { return second_life_ != nullptr; }
@@ -40,14 +35,10 @@ class StaleLeader {
  private:
   void see(const Commit& commit);
   void begin_second_life();
-  ObjectPtr make_primitive();
   void make_claim(const std::string& name, std::int64_t priority);
 
-  const KindUnderTest kind_ = semaphore_kind();
   Early early_;
-  World world_;
-  Oracle oracle_;
-  std::vector<std::unique_ptr<SimOperator>> operators_;
+  Stage stage_;
   ObjectPtr first_life_;
   ObjectPtr second_life_;
   bool recorded_ = false;

@@ -23,9 +23,10 @@ add_test(NAME SimFault.none COMMAND sim_fault_none --fault none --bound 60 --wor
 add_test(NAME SimFault.none_in_rounds COMMAND sim_fault_none --fault none --bound 20 --world rounds)
 add_test(NAME SimFault.none_in_leases COMMAND sim_fault_none --fault none --bound 60 --world leases)
 add_test(NAME SimFault.none_in_lasting COMMAND sim_fault_none --fault none --bound 60 --world lasting)
+add_test(NAME SimFault.none_in_lagging COMMAND sim_fault_none --fault none --bound 5 --world lagging)
 add_test(NAME SimFault.none_in_namespaces COMMAND sim_fault_none --fault none --bound 40 --world namespaces)
 set_tests_properties(SimFault.none SimFault.none_in_rounds SimFault.none_in_leases SimFault.none_in_lasting
-  SimFault.none_in_namespaces PROPERTIES LABELS sim)
+  SimFault.none_in_lagging SimFault.none_in_namespaces PROPERTIES LABELS sim)
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.

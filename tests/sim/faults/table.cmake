@@ -84,6 +84,8 @@ konductor_fault(NAME deleted_namespace_is_free SOURCE core/engine/namespace_keep
   FINDS ${over_granted} MEANS "while a namespace is being deleted, the next holder starts beside its Pods, which still work")
 konductor_fault(NAME deleted_namespace_forgotten SOURCE core/engine/namespace_keeper.cpp WORLD namespaces BOUND 100
   FINDS ${over_granted} MEANS "the same, if another operator takes over before these Pods have ended")
+konductor_fault(NAME deleted_namespace_asked_early SOURCE core/engine/namespace_keeper.cpp WORLD lagging BOUND 5
+  FINDS ${over_granted} MEANS "a new leader takes a claim that it has not seen yet for released, and its place for free")
 konductor_fault(NAME every_namespace_allowed SOURCE core/model/allowed_namespaces.cpp WORLD namespaces BOUND 20
   FINDS "namespace that is not allowed" MEANS "a semaphore for a few namespaces serves all others, too")
 

@@ -1,6 +1,7 @@
 #include "tests/sim/faults/worlds.hpp"
 
 #include "tests/sim/kinds.hpp"
+#include "tests/sim/lagging_leader.hpp"
 #include "tests/sim/stale_leader.hpp"
 
 #include <utility>
@@ -20,6 +21,16 @@ FaultWorld stale_leader(std::string name, StaleLeader::Early early) {
             Outcome outcome;
             outcome.violations = story.oracle().violations();
             outcome.trace = story.stale().counters() + "\n";
+            return outcome;
+          }};
+}
+
+FaultWorld lagging_leader() {
+  return {"lagging", "lagging leader", [](std::uint64_t seed) {
+            LaggingLeader story(seed);
+            story.run();
+            Outcome outcome;
+            outcome.violations = story.oracle().violations();
             return outcome;
           }};
 }
@@ -51,6 +62,7 @@ std::vector<FaultWorld> fault_worlds() {
       random({.name = "asked back", .clients = 8, .limit = 1, .change_limit = true}, lease_kind, "leases"));
   worlds.push_back(
       random({.name = "until pods end", .clients = 6, .limit = 1, .lasting = 700}, semaphore_kind, "lasting"));
+  worlds.push_back(lagging_leader());
   worlds.push_back(random({.name = "several namespaces", .clients = 12, .limit = 3, .lasting = 500, .namespaces = 4},
                           semaphore_kind, "namespaces"));
   for (const auto& scenario : round_scenarios()) worlds.push_back(rounds(scenario));
