@@ -12,11 +12,24 @@ bool same_letter(unsigned char left, unsigned char right) {
   return std::tolower(left) == std::tolower(right);
 }
 
-bool names_an_end(std::string_view text) {
-  constexpr std::string_view stems[] = {"complete", "succeeded", "failed",     "finished",
-                                        "terminat", "delet",     "disruption", "remaining"};
-  return std::ranges::any_of(
-      stems, [&](std::string_view stem) { return !std::ranges::search(text, stem, same_letter).empty(); });
+/// Only whole names count: SetupComplete and failedCount are states of an object that lives on.
+bool names_an_end(std::string_view name) {
+  constexpr std::string_view ends =
+      "Complete Completed Succeeded Failed Finished Terminating Terminated Deleting Deleted DisruptionTarget "
+      "FailureTarget SuccessCriteriaMet completionTime finishedAt deletionTimestamp";
+  const bool is_of_deleted_namespace =
+      name.starts_with("NamespaceDeletion") || (name.starts_with("Namespace") && name.ends_with("Remaining"));
+  return is_of_deleted_namespace || !plugin::one_of(ends, name).empty();
+}
+
+/// Looks at the fields of a path, and at the values in its filters.
+bool path_names_an_end(std::string_view path) {
+  while (!path.empty()) {
+    const std::size_t size = std::min(path.find_first_of(".[](){}=!<>'\" "), path.size());
+    if (names_an_end(path.substr(0, size))) return true;
+    path.remove_prefix(std::min(size + 1, path.size()));
+  }
+  return false;
 }
 
 }  // namespace
@@ -30,10 +43,14 @@ std::string Check::plain_path() const {
 }
 
 std::string Check::generations_path() const {
-  const auto list = path.rfind(".conditions[");
-  const auto end = path.rfind(']');
-  if (list == std::string::npos || end == std::string::npos || end < list) return {};
-  return path.substr(0, end + 1) + ".observedGeneration}";
+  for (const std::string_view list : {".conditions[", "['conditions'][", "[\"conditions\"]["}) {
+    const auto begin = path.rfind(list);
+    if (begin == std::string::npos) continue;
+    const auto filter_end = path[begin + list.size()] == '?' ? path.find(")]", begin) : begin + list.size();
+    const auto end = path.find(']', filter_end);
+    if (end != std::string::npos) return path.substr(0, end + 1) + ".observedGeneration}";
+  }
+  return {};
 }
 
 bool Check::reads_status() const {
@@ -52,7 +69,7 @@ bool Check::may_mean_job_end() const {
 }
 
 bool Check::asks_for_an_end() const {
-  return names_an_end(type) || names_an_end(path) || names_an_end(value);
+  return names_an_end(type) || path_names_an_end(path) || names_an_end(value);
 }
 
 bool Check::is_negative() const {

@@ -72,14 +72,18 @@ TEST(GateObjects, an_old_status_neither_opens_nor_fails_it) {
 }
 
 TEST(GateObjects, a_path_into_conditions_knows_their_generation_at_any_depth) {
-  const char* accepted = "widget/x:{.status.parents[*].conditions[?(@.type=='Accepted')].status}=True";
   const auto route = [](int generation) {
     const json conditions = {{{"type", "Accepted"}, {"status", "True"}, {"observedGeneration", generation}},
                              {{"type", "Other"}, {"status", "True"}, {"observedGeneration", 1}}};
     return json{{"status", {{"parents", {{{"conditions", conditions}}}}}}}.dump();
   };
-  EXPECT_THAT(decided(accepted, route(1).c_str()).message(), HasSubstr(old));
-  EXPECT_EQ(decided(accepted, route(2).c_str()).phase(), "Open");
+  for (const char* accepted : {"widget/x:{.status.parents[*].conditions[?(@.type=='Accepted')].status}=True",
+                               "widget/x:{.status.parents[*]['conditions'][?(@.type=='Accepted')].status}=True",
+                               "widget/x:{.status.parents[*].conditions[?(@.type=='Accepted')]['status']}=True",
+                               "widget/x:{.status.parents[*].conditions[0].status}=True"}) {
+    EXPECT_THAT(decided(accepted, route(1).c_str()).message(), HasSubstr(old)) << accepted;
+    EXPECT_EQ(decided(accepted, route(2).c_str()).phase(), "Open") << accepted;
+  }
 }
 
 TEST(GateObjects, a_field_is_a_way_around_a_controller_that_keeps_no_generation) {
@@ -149,6 +153,23 @@ TEST(GateObjects, an_object_that_is_being_deleted_meets_only_ends_and_negations)
           {"widget/x:Complete", ready.c_str(), "Open", "is True"},
           {"job/x", ready.c_str(), "Open", "is complete"},
           {"namespace/x=Terminating", terminating.c_str(), "Open", "Terminating"}});
+}
+
+TEST(GateObjects, only_a_whole_name_is_an_end) {
+  const char* dying = R"({"metadata": {"deletionTimestamp": "2023-11-14T22:13:21Z"}, "status": {
+    "phase": "Incomplete", "failedCount": 1, "succeeded": 1, "steps": [{"name": "failed-over", "ready": true}],
+    "conditions": [{"type": "SetupComplete", "status": "True"}, {"type": "DeletionProtected", "status": "True"},
+      {"type": "Completed", "status": "True"}, {"type": "NamespaceContentRemaining", "status": "True"}]}})";
+  const char* deleted = "is being deleted";
+  expect({{"widget/x=Incomplete", dying, "Waiting", deleted},
+          {"widget/x:SetupComplete", dying, "Waiting", deleted},
+          {"widget/x:DeletionProtected", dying, "Waiting", deleted},
+          {"widget/x:{.status.failedCount}=1", dying, "Waiting", deleted},
+          {"widget/x:{.status.steps[?(@.name=='failed-over')].ready}=true", dying, "Waiting", deleted},
+          {"widget/x:completed", dying, "Open", "is True"},
+          {"widget/x:NamespaceContentRemaining", dying, "Open", "is True"},
+          {"widget/x:{.status.succeeded}=1", dying, "Open", "holds"},
+          {"widget/x:{.status.conditions[?(@.type=='Completed')].status}=True", dying, "Open", "holds"}});
 }
 
 TEST(GateObjects, a_job_or_pod_that_has_ended_otherwise_fails_it) {
