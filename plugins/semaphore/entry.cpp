@@ -110,4 +110,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.2.0", 0, &konductor::semaphore::semaphore);
+KONDUCTOR_PLUGIN("semaphore", "0.3.0", 0, &konductor::semaphore::semaphore);

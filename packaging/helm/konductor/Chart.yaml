@@ -2,11 +2,11 @@ apiVersion: v2
 name: konductor
 description: Semaphores, barriers, leases and gates for Kubernetes workloads
 keywords: [semaphore, barrier, lease, gate, lock, concurrency, jobs]
-version: 0.2.0
-appVersion: 0.2.0
+version: 0.3.0
+appVersion: 0.3.0
 kubeVersion: ">=1.31.0-0"
 dependencies:
 - name: konductor-crds # in charts/
   alias: crds # the name of its values
-  version: 0.2.0
+  version: 0.3.0
   condition: crds.enabled
