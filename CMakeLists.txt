@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(konductor VERSION 0.2.0 LANGUAGES C CXX)
+project(konductor VERSION 0.3.0 LANGUAGES C CXX)
 
 # A plugin of somebody else gets this project by FetchContent. It needs only the plugin API, and no warnings about it.
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -26,24 +26,31 @@ set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
 # No directory of the machine that builds is in what is shipped, so two clones give the same bytes.
 add_compile_options("$<$<CONFIG:Release>:-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.>")
 
+find_program(KONDUCTOR_CCACHE ccache)
+if(KONDUCTOR_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_C_COMPILER_LAUNCHER ${KONDUCTOR_CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${KONDUCTOR_CCACHE})
+endif()
+
 find_package(Boost 1.81 REQUIRED)
 find_package(OpenSSL 3 REQUIRED)
 find_package(Threads REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(yaml-cpp 0.7 REQUIRED)
 find_package(spdlog 1.10 REQUIRED)
+find_package(fmt REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
 include(core/PortableLibraries.cmake)
 
-# Linked PRIVATE by every target of the project, never by what it exports. Warnings are errors where we work, not where
-# somebody builds a release with a compiler that we have not seen.
+# Linked PRIVATE by every target of the project, never by what it exports. Only the presets for development make errors of them.
 # g++ 12 takes the small buffer of a std::string for all of it, and where <string> is precompiled it says so; with -O2 it
-# takes an empty std::optional for an uninitialized one.
+# takes an empty std::optional for an uninitialized one. In a unity build g++ takes each source for a header, and so warns of a
+# coroutine that has a local type in its frame.
 add_library(konductor_warnings INTERFACE)
 target_compile_options(konductor_warnings INTERFACE
-  -Wall -Wextra -Wpedantic $<$<NOT:$<CONFIG:Release>>:-Werror> -Wshadow -Wconversion -Wsign-conversion -Wcast-align -Wformat=2
+  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wcast-align -Wformat=2
   $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual -Wold-style-cast>
-  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-array-bounds -Wno-stringop-overflow>
+  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-subobject-linkage>
   $<$<AND:$<CONFIG:Release>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:-Wno-maybe-uninitialized>)
 
 include(core/KonductorLibrary.cmake)
@@ -58,7 +65,9 @@ if(KONDUCTOR_BUILD_TESTS)
   enable_testing()
   add_subdirectory(tests)
 endif()
-add_subdirectory(tests/bench/machine)
+if(EXISTS ${PROJECT_SOURCE_DIR}/tests) # the Dockerfile leaves them out
+  add_subdirectory(tests/bench/machine)
+endif()
 if(KONDUCTOR_BUILD_FUZZERS)
   add_subdirectory(tests/fuzz)
 endif()

@@ -129,7 +129,7 @@ konductor_library(kondctl_terminal BASE_DIR ${PROJECT_SOURCE_DIR}
     tables/table.hpp
   LINK konductor::kondctl_claim
   LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json
-  PRECOMPILE <nlohmann/json.hpp>)
+  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)
 
 konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
   SOURCES
@@ -193,8 +193,6 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
   LINK konductor::kondctl_terminal konductor::host konductor::io
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY io)
-# Its coroutine has a local type in its frame: as in core/io.
-set_source_files_properties(client/dialogue_driver.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")
 
 add_executable(kondctl main.cpp)

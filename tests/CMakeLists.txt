@@ -10,8 +10,14 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=[a-z,]*undefined")
   add_compile_options(-fno-sanitize=null,alignment,object-size,vptr)
 endif()
 
-# What runs under the sanitizers too: unit tests and simulation.
-add_custom_target(sanitized)
+function(konductor_compile_at_once target)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD "${suites_at_once}" UNITY_BUILD_BATCH_SIZE 10)
+  # The hidden name may be that of another file.
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
+endfunction()
+
+# The programs of the unit tests and of the simulation.
+add_custom_target(suites)
 
 # GoogleTest is parsed once for all suites, and once more together with the JSON library for those that are not simulated:
 # what that brings along unoptimised must not be linked in place of the product's.
@@ -26,9 +32,8 @@ endfunction()
 konductor_test_headers(konductor_test_pch <gtest/gtest.h> <gmock/gmock.h> <nlohmann/json.hpp>)
 konductor_test_headers(konductor_sim_test_pch <gtest/gtest.h> <gmock/gmock.h>)
 
-# konductor_test(NAME name SOURCES ... [APART ...] LINK ... [LABEL unit|unit_io|sim])
-# APART: files that are compiled alone, because another one of the suite uses the same names for something else, or because
-# a coroutine has a local type as an argument.
+# konductor_test(NAME name SOURCES ... [APART ...] LINK ... [LABEL unit|unit_io|sim|worlds])
+# APART: files that are compiled alone, because another one of the suite uses the same names for something else.
 function(konductor_test)
   cmake_parse_arguments(arg "" "NAME;LABEL" "SOURCES;APART;LINK" ${ARGN})
   if(NOT arg_LABEL)
@@ -38,17 +43,13 @@ function(konductor_test)
   set_source_files_properties(${arg_APART} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_include_directories(${arg_NAME} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${arg_NAME} PRIVATE ${arg_LINK} GTest::gmock GTest::gtest_main konductor_warnings)
-  if(arg_LABEL STREQUAL "sim")
-    target_precompile_headers(${arg_NAME} REUSE_FROM konductor_sim_test_pch)
-  else()
+  if(arg_LABEL MATCHES "^unit")
     target_precompile_headers(${arg_NAME} REUSE_FROM konductor_test_pch)
+    konductor_compile_at_once(${arg_NAME})
+  else()
+    target_precompile_headers(${arg_NAME} REUSE_FROM konductor_sim_test_pch)
   endif()
-  if(NOT arg_LABEL STREQUAL "sim")
-    set_target_properties(${arg_NAME} PROPERTIES UNITY_BUILD "${suites_at_once}" UNITY_BUILD_BATCH_SIZE 8)
-    # The hidden name may be that of another file.
-    set_target_properties(${arg_NAME} PROPERTIES UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
-  endif()
-  add_dependencies(sanitized ${arg_NAME})
+  add_dependencies(suites ${arg_NAME})
   if((CMAKE_CXX_FLAGS MATCHES "-fsanitize" OR CMAKE_CROSSCOMPILING) AND arg_LABEL STREQUAL "unit")
     # A process for each of 1,500 tests takes longer to start under a sanitizer or an emulator than the tests take.
     add_test(NAME ${arg_NAME} COMMAND ${arg_NAME} --gtest_brief=1)

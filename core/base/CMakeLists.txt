@@ -4,4 +4,5 @@ konductor_library(base
   HEADERS
     error.hpp
   LINK
-    Boost::headers)
+    Boost::headers
+    konductor_fmt)

@@ -33,6 +33,7 @@ konductor_library(io
     watch_driver.cpp
     write_file.cpp
   HEADERS
+    asio_results.hpp
     background.hpp
     child_process.hpp
     clock.hpp
@@ -68,12 +69,9 @@ konductor_library(io
     write_file.hpp
   LINK konductor::base konductor::kube konductor::engine Boost::headers Threads::Threads
   LINK_PRIVATE OpenSSL::SSL OpenSSL::Crypto
-  PRECOMPILE <nlohmann/json.hpp> ${konductor_asio_headers})
+  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h> ${konductor_asio_headers})
 
 # Every target that includes Asio must agree on these, or two versions of its inline code meet in one program.
 target_compile_definitions(konductor_io PUBLIC
   BOOST_ASIO_SEPARATE_COMPILATION
   BOOST_ASIO_NO_DEPRECATED)
-
-# Its coroutines have local types of their files in their frames, which g++ wants in the main file: each is compiled by itself.
-set_target_properties(konductor_io PROPERTIES UNITY_BUILD OFF)

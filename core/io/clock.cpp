@@ -8,7 +8,7 @@ namespace konductor::io {
 
 namespace {
 
-runtime::MonoTime read(clockid_t clock) noexcept {
+runtime::MonoTime time_of(clockid_t clock) noexcept {
   timespec now{};
   clock_gettime(clock, &now);
   return runtime::MonoTime{std::chrono::seconds{now.tv_sec} +
@@ -18,11 +18,11 @@ runtime::MonoTime read(clockid_t clock) noexcept {
 }  // namespace
 
 runtime::MonoTime mono_now() noexcept {
-  return read(CLOCK_BOOTTIME);
+  return time_of(CLOCK_BOOTTIME);
 }
 
 runtime::MonoTime thread_now() noexcept {
-  return read(CLOCK_THREAD_CPUTIME_ID);
+  return time_of(CLOCK_THREAD_CPUTIME_ID);
 }
 
 runtime::WallTime wall_now() noexcept {

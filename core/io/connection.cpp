@@ -1,5 +1,6 @@
 #include "io/connection.hpp"
 
+#include "io/asio_results.hpp"
 #include "io/clock.hpp"
 #include "io/dialer.hpp"
 #include "kube/proxy_handshake.hpp"
@@ -11,7 +12,6 @@
 #include <boost/asio/write.hpp>
 
 #include <array>
-#include <cctype>
 #include <poll.h>
 #include <utility>
 
@@ -23,15 +23,7 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
-
 using Bytes = std::pair<error_code, std::size_t>;
-
-std::string words_of(const error_code& code) {
-  std::string words = code.message();
-  if (!words.empty()) words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
-  return words;
-}
 
 }  // namespace
 

@@ -1,5 +1,6 @@
 #include "io/dialer.hpp"
 
+#include "io/asio_results.hpp"
 #include "io/clock.hpp"
 
 #include <boost/asio/as_tuple.hpp>
@@ -8,7 +9,6 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -32,12 +32,6 @@ constexpr runtime::Duration next_after = std::chrono::milliseconds{250};  // RFC
 constexpr int probe_after_s = 15;
 constexpr int probe_interval_s = 5;
 constexpr int probes = 3;
-
-std::string words_of(const error_code& code) {
-  std::string words = code.message();
-  if (!words.empty()) words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
-  return words;
-}
 
 void set_options(tcp::socket& socket) {
   error_code ignored;

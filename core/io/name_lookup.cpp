@@ -28,7 +28,7 @@ asio::ip::address to_address(const addrinfo& info) {
   return endpoint.address();
 }
 
-std::string words_of(int gai_error) {
+std::string lookup_error_text(int gai_error) {
   switch (gai_error) {
     case EAI_NONAME:
     case EAI_NODATA: return "host not found";
@@ -43,7 +43,7 @@ Result<NameLookup::Addresses> ask_system(const std::string& host) {
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   const int failed = getaddrinfo(host.c_str(), nullptr, &hints, &found);
-  if (failed != 0) return Error{Errc::unavailable, words_of(failed)};
+  if (failed != 0) return Error{Errc::unavailable, lookup_error_text(failed)};
   NameLookup::Addresses addresses;
   for (const addrinfo* info = found; info != nullptr; info = info->ai_next) addresses.push_back(to_address(*info));
   freeaddrinfo(found);

@@ -1,5 +1,6 @@
 #include "io/probe_server.hpp"
 
+#include "io/asio_results.hpp"
 #include "io/clock.hpp"
 #include "kube/text.hpp"
 
@@ -32,8 +33,7 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
-constexpr std::size_t max_head = std::size_t{8} << 10U;
+constexpr std::size_t max_request_head = std::size_t{8} << 10U;
 constexpr std::size_t max_connections = 32;
 constexpr runtime::Duration time_limit = std::chrono::seconds{5};
 constexpr runtime::Duration accept_pause = std::chrono::milliseconds{100};
@@ -235,7 +235,7 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   const auto session = std::make_shared<Session>(*self, std::move(socket));
   session->limit_time();
   std::string head;
-  auto buffer = asio::dynamic_buffer(head, max_head);
+  auto buffer = asio::dynamic_buffer(head, max_request_head);
   const auto [failed, size] = co_await asio::async_read_until(session->socket, buffer, "\r\n\r\n", as_result);
   // The connection was cut, was too slow, or was closed by us. A head over the limit gets an answer.
   if (failed && failed != asio::error::not_found) co_return;

@@ -10,7 +10,7 @@ namespace konductor::io {
 namespace {
 
 /// A certificate and its key are two files. They do not match while only one of them has been replaced.
-constexpr std::chrono::seconds retry_after{1};
+constexpr std::chrono::seconds retry_interval{1};
 
 bool has_files(const kube::ClusterAccess& access) {
   return access.server.tls &&
@@ -32,7 +32,7 @@ Result<ServerSource> ServerSource::load(const kube::ClusterAccess& access, const
 }
 
 Result<void> ServerSource::read(runtime::MonoTime now) {
-  read_again_ = has_files(access_) ? now + retry_after : runtime::MonoTime::max();
+  read_again_ = has_files(access_) ? now + retry_interval : runtime::MonoTime::max();
   auto settings = read_tls_settings(access_, environment_);
   if (!settings) return settings.error();
   if (!given_certificate_.text.empty()) {

@@ -1,5 +1,6 @@
 #include "io/tls.hpp"
 
+#include "io/asio_results.hpp"
 #include "io/pem.hpp"
 
 #include <boost/asio/as_tuple.hpp>
@@ -30,8 +31,6 @@ class TlsContext {
 };
 
 namespace {
-
-constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
 bool is_ip_literal(const std::string& host) {
   error_code not_literal;

@@ -53,4 +53,4 @@ konductor_library(kube
     nlohmann_json::nlohmann_json
   LINK_PRIVATE
     konductor_yaml_cpp
-  PRECOMPILE <nlohmann/json.hpp>)
+  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)

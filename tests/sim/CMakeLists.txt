@@ -53,7 +53,11 @@ konductor_test(NAME sim_stories LABEL sim SOURCES first_claims_test.cpp gatherin
 konductor_test(NAME sim_jobs LABEL sim SOURCES jobs_away_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
   LINK konductor_sim_model konductor::engine konductor::jobs)
 # Nothing here that includes all of the JSON library: what it brings along unoptimised would be linked in place of ours.
-konductor_test(NAME sim_seeds LABEL sim SOURCES seeds_test.cpp LINK konductor_sim_soak)
+konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_soak)
+if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  add_test(NAME Simulation.one_world_of_each_case COMMAND sim_seeds --gtest_filter=*_0 --gtest_brief=1)
+  set_tests_properties(Simulation.one_world_of_each_case PROPERTIES LABELS sim ENVIRONMENT SIM_SEED=1)
+endif()
 
 # A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
 foreach(target konductor_base konductor_kube konductor_client konductor_model konductor_engine konductor_host konductor_jobs konductor_kondctl_claim konductor_order konductor_semaphore
@@ -64,6 +68,10 @@ foreach(target konductor_base konductor_kube konductor_client konductor_model ko
 endforeach()
 foreach(target konductor_sim_model konductor_sim_world konductor_sim_kinds)
   target_precompile_headers(${target} REUSE_FROM konductor_kube)
+  konductor_compile_at_once(${target})
 endforeach()
+# Other files use their names for something else.
+set_source_files_properties(gathering.cpp liveness.cpp rounds.cpp sim_client.cpp workers.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_subdirectory(faults)

@@ -26,7 +26,7 @@ add_test(NAME SimFault.none_in_lasting COMMAND sim_fault_none --fault none --bou
 add_test(NAME SimFault.none_in_lagging COMMAND sim_fault_none --fault none --bound 5 --world lagging)
 add_test(NAME SimFault.none_in_namespaces COMMAND sim_fault_none --fault none --bound 40 --world namespaces)
 set_tests_properties(SimFault.none SimFault.none_in_rounds SimFault.none_in_leases SimFault.none_in_lasting
-  SimFault.none_in_lagging SimFault.none_in_namespaces PROPERTIES LABELS sim)
+  SimFault.none_in_lagging SimFault.none_in_namespaces PROPERTIES LABELS faults)
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.
@@ -51,6 +51,7 @@ function(konductor_fault)
     COMMAND ${CMAKE_COMMAND} -DFAULT=${arg_NAME} -DSOURCE=${source} -DPATCH=${patch} -DOUT=${faulty}
       -P ${CMAKE_CURRENT_SOURCE_DIR}/apply.cmake
     DEPENDS ${source} ${patch} ${CMAKE_CURRENT_SOURCE_DIR}/apply.cmake COMMENT "Fault ${arg_NAME}" VERBATIM)
+  set_source_files_properties(${source} TARGET_DIRECTORY ${owner_of_${folder}} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   # An object library of its own is compiled as the one that it comes from is; named first, it is taken first.
   add_library(${program}_object OBJECT ${faulty})
   target_link_libraries(${program}_object PRIVATE ${owner_of_${folder}} nlohmann_json::nlohmann_json konductor_warnings)
@@ -64,7 +65,7 @@ function(konductor_fault)
   endif()
   add_test(NAME SimFault.${arg_NAME} COMMAND ${program} --fault ${arg_NAME} --bound ${arg_BOUND}
     --finds ${arg_FINDS} --means ${arg_MEANS} --world ${arg_WORLD})
-  set_tests_properties(SimFault.${arg_NAME} PROPERTIES LABELS sim)
+  set_tests_properties(SimFault.${arg_NAME} PROPERTIES LABELS faults)
   set(konductor_faults ${konductor_faults} ${arg_NAME}:lib${owner_of_${folder}}.a\(${file}.o\)
     CACHE INTERNAL "NAME:MEMBER of each")
 endfunction()
@@ -73,4 +74,4 @@ include(table.cmake)
 
 add_test(NAME SimFault.each_replaces_exactly_one_object
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/check_link.py ${CMAKE_CURRENT_BINARY_DIR} ${konductor_faults})
-set_tests_properties(SimFault.each_replaces_exactly_one_object PROPERTIES LABELS sim)
+set_tests_properties(SimFault.each_replaces_exactly_one_object PROPERTIES LABELS faults)
