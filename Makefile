@@ -4,51 +4,73 @@ SHELL := /bin/bash
 export CCACHE_NOHASHDIR := 1
 export CCACHE_BASEDIR := $(CURDIR)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
-JOBS ?= $(shell nproc)
+JOBS ?= $(shell packaging/jobs)
+TESTS := unit test faults integration e2e short-chaos sanitizers
 
-.PHONY: help setup build dev demo test verify chaos soak fuzz bench image manifests package release publish lint format clean
+.PHONY: help setup build dev demo $(TESTS) run-tests verify chaos soak fuzz bench image manifests package release publish lint format clean
 
 help: ## this list
-	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
+	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-setup: ## install what is missing (Debian packages, Go)
+setup: ## install all that development needs (Debian packages, Go); the other targets install only what they need
+	@packaging/setup --test --faults --lint --clang
+
+build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/konductor/1/*.so
 	@packaging/setup
-
-build: setup ## release build: build/bin/konductor, build/bin/kondctl, build/lib/konductor/1/*.so
 	@cmake --preset release --log-level=WARNING >/dev/null
 	@cmake --build --preset release -j $(JOBS)
-	@tests/run/install-tree build/release build
+	@packaging/install-tree build/release build
 
-dev: setup ## development build with tests, in build/dev; links compile_commands.json
+dev: ## development build with all tests, in build/dev; writes compile_commands.json
+	@packaging/setup --unit --faults
 	@cmake --preset dev --log-level=WARNING >/dev/null
+	@tests/run/compile-commands
 	@cmake --build --preset dev -j $(JOBS)
-	@ln -sf build/dev/compile_commands.json compile_commands.json
 
 demo: ## the main job, five at a time: as root thirty pods of a Job on a node, else forty processes (KEEP=1 leaves it up)
+	@packaging/setup --image
 	@tests/run/demo
 
-test: ## the tests of every change; T=regex runs those whose name matches
-	@tests/run/test $(if $(T),--only '$(T)')
+unit: ## unit tests and a short simulation; no root, no cluster. Here and below, T=REGEX picks tests by name
+test: ## make unit, then the main tests of each feature on a real control plane
+faults: ## the whole simulation, its deliberate faults, and the model of the grant protocol
+integration: ## the other tests on a real control plane, and those of the test cluster itself
+e2e: ## real Pods on a node; needs root
+short-chaos: ## two minutes of faults on a real API server, and how exactly claims expire
+sanitizers: ## unit tests and simulation under the sanitizers for addresses and undefined behaviour
 
-verify: ## before a release: the long form of all tests, and more (T=regex: only some of its checks); goes on where it was stopped
-	@tests/run/verify $(if $(T),'$(T)')
+# All that are typed together are one run, with one sum at its end.
+$(TESTS): run-tests ; @:
+run-tests: export ONLY_TESTS := $(value T)
+run-tests:
+	@packaging/setup --unit
+	@tests/run/test --only "$$ONLY_TESTS" $(filter $(TESTS),$(MAKECMDGOALS))
 
-fuzz: setup ## fuzz every parser of outside bytes: DURATION=10m for all together, ONLY=REGEX some of them
+verify: export ONLY_PARTS := $(value T)
+verify: ## before a release: the long form of all tests, in named parts (T=REGEX picks some, LIST=1 lists them)
+	@packaging/setup --unit
+	@tests/run/verify $(if $(LIST),--list) "$$ONLY_PARTS"
+
+fuzz: ## fuzz every parser of outside bytes: DURATION=10m for all together, ONLY=REGEX some of them
+	@packaging/setup --clang
 	@cmake --preset fuzz --log-level=WARNING >/dev/null
 	@cmake --build --preset fuzz -j $(JOBS)
 	@tests/fuzz/run --keep --total '$(or $(DURATION),1m)' --jobs '$(JOBS)' $(if $(ONLY),--only '$(ONLY)')
 
-soak: setup ## random worlds of the simulation on all cores for DURATION=10m, or as long as one likes
+soak: ## random worlds of the simulation on all cores for DURATION=10m, or as long as one likes
+	@packaging/setup --unit
 	@tests/run/soak $(or $(DURATION),10m)
 
 chaos: build ## faults on a real API server for DURATION=30m (SEED=N: the same faults again); TTL=1: how exactly claims expire
+	@packaging/setup --cluster --faults
 	@tests/run/chaos --duration $(or $(DURATION),3m) $(if $(SEED),--seed $(SEED)) $(if $(TTL),--ttl)
 
 bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 rewrites docs/benchmarks.md)
+	@packaging/setup --cluster
 	@tests/run/bench $(if $(ONLY),--only '$(ONLY)') $(if $(DOCS),--docs)
 
 image: build ## container images of the release build, without a shell: build/konductor-image.tar, with what is in them (SPDX)
-	@packaging/setup --node
+	@packaging/setup --image
 	@packaging/image
 	@packaging/spdx build/konductor-image.tar
 	@cd build && sha256sum konductor-image.* >SHA256SUMS
@@ -72,10 +94,12 @@ endif
 publish: release ## copy the images and charts of a release to REGISTRY=HOST/PATH
 	@packaging/publish dist $(REGISTRY)
 
-lint: setup ## format, layering, new scripts, clang-tidy on changed files (ALL=1: on all)
+lint: ## format, layering, new scripts, clang-tidy on changed files (ALL=1: on all)
+	@packaging/setup --lint
 	@tests/run/lint $(if $(ALL),--all)
 
-format: setup ## clang-format in place
+format: ## clang-format in place
+	@packaging/setup --lint
 	@git ls-files -co --exclude-standard '*.cpp' '*.hpp' '*.h' '*.c' | xargs clang-format-19 -i
 
 clean: ## remove what was built

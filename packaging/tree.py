@@ -1,6 +1,7 @@
 """The files of an archive, and a tar of them that has the same bytes wherever it is made."""
 
 import io
+import subprocess
 import tarfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,6 +33,11 @@ class Tree:
             for name in sorted({*self.files, *self.parents()}):
                 self.write(archive, name)
         return buffer.getvalue()
+
+    def unpack(self, folder: Path) -> None:
+        """Writes the files below a new directory, with the modes that they have in the tar."""
+        folder.mkdir(parents=True)
+        subprocess.run(["tar", "--extract", "--same-permissions", "--directory", folder], input=self.tar(), check=True)
 
     def parents(self) -> Iterator[str]:
         for name in self.files:

@@ -152,7 +152,7 @@ class Injector:
 
     def clock(self, source):
         if not FAKETIME.exists():
-            raise RuntimeError("libfaketime is not installed: run packaging/setup")
+            raise RuntimeError("libfaketime is not installed: run packaging/setup --faults")
         offset = source.choice(("+1h", "-1h", "+0"))
         self.rig.clock_file.write_text(offset + "\n")
         return offset

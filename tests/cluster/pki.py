@@ -112,7 +112,7 @@ class Pki:
                 text=True, errors="replace", pass_fds=[] if self.processes.lock_fd is None else [self.processes.lock_fd],
             )
         except FileNotFoundError:
-            raise Failure("there is no openssl on PATH to make certificates with. packaging/setup installs it.") from None
+            raise Failure("there is no openssl on PATH to make certificates with. packaging/setup --cluster installs it.") from None
         if done.returncode != 0:
             raise Failure(f"openssl {shlex.join(arguments)} failed:\n{last_lines(done.stdout)}")
 

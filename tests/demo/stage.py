@@ -49,7 +49,8 @@ def end_all(processes):
 
 
 class Stage:
-    def __init__(self):
+    def __init__(self, build):
+        self.build = build  # has bin and lib
         self.dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-demo-"))
         self.cluster = self.dir / "cluster"
         self.operator = None
@@ -68,12 +69,13 @@ class Stage:
         flags = ["--node"] if node else []
         self.command("up", *flags, "--dir", self.cluster)
         if node:
-            run(ROOT / "packaging/image", "--output", self.dir / "image.tar")
-            run(ROOT / "packaging/image", "--shell", "--name", WORK_IMAGE, "--output", self.dir / "work.tar")
+            image = [ROOT / "packaging/image", "--bin", self.build / "bin", "--plugins", self.build / "lib/konductor/1"]
+            run(*image, "--output", self.dir / "image.tar")
+            run(*image, "--shell", "--name", WORK_IMAGE, "--output", self.dir / "work.tar")
             self.command("image", self.dir / "image.tar", self.dir / "work.tar", "--dir", self.cluster)
         binaries = self.command("binaries", stdout=subprocess.PIPE).stdout.strip().splitlines()[-1]
         self.env["KUBECONFIG"] = str(self.cluster / "kubeconfig")
-        self.env["PATH"] = f"{ROOT}/build/bin:{binaries}:{self.env['PATH']}"
+        self.env["PATH"] = f"{self.build}/bin:{binaries}:{self.env['PATH']}"
         for variable in ("NO_PROXY", "no_proxy"):  # this cluster is on this machine
             self.env[variable] = "*"
 
@@ -110,7 +112,7 @@ spec: {{permits: {PERMITS}, ttl: 10m}}
         """Leaves two files: what a shell needs to use the cluster, and what ends it."""
         tool, cluster, folder = (shlex.quote(str(path)) for path in (ROOT / "tests/cluster/cluster", self.cluster, self.dir))
         enter, end = ROOT / "build/demo-env", ROOT / "build/end-demo"
-        enter.write_text(f'eval "$({tool} env --dir {cluster})"; export PATH={shlex.quote(str(ROOT))}/build/bin:"$PATH"\n')
+        enter.write_text(f'eval "$({tool} env --dir {cluster})"; export PATH={shlex.quote(str(self.build))}/bin:"$PATH"\n')
         end.write_text(f"#!/bin/sh\nkill {self.operator.pid}\n{tool} down --dir {cluster}\nrm -rf {folder}\n")
         end.chmod(0o755)
         say("The cluster and the operator stay up. To use them:")

@@ -1,27 +1,42 @@
 """The pages that people follow first: each command works as typed, in a fresh clone, on a cluster with a node."""
 import contextlib
+import json
 import os
 import re
+import shlex
 import signal
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+from buildah import Buildah, contents_of
 from harness import BUILD, ROOT, World
 from node import BUSYBOX
 from pages import commands_of
 from runner import alone, thorough
+from stage import most_at_once
 
 # What runs this test, what this machine lacks, what test_install.py types, and what would change this machine: tests/packages does that in a root.
-LEFT_OUT = re.compile(r"make (test|verify)\b|docker |helm |sudo ")
-LOAD_IMAGE = "kind load image-archive "  # how depends on the cluster
-# What install.md says with PREFIX. `first.yaml` has made the Semaphore. The cluster's own operator is stopped meanwhile.
+LEFT_OUT = re.compile(r"make (unit|test|verify)\b|helm |sudo ")
+# No Docker engine and no kind run here: buildah builds, and the test cluster imports.
+STAND_INS = """docker() {{ {buildah} "$1" --layers --isolation chroot --pull-never "${{@:2}}"; }}
+kind() {{
+  local archive=$3
+  if [[ $2 == docker-image ]]; then
+    archive=$(mktemp -u ../image-XXXXXX.tar)
+    {buildah} push --quiet "$3" "docker-archive:$archive:$3"
+  fi
+  tests/cluster/cluster image --dir {cluster} "$archive"
+}}
+eval "$(tests/cluster/cluster env --dir {cluster})"
+"""
+# What install.md says with PREFIX. Its last commands have uninstalled Konductor.
 INSTALL_ELSEWHERE = """eval "$(tests/cluster/cluster env --dir {cluster})"
 prefix=$(realpath ..)/prefix
 cmake --install build/release --prefix "$prefix"
-replicas=$(kubectl -n konductor-system get deployment konductor -o jsonpath='{{.spec.replicas}}')
-kubectl -n konductor-system scale deployment konductor --replicas=0
-kubectl -n konductor-system wait --for=delete pods -l app.kubernetes.io/name=konductor --timeout=90s
+"$prefix/bin/konductor" manifests | kubectl apply --server-side -f -
+kubectl wait --for=condition=Established crd --all
+"$prefix/bin/kondctl" semaphore create api-quota --permits 2 --ttl 10m
 {{ "$prefix/bin/kondctl" semaphore run api-quota --wait --timeout=2s -- true 2>&1 || true; }} | grep "timed out.*no operator has answered"
 "$prefix/bin/konductor" --metrics-address=off & operator=$!
 trap 'kill $operator' EXIT  # else a failure would leave the output open
@@ -29,8 +44,6 @@ trap 'kill $operator' EXIT  # else a failure would leave the output open
 grep -F "$prefix/lib/konductor/1/semaphore.so" /proc/$operator/maps
 "$prefix/bin/kondctl" plugin list | grep -F "$prefix/lib/konductor/1/semaphore.so"
 trap - EXIT; kill $operator; wait $operator
-kubectl -n konductor-system scale deployment konductor --replicas="$replicas"
-kubectl -n konductor-system rollout status deployment konductor --timeout=90s
 """
 PATIENCE = 2 * 3600  # seconds for a page: the first command builds everything
 
@@ -41,17 +54,11 @@ def environment() -> dict[str, str]:
     return {**{name: value for name, value in os.environ.items() if not name.startswith("KONDUCTOR_")}, "PATH": ":".join(path)}
 
 
-def script_of(page: Path, cluster: Path) -> str:
-    typed = [command for command in commands_of(page.read_text()) if not LEFT_OUT.match(command)]
-    here = [command.replace(LOAD_IMAGE, f"tests/cluster/cluster image --dir {cluster} ") for command in typed]
-    return "\n".join([f'eval "$(tests/cluster/cluster env --dir {cluster})"', *here, ""])
-
-
 class Reader:
     """Follows pages on one cluster, each in a new shell."""
 
-    def __init__(self, clone: Path, cluster: Path) -> None:
-        self.clone, self.cluster = clone, cluster
+    def __init__(self, clone: Path, cluster: Path, buildah: Buildah) -> None:
+        self.clone, self.cluster, self.buildah = clone, cluster, buildah
 
     def shell(self, script: str) -> None:
         file = self.clone.parent / "script"
@@ -66,33 +73,50 @@ class Reader:
         assert typed.returncode == 0, f"the last line that is typed here ends with {typed.returncode}:\n{said[-4000:]}"
 
     def follow(self, page: str) -> None:
-        self.shell(script_of(self.clone / page, self.cluster))
+        typed = [command for command in commands_of((self.clone / page).read_text()) if not LEFT_OUT.match(command)]
+        self.shell(STAND_INS.format(buildah=shlex.join(self.buildah.command), cluster=self.cluster) + "\n".join([*typed, ""]))
 
     def completes(self, job: str) -> None:
         self.shell(f"kubectl --kubeconfig {self.cluster}/kubeconfig wait --for=condition=Complete job/{job} --timeout=300s")
 
 
 @contextlib.contextmanager
-def reader(world: World, clone: Path) -> Iterator[Reader]:
-    cluster = clone.parent / "readers-cluster"
+def reader(world: World) -> Iterator[Reader]:
+    """With a fresh clone and a new cluster."""
+    world.new_dir()
+    clone, cluster = world.dir / "clone", world.dir / "readers-cluster"
+    world.run("git", "clone", "-q", str(ROOT), str(clone))
     with world.another_cluster(cluster, "--node", timeout=600):
-        busybox = str(clone.parent / "busybox.tar")
-        world.make_image("busybox.tar", "--shell", "--name", BUSYBOX)
-        world.run(world.cluster, "image", busybox, "--dir", str(cluster))
-        yield Reader(clone, cluster)
+        world.run(world.cluster, "image", world.make_image("busybox.tar", "--shell", "--name", BUSYBOX), "--dir", str(cluster))
+        yield Reader(clone, cluster, Buildah(world))
+
+
+def most_pods_at_work(world: World, cluster: Path, job: str) -> int:
+    """By the times at which the kubelet saw their main containers start and end."""
+    pods = json.loads(world.run("kubectl", "--kubeconfig", f"{cluster}/kubeconfig", "get", "pods", "-l", f"job-name={job}", "-o", "json").stdout)
+    ended = [pod["status"]["containerStatuses"][0]["state"]["terminated"] for pod in pods["items"]]
+    return most_at_once([(one["startedAt"], one["finishedAt"]) for one in ended])
 
 
 @thorough
 @alone
-def test_every_command_of_the_first_pages_works_as_typed(world: World) -> None:
-    clone = world.dir / "clone"
-    world.run("git", "clone", "-q", str(ROOT), str(clone))
-    with reader(world, clone) as user:
+def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) -> None:
+    with reader(world) as user:
         user.follow("README.md")
         user.follow("docs/tour.md")
         user.completes("first")
-        user.shell(INSTALL_ELSEWHERE.format(cluster=user.cluster))
+        assert most_pods_at_work(world, user.cluster, "first") == 2
         user.follow("docs/examples/README.md")
         user.completes("init-container")
-    with reader(world, clone) as user:
+
+
+@thorough
+@alone
+def test_install_page_works_as_typed_and_the_dockerfile_builds_the_images_of_make_image(world: World) -> None:
+    with reader(world) as user:
         user.follow("docs/install.md")
+        made = contents_of(user.clone / "build/konductor-image.tar")
+        for target in ("konductor", "operator", "cli"):
+            name = f"konductor.io/{target}:dev"
+            assert user.buildah.contents_of(name) == made[name], name
+        user.shell(INSTALL_ELSEWHERE.format(cluster=user.cluster))

@@ -127,7 +127,7 @@ def add(name, form, test):
     globals()[test.__name__] = test
 
 
-# `make test` has each example in one form, and the first one in all.
+# `make e2e` has each example in one form, and the first one in all.
 for number, each in enumerate(JOBS):
     forms = {"job": as_job(each), "indexed_job": as_job(each, completionMode="Indexed"), "cron_job": as_cron_job(each)}
     for other, (form, test) in enumerate(forms.items()):

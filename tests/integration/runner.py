@@ -12,8 +12,8 @@ import time
 import traceback
 
 
-THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; `make test` runs a short form of each check
-PASSED = os.environ.get("KONDUCTOR_PASSED")  # a file of `make verify`: the tests that have passed since the last change, one a line
+THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; other targets run a short form of each check
+NOTHING_MATCHES = 5  # the exit code
 MOST_AGAIN = 3  # if more fail, that is no accident
 
 
@@ -27,19 +27,24 @@ def tests_in(folder, only):
     return tests
 
 
-def not_passed_yet(tests):
-    if not PASSED or not os.path.exists(PASSED):
-        return tests
-    with open(PASSED, encoding="utf-8") as file:
-        passed = set(file.read().split())
-    say(f"{len(passed)} tests have passed since the last change")
-    return [test for test in tests if test[0] not in passed]
+def shard(text):
+    """Of "2/3": which part of the tests, counted from 0, and how many parts there are."""
+    number, count = map(int, text.split("/"))
+    if not 1 <= number <= count:
+        raise ValueError(text)
+    return number - 1, count
 
 
-def note_passed(name):
-    if PASSED:
-        with open(PASSED, "a", encoding="utf-8") as file:
-            file.write(name + "\n")
+def chosen(tests, options, main_files):
+    """Of (name, test) pairs, those that the flags other than --only leave."""
+    if options.main or options.others:
+        return [test for test in tests if (test[0].partition(".")[0] in main_files) == options.main]
+    if options.former_releases:
+        return [test for test in tests if hasattr(test[1], "needs_release")]
+    if options.shard:
+        first, step = options.shard
+        return [test for test in tests if not hasattr(test[1], "needs_release")][first::step]
+    return tests
 
 
 def say(line):
@@ -66,7 +71,6 @@ class Runner:
         try:
             test(self.world)
             self.passed.append(name)
-            note_passed(name)
             say(f"ok    {name} ({time.monotonic() - began:.1f} s)")
         except Exception:  # a test may fail in any way; the others go on
             if self.ending:
@@ -77,7 +81,7 @@ class Runner:
 
 
 def run_again(runner, tests):
-    """Runs the few that failed once more, with nothing beside them. One that passes then is named, and does not fail `make test`.
+    """Runs the few that failed once more, with nothing beside them. One that passes then is named, and does not fail the run.
 
     `make verify` has no second run: there each failure counts.
     """
@@ -158,18 +162,22 @@ def undisturbed():
         signal.signal(number, signal.SIG_IGN)
 
 
-def main(folder, kind, make_world, doc, at_once=1, worlds=1):
+def main(folder, kind, make_world, doc, at_once=1, worlds=1, main_files=()):
     """`at_once` tests side by side in each of so many worlds, but for those that have the attribute `alone`, which come last."""
     parser = argparse.ArgumentParser(description=doc)
     parser.add_argument("--only", default="")
     parser.add_argument("--times", type=int, help="runs the tests so many times, all in one world")
+    groups = parser.add_mutually_exclusive_group()
+    groups.add_argument("--main", action="store_true", help="the main tests of each feature: make test")
+    groups.add_argument("--others", action="store_true", help="all but the main tests")
+    groups.add_argument("--former-releases", action="store_true", help="those that run the programs of former releases")
+    groups.add_argument("--shard", type=shard, metavar="I/N", help="one of N parts of those that do not")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    tests = tests_in(folder, options.only)
+    tests = chosen(tests_in(folder, options.only or ("." if options.former_releases else "")), options, main_files)
     if not tests:
-        print(f"no {kind} test matches")
-        return 0
-    tests = not_passed_yet(tests)
+        print(f"no {kind} test matches {options.only!r}", file=sys.stderr)
+        return NOTHING_MATCHES
     if options.times:
         worlds = 1
     crowd = [test for test in tests if at_once * worlds > 1 and not hasattr(test[1], "alone")]
@@ -216,7 +224,7 @@ def alone(test):
 
 
 def thorough(test):
-    """Runs in `make verify` and where --only names it: `make test` has a shorter relative."""
+    """Runs in `make verify` and where --only names it: `.ci/run` has a shorter relative."""
     test.thorough = True
     return test
 

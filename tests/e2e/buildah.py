@@ -1,0 +1,61 @@
+"""buildah in the place of a Docker engine, and what an image contains."""
+import json
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+from harness import ROOT, World
+
+sys.path.insert(0, str(ROOT / "tests/packages"))
+from root import CACHE
+
+BASE = "docker.io/library/debian:12"
+SETTINGS = ("User", "Env", "WorkingDir", "Entrypoint", "Cmd")
+
+
+def contents_of(path: Path) -> dict[str, dict]:
+    """Of each image in a docker-archive, by its names: the settings, and each file's type, mode, owner and link."""
+    images = {}
+    with tarfile.open(path) as archive:
+        for image in json.load(archive.extractfile("manifest.json")):
+            config = json.load(archive.extractfile(image["Config"]))["config"]
+            contents = {setting: config.get(setting) or None for setting in SETTINGS}
+            for layer in image["Layers"]:
+                with tarfile.open(fileobj=archive.extractfile(layer)) as tar:
+                    contents.update({entry.name: (entry.type, entry.mode & 0o7777, entry.uid, entry.linkname) for entry in tar})
+            images.update(dict.fromkeys(image["RepoTags"], contents))
+    return images
+
+
+def base_files() -> Path:
+    """What Debian's own image has: the essential packages and apt."""
+    archive = CACHE / "base-image.tar"
+    if not archive.exists():
+        CACHE.mkdir(parents=True, exist_ok=True)
+        partial = archive.with_name("partial-base-image.tar")
+        subprocess.run(["mmdebstrap", "--quiet", "--variant=minbase", "bookworm", partial], check=True)
+        partial.rename(archive)
+    return archive
+
+
+class Buildah:
+    """With a store that lives as long as the world, and has the base image. It pulls nothing."""
+
+    def __init__(self, world: World) -> None:
+        self.world = world
+        store = world.first_dir / "images"
+        self.command = ["buildah", "--storage-driver", "vfs", "--root", str(store), "--runroot", f"{store}-run"]
+        if not store.exists():
+            container = self.run("from", "scratch").strip()
+            self.run("add", "--quiet", container, str(base_files()), "/")
+            self.run("commit", "--quiet", "--rm", container, BASE)
+
+    def run(self, *arguments: str) -> str:
+        return self.world.run(*self.command, *arguments, timeout=300).stdout
+
+    def contents_of(self, name: str) -> dict:
+        archive = self.world.dir / "pushed.tar"
+        archive.unlink(missing_ok=True)
+        self.run("push", "--quiet", name, f"docker-archive:{archive}:{name}")
+        return contents_of(archive)[name]
