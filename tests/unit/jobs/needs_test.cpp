@@ -96,6 +96,7 @@ TEST(Needs, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation)
       {{.annotations = {{jobs::timeout_annotation, "0s"}}}, "write a duration"},
       {{.annotations = {{jobs::on_failure_annotation, "skip"}}}, "write Fail or Wait"},
       {{.annotations = {{jobs::replacement_annotation, "true"}}}, "write Failed or TerminatingOrFailed"},
+      {listed(""), "for is empty"},
       {listed(" ,"), "for is empty"},
       {listed("w"), "\"w\" is not KIND/NAME"},
       {listed("window/w"), "The kinds are"},

@@ -98,8 +98,9 @@ TEST(GateLatch, once_open_or_failed_it_looks_only_at_its_jobs_and_keeps_what_is_
     ASSERT_TRUE(first.state);
     world.objects.clear();
     const Shown again = decide(world);
-    EXPECT_EQ(again.phase(), first.phase());
-    EXPECT_FALSE(again.status.contains("results"));
+    json status = {{"phase", first.phase()}};
+    if (first.phase() == "Open") status["message"] = nullptr;  // removes a former warning of a replaced Job
+    EXPECT_EQ(again.status, status);
     EXPECT_EQ(again.conditions, first.conditions);
     EXPECT_THAT(again.needs, ElementsAre("jobs/a"));
     EXPECT_FALSE(again.state);
@@ -116,6 +117,7 @@ TEST(GateLatch, keeps_what_a_job_has_reached_and_not_what_may_turn_back) {
   const Shown waits = decide(world);
   EXPECT_EQ(waits.status["met"], "2/3");
   EXPECT_EQ(waits.message(), "Semaphore q: 1 of 5 permits are free, 2 must be");
+  EXPECT_THAT(waits.needs, ElementsAre("jobs/a", "semaphores/q", "jobs/b")) << "a is watched for its replacement";
   EXPECT_EQ(waits.conditions.at("Outdated")["reason"], "JobReplaced");
   world.objects = {{"semaphores/q", {permits(2)}}};  // both Jobs are deleted by their TTL
   EXPECT_EQ(decide(world).phase(), "Open");
