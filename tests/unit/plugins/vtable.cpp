@@ -46,11 +46,11 @@ void on_event(void* context, konductor_event_type, konductor_str reason, konduct
 
 }  // namespace
 
-const konductor_plugin& load(const std::string& path) {
+const konductor_plugin& load(const char* path) {
   static std::map<std::string, const konductor_plugin*> loaded;
   const konductor_plugin*& plugin = loaded[path];
   if (plugin == nullptr) {
-    void* library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
+    void* library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
     if (library != nullptr) plugin = static_cast<const konductor_plugin*>(dlsym(library, "konductor_plugin_v1"));
     if (plugin == nullptr) throw std::runtime_error(dlerror());
   }

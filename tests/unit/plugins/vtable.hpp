@@ -11,7 +11,7 @@
 namespace konductor::plugin_test {
 
 /// The declarations of a shared object. It is opened once and stays open.
-const konductor_plugin& load(const std::string& path);
+const konductor_plugin& load(const char* path);
 
 struct TestClaim {
   konductor_claim_state state = KONDUCTOR_WAITING;
