@@ -1,4 +1,4 @@
-// What a JobMachine tells people about a Job: Events, and the annotation that stays when they have expired.
+// A JobMachine reports on a Job by Events, and by an annotation that stays when they have expired.
 #include "jobs/job_machine.hpp"
 #include "jobs/job_writes.hpp"
 #include "kube/text.hpp"

@@ -10,7 +10,7 @@
 
 namespace konductor::jobs {
 
-/// What a Job needs that holds several primitives at once, and lacks one of them.
+/// The needs of a Job that must hold several primitives at once, and lacks one of them.
 struct Demand {
   std::string line;                     // the same for all Jobs of a namespace that need the same units
   std::vector<std::string> primitives;  // as "KIND/NAMESPACE/NAME"

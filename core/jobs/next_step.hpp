@@ -28,7 +28,7 @@ struct Step {
   const KeptClaim* claim = nullptr;
 };
 
-/// What a step depends on beside the Job's own objects.
+/// A step depends on these facts, and on the Job's own objects.
 struct Situation {
   kube::WallTime now{};
   bool is_first = true;     // Lines::is_first()

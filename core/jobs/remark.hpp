@@ -10,7 +10,7 @@
 
 namespace konductor::jobs {
 
-/// What people should see on a Job: why it waits, or what is wrong. An Event without a reason says nothing.
+/// Tells people why a Job waits, or what is wrong. An Event without a reason says nothing.
 struct Remark {
   runtime::PlanEvent event = {};
   runtime::PlanEvent if_it_lasts = {};  // takes the place of `event` after a while
