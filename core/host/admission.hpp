@@ -20,4 +20,11 @@ nlohmann::json resource_rule(const kube::Resource& type, nlohmann::json operatio
 /// Writes a text without quotation marks and backslashes as CEL.
 std::string cel_text(const std::string& text);
 
+template <class Texts>
+std::string cel_list(const Texts& texts) {
+  std::string list;
+  for (const auto& text : texts) list += (list.empty() ? "" : ", ") + cel_text(text);
+  return "[" + list + "]";
+}
+
 }  // namespace konductor::host

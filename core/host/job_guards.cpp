@@ -29,16 +29,13 @@ json match(json rules) {
 std::string finished_conditions() {
   std::set<std::string> names;
   for (const auto& type : jobs::workload_types()) names.insert(type.finished.begin(), type.finished.end());
-  std::string list;
-  for (const auto& name : names) list += (list.empty() ? "" : ", ") + cel_text(name);
-  return "[" + list + "]";
+  return cel_list(names);
 }
 
 /// CEL: these labels name a primitive, and no other controller starts the Job.
 std::string asks(Kinds kinds, const std::string& labels) {
-  std::string names = cel_text(jobs::wait_label);
-  for (const auto& kind : kinds) names += ", " + cel_text(jobs::prefix + kind.names.singular);
-  return "[" + names + "].exists(l, l in " + labels + ") && !(" + cel_text(jobs::queue_label) + " in " + labels + ")";
+  return cel_list(label_keys(kinds)) + ".exists(l, l in " + labels + ") && !(" + cel_text(jobs::queue_label) + " in " +
+         labels + ")";
 }
 
 std::string has_note(const std::string& notes, const char* name) {
@@ -122,6 +119,12 @@ json suspending(const char* name, json operations, json conditions, const char* 
 }
 
 }  // namespace
+
+std::vector<std::string> label_keys(Kinds kinds) {
+  std::vector<std::string> keys = {jobs::wait_label};
+  for (const auto& kind : kinds) keys.push_back(jobs::prefix + kind.names.singular);
+  return keys;
+}
 
 json all_workloads() {
   const json operations = {"CREATE", "UPDATE"};

@@ -5,9 +5,13 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <span>
+#include <string>
 #include <vector>
 
 namespace konductor::host {
+
+/// Returns the labels that make a Job wait.
+std::vector<std::string> label_keys(std::span<const runtime::KindDeclaration> kinds);
 
 /// Matches new and changed CronJobs, Jobs and other workloads. A rule about a type that the cluster lacks does no harm.
 nlohmann::json all_workloads();

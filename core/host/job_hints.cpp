@@ -19,18 +19,6 @@ using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
 
-std::string cel_list(const Keys& keys) {
-  std::string list;
-  for (const auto& key : keys) list += (list.empty() ? "" : ", ") + cel_text(key);
-  return "[" + list + "]";
-}
-
-Keys label_keys(std::span<const runtime::KindDeclaration> kinds) {
-  Keys keys = {jobs::wait_label};
-  for (const auto& kind : kinds) keys.insert(jobs::prefix + kind.names.singular);
-  return keys;
-}
-
 Keys annotation_keys(std::span<const runtime::KindDeclaration> kinds) {
   Keys keys(jobs::written_by_people.begin(), jobs::written_by_people.end());
   for (const auto& kind : kinds)
@@ -48,12 +36,12 @@ std::string astray(const char* field, const char* keys, const char* of_job) {
 }
 
 json hint_variables(std::span<const runtime::KindDeclaration> kinds) {
+  const auto labels = label_keys(kinds);
   const Keys ours(jobs::written_by_program.begin(), jobs::written_by_program.end());
   // Another prefix counts as a mistake only with one of our words.
   const std::string unknown = fmt::format(
-      "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') "
-      "&& "
-      "!(k in variables.keys + {0}) && (k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
+      "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/')"
+      " && !(k in variables.keys + {0}) && (k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
       cel_list(ours), jobs::prefix);
   return json::array(
       {named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
@@ -64,8 +52,8 @@ json hint_variables(std::span<const runtime::KindDeclaration> kinds) {
              "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : "
              "variables.job.?spec.?template.?metadata.?labels.orValue({})"),
        named("notes", "variables.job.?metadata.?annotations.orValue({})"),
-       named("labelKeys", cel_list(label_keys(kinds))), named("noteKeys", cel_list(annotation_keys(kinds))),
-       named("keys", "variables.labelKeys + variables.noteKeys"),
+       named("labelKeys", cel_list(Keys(labels.begin(), labels.end()))),
+       named("noteKeys", cel_list(annotation_keys(kinds))), named("keys", "variables.labelKeys + variables.noteKeys"),
        named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
        named("strayLabels", astray("labels", "labelKeys", "labels") +
                                 " + variables.labelKeys.filter(k, k in variables.notes && !(k in variables.labels))"),

@@ -23,9 +23,7 @@ bool is_word_character(char c) {
 bool is_plain(const std::string& text) {
   static constexpr std::array own = {"y", "n", "yes", "no", "true", "false", "on", "off", "null"};
   if (text.empty() || std::isalpha(static_cast<unsigned char>(text.front())) == 0 || text.back() == ' ') return false;
-  std::string lower = text;
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  if (std::ranges::find(own, lower) != own.end()) return false;
+  if (std::ranges::find(own, kube::in_lower_case(text)) != own.end()) return false;
   return std::ranges::all_of(
       text, [](char c) { return is_word_character(c) || c == ' ' || c == ',' || c == '(' || c == ')'; });
 }

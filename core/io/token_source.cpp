@@ -2,22 +2,12 @@
 
 #include "io/environment.hpp"
 #include "kube/pasted_content.hpp"
+#include "kube/text.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace konductor::io {
-
-namespace {
-
-std::string trimmed(std::string text) {
-  const auto is_space = [](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; };
-  while (!text.empty() && is_space(text.back())) text.pop_back();
-  text.erase(text.begin(), std::ranges::find_if_not(text, is_space));
-  return text;
-}
-
-}  // namespace
 
 TokenSource::TokenSource(std::string token, std::string file, ReadFile read_file)
     : token_(std::move(token)), file_(std::move(file)), read_file_(std::move(read_file)) {}
@@ -30,7 +20,7 @@ Result<void> TokenSource::read(runtime::MonoTime now) {
                  "into the field token of the kubeconfig"};
   }
   if (!text) return Error{Errc::bad_config, "token: " + text.error().detail};
-  std::string token = trimmed(std::move(*text));
+  std::string token(kube::trimmed(*text));
   if (token.empty()) return Error{Errc::bad_config, "token: " + file_ + " is empty"};
   token_ = std::move(token);
   read_at_ = now;

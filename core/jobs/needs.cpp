@@ -175,7 +175,7 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
   return {};
 }
 
-void read_lists(const Job& job, Kinds kinds, Reading& reading) {
+void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
   for (const auto& item : items_of(job, for_annotation, job.labels.contains(wait_label), reading))
     read_item(item, job, kinds, reading);
@@ -183,7 +183,7 @@ void read_lists(const Job& job, Kinds kinds, Reading& reading) {
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);
     refuse_as_label(job, key, reading);
-    auto items = items_of(job, key, has_a_label(job, kinds), reading);
+    auto items = items_of(job, key, has_label, reading);
     if (!items.empty())
       reading.needs.push_back({.kind = &kind, .primitive = name_of_own_primitive(job), .items = std::move(items)});
   }
@@ -228,19 +228,20 @@ std::string to_string(const Need& need) {
 
 Needs needs_of(const Job& job, Kinds kinds) {
   if (job.has_annotation(stop_annotation)) return {};
+  const bool has_label = has_a_label(job, kinds);
   if (job.labels.contains(queue_label)) {
-    if (!has_a_label(job, kinds)) return {};
+    if (!has_label) return {};
     return {{}, {true, "ManagedByKueue", kueue_comes_first}};
   }
   Reading reading;
   read_labels(job, kinds, reading);
-  read_lists(job, kinds, reading);
+  read_lists(job, kinds, has_label, reading);
   read_rounds(job, reading);
   if (job.suspended) refuse_misspelt_labels(job, kinds, reading);
   // The place of a Job is free when none of its Pods runs. Without their label nobody can tell.
   if (!reading.needs.empty() && job.own_selector)
     reading.refuse("it has spec.manualSelector: true, so its Pods cannot be found. Create it without that field");
-  const auto read_terms = has_a_label(job, kinds) ? terms_of(job) : Terms{};
+  const auto read_terms = has_label ? terms_of(job) : Terms{};
   if (!read_terms) reading.refuse(read_terms.error().detail);
   const Terms terms = read_terms ? *read_terms : Terms{};
   if (!reading.mistake.empty()) return {{}, {true, invalid_request, reading.mistake}, terms};

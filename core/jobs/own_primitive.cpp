@@ -1,6 +1,7 @@
 #include "jobs/own_primitive.hpp"
 
 #include "jobs/typed_text.hpp"
+#include "kube/text.hpp"
 #include "kube/time.hpp"
 
 #include <nlohmann/json.hpp>
@@ -44,7 +45,7 @@ std::vector<std::string> jobs_awaited_by(const std::vector<std::string>& items) 
   const auto& type = workload_types().front();
   std::vector<std::string> names;
   for (const auto& typed : items) {
-    const std::string item = in_lower_case(typed);
+    const std::string item = kube::in_lower_case(typed);
     const auto slash = item.find('/');
     const std::string word = item.substr(0, item.find_first_of("./"));
     if (slash == std::string::npos || (word != type.singular && word != type.resource.plural)) continue;

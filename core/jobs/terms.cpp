@@ -15,7 +15,7 @@ Result<Terms> terms_of(const Job& job) {
       return Error{Errc::invalid, fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure)};
     };
     if (!key.starts_with(prefix)) continue;
-    const std::string word = in_lower_case(trimmed(value));
+    const std::string word = kube::in_lower_case(kube::trimmed(value));
     if (key == priority_annotation) {
       terms.priority = parse_integer(word);
       if (!terms.priority) return wrong("write a whole number in quotes; a higher one is served first");

@@ -1,13 +1,12 @@
 #include "jobs/typed_text.hpp"
 
+#include "kube/text.hpp"
+
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 
 namespace konductor::jobs {
 namespace {
-
-constexpr std::string_view blanks = " \t\r\n";
 
 /// Returns the size of the item with which `list` begins.
 std::size_t size_of_item(std::string_view list) {
@@ -31,19 +30,8 @@ std::size_t size_of_item(std::string_view list) {
 
 }  // namespace
 
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(blanks)));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return lower;
-}
-
 std::optional<std::int64_t> parse_integer(std::string_view text) {
-  text = trimmed(text);
+  text = kube::trimmed(text);
   std::int32_t number = 0;
   const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
   const bool whole = problem == std::errc{} && end == text.data() + text.size();
@@ -54,7 +42,7 @@ std::vector<std::string> split_list(std::string_view list) {
   std::vector<std::string> items;
   while (!list.empty()) {
     const std::size_t size = size_of_item(list);
-    if (size > 0) items.emplace_back(trimmed(list.substr(0, size)));
+    if (size > 0) items.emplace_back(kube::trimmed(list.substr(0, size)));
     list.remove_prefix(std::min(size + 1, list.size()));
   }
   return items;

@@ -9,8 +9,6 @@
 /// Reads annotations as people type them.
 namespace konductor::jobs {
 
-[[nodiscard]] std::string_view trimmed(std::string_view text);
-[[nodiscard]] std::string in_lower_case(std::string_view text);
 /// Reads a whole number of 32 bits.
 [[nodiscard]] std::optional<std::int64_t> parse_integer(std::string_view text);
 

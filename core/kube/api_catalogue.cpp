@@ -17,12 +17,6 @@ using nlohmann::json;
 constexpr std::string_view group_list = "APIGroupDiscoveryList";
 constexpr const char* accept_group_list = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::ranges::transform(result, result.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? char(c - 'A' + 'a') : c; });
-  return result;
-}
-
 int rank_of(std::string_view group, std::string_view own_group) {
   if (group == own_group) return 0;
   return group.find('.') == std::string_view::npos || group.ends_with(".k8s.io") ? 1 : 2;
@@ -98,10 +92,10 @@ void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
                          has_status(resource)},
                         rank_of(name, own_group)};
       if (entry.type.resource.plural.empty() || entry.type.resource.version.empty()) continue;
-      std::set<std::string> names{lower(entry.type.resource.plural), lower(entry.type.kind),
-                                  lower(text_at(resource, "singularResource"))};
+      std::set<std::string> names{in_lower_case(entry.type.resource.plural), in_lower_case(entry.type.kind),
+                                  in_lower_case(text_at(resource, "singularResource"))};
       for (const auto& short_name : list_at(resource, "shortNames"))
-        if (const auto* text = short_name.get_ptr<const std::string*>()) names.insert(lower(*text));
+        if (const auto* text = short_name.get_ptr<const std::string*>()) names.insert(in_lower_case(*text));
       names.erase("");
       for (const auto& one : names) types_[one].push_back(entry);
     }
@@ -109,9 +103,9 @@ void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
 }
 
 Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
-  const auto found = types_.find(lower(name.name));
+  const auto found = types_.find(in_lower_case(name.name));
   if (found == types_.end()) {
-    for (const auto& part : taken_apart(lower(name.name)))
+    for (const auto& part : taken_apart(in_lower_case(name.name)))
       if (auto type = find(part)) return type;
     return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name), 0};
   }

@@ -68,21 +68,6 @@ std::optional<bool> in_network(const std::string& entry, const std::optional<Add
   return address && address->size == network->size && shares_prefix(*address, *network, *bits);
 }
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return result;
-}
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
 struct Target {
   std::string host;  // in lower case
   std::optional<Address> address;
@@ -191,10 +176,10 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
 }
 
 bool is_exempt(std::string_view no_proxy, std::string_view host, std::uint16_t port) {
-  Target target{lower(host), parse_address(std::string(host)), port};
+  Target target{in_lower_case(host), parse_address(std::string(host)), port};
   while (!no_proxy.empty()) {
     const std::size_t comma = no_proxy.find(',');
-    const std::string entry = lower(trimmed(no_proxy.substr(0, comma)));
+    const std::string entry = in_lower_case(trimmed(no_proxy.substr(0, comma)));
     if (!entry.empty() && is_about(entry, target)) return true;
     no_proxy = comma == std::string_view::npos ? std::string_view{} : no_proxy.substr(comma + 1);
   }
@@ -204,7 +189,7 @@ bool is_exempt(std::string_view no_proxy, std::string_view host, std::uint16_t p
 Result<std::optional<Proxy>> proxy_for(const ServerUrl& server, const ProxyVariables& variables) {
   const std::string& url = server.tls ? variables.https_proxy : variables.http_proxy;
   const auto address = parse_address(server.host);
-  if (url.empty() || lower(server.host) == "localhost" || (address && is_loopback(*address)) ||
+  if (url.empty() || in_lower_case(server.host) == "localhost" || (address && is_loopback(*address)) ||
       is_exempt(variables.no_proxy, server.host, server.port)) {
     return std::optional<Proxy>();
   }

@@ -20,4 +20,10 @@ std::string one_line(std::string_view text, std::size_t limit = 1000);
 /// Puts one_line() of what a user wrote into double quotes.
 std::string quoted(std::string_view text);
 
+/// Returns the text without the blanks, tabs and line breaks at its ends.
+std::string_view trimmed(std::string_view text);
+
+/// Changes only the letters of ASCII.
+std::string in_lower_case(std::string_view text);
+
 }  // namespace konductor::kube

@@ -72,11 +72,12 @@ std::int64_t wait_for_retry(const Condition& condition, const State& state, std:
 }
 
 /// Takes back the result of a Job while a newer Job may still be created. Returns until when, or 0.
-std::int64_t wait_for_successor(const Spec& spec, const plugin::Input& input, Finding& finding) {
+std::int64_t wait_for_successor(const Spec& spec, const Condition& condition, const plugin::Input& input,
+                                Finding& finding) {
   const std::int64_t until = input.created() + successor_time;
   if (!spec.is_for_one_job || finding.uid.empty() || input.now() >= until) return 0;
   const auto ended = parse_time(finding.since);
-  if (!ended || *ended >= parse_time(spec.since).value_or(input.created())) return 0;
+  if (!ended || *ended >= origin_of(condition, input)) return 0;
   finding = {Standing::unmet, "waiting briefly for a newer Job: " + finding.why};
   return until;
 }
@@ -168,7 +169,7 @@ Decision judge_conditions(const Spec& spec, const State& before, const plugin::I
     Finding finding =
         known == reached.end() ? judge_with_state(condition, id, input, spec.latch, state) : known->second;
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
-    decision.deadline = earlier(decision.deadline, wait_for_successor(spec, input, finding));
+    decision.deadline = earlier(decision.deadline, wait_for_successor(spec, condition, input, finding));
     // A trouble comes with its cure, which people need whole.
     finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
     finding.since = plugin::one_line(std::move(finding.since), 32);

@@ -24,10 +24,6 @@ int two_digits(std::string_view text, std::size_t at) {
   return (text[at] - '0') * 10 + (text[at + 1] - '0');
 }
 
-std::int64_t origin_of(const Condition& wanted, const plugin::Input& input) {
-  return wanted.since != 0 ? wanted.since : input.created();
-}
-
 std::int64_t creation_of(const Object& job) {
   return parse_time(job.text("metadata.creationTimestamp")).value_or(0);
 }
@@ -56,6 +52,10 @@ std::optional<std::int64_t> parse_time(std::string_view text) {
     return std::nullopt;
   }
   return microseconds(time.time_since_epoch()).count();
+}
+
+std::int64_t origin_of(const Condition& wanted, const plugin::Input& input) {
+  return wanted.since != 0 ? wanted.since : input.created();
 }
 
 bool is_of_a_former_run(const Condition& wanted, const Object& object, const plugin::Input& input) {

@@ -20,6 +20,9 @@ inline constexpr std::string_view scheduled_path =
 /// Reads RFC 3339, in whole seconds.
 [[nodiscard]] std::optional<std::int64_t> parse_time(std::string_view text);
 
+/// Returns when the wait began.
+[[nodiscard]] std::int64_t origin_of(const Condition& wanted, const plugin::Input& input);
+
 /// Returns whether this is a Job of a former run: it is older than the condition allows, or was already being deleted
 /// when the Gate began to count.
 [[nodiscard]] bool is_of_a_former_run(const Condition& wanted, const Object& object, const plugin::Input& input);
