@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -13,8 +14,10 @@ def version() -> str:
 
 
 def time_of_the_commit() -> int:
-    """In seconds since 1970, which it is in sources without a git history."""
+    """In seconds since 1970. It is 0 without git or a git history."""
     if given := os.environ.get("SOURCE_DATE_EPOCH"):
         return int(given)
+    if not shutil.which("git"):
+        return 0
     git = subprocess.run(["git", "log", "-1", "--format=%ct"], cwd=ROOT, check=False, capture_output=True, text=True)
     return int(git.stdout or 0)

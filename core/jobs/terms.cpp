@@ -11,7 +11,7 @@ namespace konductor::jobs {
 Result<Terms> terms_of(const Job& job) {
   Terms terms;
   for (const auto& [key, value] : job.annotations) {
-    const auto wrong = [&key = key, &value = value](std::string_view cure) {
+    const auto wrong = [&](std::string_view cure) {
       return Error{Errc::invalid, fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure)};
     };
     if (!key.starts_with(prefix)) continue;
