@@ -169,11 +169,8 @@ def test_a_thousand_waiting_jobs_cause_no_write(world: World) -> None:
         wait_for("the Job controller has seen each", lambda: all(one["status"].get("conditions") for one in world.api.list(ns, "jobs")), 300, 2)
         with contextlib.ExitStack() as ended:
             histories = [ended.enter_context(watched(world, ns, plural)) for plural in ("jobs", "gates")]
-            for history in histories:
-                history.catch_up()
-            before = [len(history.events) for history in histories]
             time.sleep(45)  # longer than a Warning takes
-            assert [len(history.events) for history in histories] == before
+            assert [(history.error, history.events) for history in histories] == [(None, [])] * 2
         for name, one in (("the operator", operator), ("konductor jobs", program)):
             status = pathlib.Path(f"/proc/{one.process.pid}/status").read_text(encoding="ascii")
             say(f"      {name}: {int(status.partition('VmRSS:')[2].split()[0]) // 1024} MB")
