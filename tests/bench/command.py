@@ -4,7 +4,7 @@ import statistics
 import tempfile
 
 from figures import latency, ratio
-from kinds import permit
+from harness.kinds import permit
 from latency import free_semaphore
 from rig import scenario
 from spawned import kondctl, rounds_of, run

@@ -5,7 +5,7 @@ import subprocess
 import time
 
 from figures import RATIO, Figure, latency
-from harness import POOL
+from harness.world import POOL
 from rig import scenario
 from spawned import kondctl
 

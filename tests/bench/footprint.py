@@ -7,7 +7,7 @@ import tarfile
 import tempfile
 import time
 
-import harness
+from harness.world import BUILD, ROOT
 from figures import Figure, ratio
 from rig import scenario
 from usage import cpu_seconds
@@ -65,7 +65,7 @@ def share(said, begin, end):
 @scenario(cluster="none")
 def start(rig, runs=50):
     """From spawning `kondctl version` to its end."""
-    program = str(harness.BUILD / "bin/kondctl")
+    program = str(BUILD / "bin/kondctl")
     quiet = [(os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)]
     times = []
     for _ in range(3 + runs):
@@ -81,13 +81,13 @@ def start(rig, runs=50):
 @scenario(cluster="none")
 def sizes(rig):
     """Of what is installed."""
-    programs = [harness.BUILD / "bin/konductor", harness.BUILD / "bin/kondctl", *sorted((harness.BUILD / "lib/konductor/1").glob("*.so"))]
+    programs = [BUILD / "bin/konductor", BUILD / "bin/kondctl", *sorted((BUILD / "lib/konductor/1").glob("*.so"))]
     for program in programs:
         rig.add(Figure("sizes", f"size of {program.name}", program.stat().st_size / 1e6, "MB", 2))
     with tempfile.TemporaryDirectory(prefix="konductor-bench-") as folder:
         tar = pathlib.Path(folder, "image.tar.gz")
-        made = subprocess.run([harness.ROOT / "packaging/image", "--output", tar, "--bin", harness.BUILD / "bin",
-                               "--plugins", harness.BUILD / "lib/konductor/1"], capture_output=True, text=True)
+        made = subprocess.run([ROOT / "packaging/image", "--output", tar, "--bin", BUILD / "bin",
+                               "--plugins", BUILD / "lib/konductor/1"], capture_output=True, text=True)
         if made.returncode != 0:
             print(f"no size of the image: {made.stderr.strip()}")
             return

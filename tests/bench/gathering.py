@@ -4,8 +4,8 @@ import os
 import selectors
 import time
 
-import harness
-import kinds
+from harness.world import POOL, wait_for
+from harness import kinds
 from figures import Figure, latency, quantile, ratio
 from rig import scenario
 from spawned import kondctl, start
@@ -46,10 +46,10 @@ def kondctl_released(rig, number):
     world.api.create(ns, "barriers", kinds.barrier("b", 1))
     watches = rig.watches("barriers")
     waiting = [start(*kondctl(world, "barrier", "wait", "b", "-n", ns, "-q", "--timeout", "2m")) for _ in range(number)]
-    harness.wait_for(f"{number} kondctl watch", lambda: rig.watches("barriers") >= watches + number, 60, every=0.5)
+    wait_for(f"{number} kondctl watch", lambda: rig.watches("barriers") >= watches + number, 60, every=0.5)
     time.sleep(1)
     began = time.monotonic()
-    posted = harness.POOL.submit(world.api.create, ns, "arrivals", kinds.arrival("last", "b", "last"))
+    posted = POOL.submit(world.api.create, ns, "arrivals", kinds.arrival("last", "b", "last"))
     ends = when_ended(waiting)
     posted.result()
     return [1000 * (end - began) for end in ends]

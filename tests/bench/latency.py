@@ -2,7 +2,7 @@
 import time
 
 from figures import Figure, latency, ratio
-from kinds import semaphore
+from harness.kinds import semaphore
 from rig import scenario
 from spawned import kondctl, rounds_of, run
 from usage import peak_rss_mb, rss_mb

@@ -4,7 +4,7 @@ import json
 import subprocess
 import time
 
-import harness
+from harness.world import POOL, create_all, wait_for
 from figures import RATIO, Figure
 from rig import scenario
 from usage import cpu_seconds
@@ -32,12 +32,12 @@ def gates(rig, number=500, rate=50, seconds=20):
     with rig.operator() as operator:
         ns = rig.namespace()
         for plural, body in OBJECTS.items():
-            harness.create_all(rig.world, ns, plural, [{**body, "metadata": {"name": name}} for name in names])
+            create_all(rig.world, ns, plural, [{**body, "metadata": {"name": name}} for name in names])
         api = rig.world.api
-        harness.wait_for("the Jobs are suspended", lambda: all(job.get("status") for job in api.list(ns, "jobs")), 120, every=1)
+        wait_for("the Jobs are suspended", lambda: all(job.get("status") for job in api.list(ns, "jobs")), 120, every=1)
         before = rig.watches(*OBJECTS)
-        harness.create_all(rig.world, ns, "gates", [gate(name) for name in names])
-        harness.wait_for("all Gates know their objects",
+        create_all(rig.world, ns, "gates", [gate(name) for name in names])
+        wait_for("all Gates know their objects",
                          lambda: all(one.get("status", {}).get("met") == "1/4" for one in api.list(ns, "gates")), 120, every=1)
 
         def touch(i):
@@ -50,9 +50,9 @@ def gates(rig, number=500, rate=50, seconds=20):
             pids = {"operator": operator.process.pid, "watcher": watcher.pid}
             idle = shares(pids, seconds, rate, touch)
             busy = shares(pids, seconds, rate, turn)
-        list(harness.POOL.map(lambda name: api.delete(ns, "gates", name), names))
+        list(POOL.map(lambda name: api.delete(ns, "gates", name), names))
         with contextlib.suppress(AssertionError):  # the figure says what is left
-            harness.wait_for("their watches have ended", lambda: rig.watches(*OBJECTS) <= before, 30, every=0.5)
+            wait_for("their watches have ended", lambda: rig.watches(*OBJECTS) <= before, 30, every=0.5)
         left = rig.watches(*OBJECTS) - before
     what = f"{number} Gates on {4 * number:,} objects, {rate} changes a second"
     core = "% of a core"
@@ -84,7 +84,7 @@ def shares(pids, seconds, rate, change):
     sent = []
     for i in range(seconds * rate):
         time.sleep(max(0.0, began + i / rate - time.monotonic()))
-        sent.append(harness.POOL.submit(change, i))
+        sent.append(POOL.submit(change, i))
     for one in sent:
         one.result()
     took = time.monotonic() - began

@@ -6,10 +6,10 @@ import subprocess
 import tempfile
 import time
 
-import harness
+from harness.world import World, create_all, wait_for
 from base import Failure
 from figures import print_table
-from kinds import permit, semaphore
+from harness.kinds import permit, semaphore
 
 
 class Rig:
@@ -25,7 +25,7 @@ class Rig:
     # -- clusters
 
     def up(self):
-        self.world = harness.World().up()
+        self.world = World().up()
         self.kubernetes = self.world.api.request("GET", "/version")["gitVersion"]
 
     def down(self):
@@ -47,7 +47,7 @@ class Rig:
         self.used.append(name)
         self.world.api.create("", "namespaces", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}})
         account = self.world.api.path(name, "serviceaccounts", "default")
-        harness.wait_for("the namespace has its service account", lambda: self.world.api.request("GET", account, expect_ok=False)[0] == 200)
+        wait_for("the namespace has its service account", lambda: self.world.api.request("GET", account, expect_ok=False)[0] == 200)
         return name
 
     def watches(self, *plurals):
@@ -60,14 +60,14 @@ class Rig:
     def fill(self, operator, primitives, claims, permits):
         """As many semaphores, each with so many claims, in a new namespace: returns when all claims that fit hold."""
         ns = self.namespace()
-        harness.create_all(self.world, ns, "semaphores", [semaphore(f"s{i}", permits) for i in range(primitives)])
-        harness.create_all(self.world, ns, "permits", [permit(f"p{i}-{j}", f"s{i}") for j in range(claims) for i in range(primitives)])
+        create_all(self.world, ns, "semaphores", [semaphore(f"s{i}", permits) for i in range(primitives)])
+        create_all(self.world, ns, "permits", [permit(f"p{i}-{j}", f"s{i}") for j in range(claims) for i in range(primitives)])
 
         def counts():
             metrics = operator.metrics()
             return [metrics.get(f'konductor_{state}{{kind="Semaphore"}}', -1) for state in ("holding", "waiting")]
         expected = [primitives * permits, primitives * (claims - permits)]
-        harness.wait_for("all that fit hold", lambda: counts() == expected, 120, every=0.5)
+        wait_for("all that fit hold", lambda: counts() == expected, 120, every=0.5)
 
     # -- the driver
 

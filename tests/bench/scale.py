@@ -7,7 +7,7 @@ import statistics
 import time
 from collections.abc import Iterator
 
-import harness
+from harness.world import Operator, wait_for
 from figures import Figure, latency, ratio
 from latency import SETTLE_SECONDS
 from rig import Rig, scenario
@@ -74,9 +74,9 @@ def hand_on(rig: Rig, ns: str, rounds: int) -> list[float]:
 
 
 @contextlib.contextmanager
-def cold_start(rig: Rig, ns: str) -> Iterator[tuple[harness.Operator, float]]:
+def cold_start(rig: Rig, ns: str) -> Iterator[tuple[Operator, float]]:
     """A new operator when it is ready, and the seconds from its start until a claim had the permit that was free by then."""
-    operator, moments = harness.Operator(rig.world), {}
+    operator, moments = Operator(rig.world), {}
 
     def note(line: dict[str, str]) -> None:
         moments[line["at"]] = time.monotonic()
@@ -85,7 +85,7 @@ def cold_start(rig: Rig, ns: str) -> Iterator[tuple[harness.Operator, float]]:
 
     try:
         rig.drive("first-grant", ns, note)
-        harness.wait_for("the operator is ready", operator.is_ready, READY_SECONDS)
+        wait_for("the operator is ready", operator.is_ready, READY_SECONDS)
         yield operator, moments["granted"] - moments["free"]
     finally:
         operator.kill()

@@ -4,7 +4,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-import harness
+from harness.world import Operator
 from figures import Figure, latency, ratio
 from rig import Rig, scenario
 from usage import cpu_seconds
@@ -31,14 +31,14 @@ def metrics(rig: Rig, primitives: int = 2000, claims: int = 5, permits: int = 2,
             ratio("metrics", "acquire with four scrapes a second / without", beside, alone, 1.25))
 
 
-def scrape(operator: harness.Operator) -> float:
+def scrape(operator: Operator) -> float:
     began = time.monotonic()
     operator.probe("/metrics")
     return 1000 * (time.monotonic() - began)
 
 
 @contextlib.contextmanager
-def scraped(operator: harness.Operator) -> Iterator[None]:
+def scraped(operator: Operator) -> Iterator[None]:
     over = threading.Event()
 
     def go_on() -> None:

@@ -3,7 +3,7 @@ import os
 import shutil
 import time
 
-import harness
+from harness.world import BUILD
 
 APART_SECONDS = 0.05  # between two of them: what the one before still moves is over
 WARM = 3              # rounds that do not count
@@ -22,7 +22,7 @@ def run(*command, env=None):
 
 
 def kondctl(world, *arguments):
-    return harness.BUILD / "bin/kondctl", "--plugin-dir", world.plugins, "--kubeconfig", world.kubeconfig, *arguments
+    return BUILD / "bin/kondctl", "--plugin-dir", world.plugins, "--kubeconfig", world.kubeconfig, *arguments
 
 
 def rounds_of(rounds, once, afterwards=lambda: None):

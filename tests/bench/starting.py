@@ -12,7 +12,7 @@ from figures import latency, ratio
 from latency import free_semaphore
 from observing import POD
 from rig import Rig, scenario
-from transitions import History, watched
+from harness.transitions import History, watched
 
 PATIENCE = 60  # seconds
 # The Job controller looks at a Job up to a second after a change of its Pods. After this time it has nothing left to do.

@@ -7,7 +7,7 @@ import document
 import election
 import footprint
 import gathering
-import harness
+from harness.world import ROOT
 import latency
 import machine
 import observing
@@ -64,8 +64,8 @@ def run(chosen, docs, claims=None):
     print_table(rig.figures)
     write(rig, described)
     if docs and not failed:
-        document.rewrite(harness.ROOT / "docs/benchmarks.md", rig.figures, described)
-        (harness.ROOT / "docs/benchmarks.svg").write_text(plot.svg(rig.figures))
+        document.rewrite(ROOT / "docs/benchmarks.md", rig.figures, described)
+        (ROOT / "docs/benchmarks.svg").write_text(plot.svg(rig.figures))
     missed = [figure.what for figure in rig.figures if figure.holds is False]
     if missed:
         print(f"\nover their limit: {'; '.join(missed)}")
@@ -76,4 +76,4 @@ def run(chosen, docs, claims=None):
 
 def write(rig, described):
     result = {"machine": described, "figures": [figure.as_json() for figure in rig.figures], "milliseconds": rig.samples}
-    (harness.ROOT / "build/bench.json").write_text(json.dumps(result, indent=1) + "\n")
+    (ROOT / "build/bench.json").write_text(json.dumps(result, indent=1) + "\n")

@@ -13,7 +13,7 @@ import random
 import subprocess
 import time
 
-from harness import GROUP, Api
+from harness.world import GROUP, Api
 from records import now
 
 SECOND = 1_000_000_000

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """One client as a process of its own: asks, holds, renews, releases, again and again, until SIGTERM; may be killed at any time.
 
 Its one argument is JSON (see Client). Each section that it enters is written to the log of the semaphore, each question
@@ -13,7 +13,7 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "integration"))
+sys.path.insert(0, str(HERE.parent))
 import claims  # noqa: E402
 from claims import SECOND, Lost, Refused  # noqa: E402
 from primitives import KINDS  # noqa: E402

@@ -10,7 +10,7 @@ import socket
 import threading
 import time
 
-from harness import ApiError
+from harness.world import ApiError
 from records import now
 
 TROUBLE = (OSError, http.client.HTTPException, ApiError, ValueError)

@@ -1,7 +1,7 @@
-"""What the clients contend for. All that differs between kinds stands here, and in tests/integration/kinds.py."""
+"""What the clients contend for. All that differs between kinds stands here, and in tests/harness/kinds.py."""
 import dataclasses
 
-import kinds
+from harness import kinds
 
 
 @dataclasses.dataclass(frozen=True)

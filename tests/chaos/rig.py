@@ -13,9 +13,9 @@ import time
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 os.environ.setdefault("KONDUCTOR_BUILD", str(ROOT / "build"))
-sys.path.insert(0, str(HERE.parent / "integration"))
+sys.path.insert(0, str(HERE.parent))
 from records import now  # noqa: E402
-from harness import BUILD, Operator, World, wait_for  # noqa: E402,F401
+from harness.world import BUILD, Operator, World, wait_for  # noqa: E402,F401
 
 FAKETIME = pathlib.Path("/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1")
 LOCK = "/apis/coordination.k8s.io/v1/namespaces/{ns}/leases/konductor"

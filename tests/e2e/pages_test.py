@@ -4,8 +4,8 @@ import pathlib
 import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-from pages import commands_of
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness.pages import commands_of
 
 # name, page, commands
 PAGES = [

@@ -1,9 +1,9 @@
 """Many pods and five permits."""
-from harness import wait_for
-from kinds import semaphore
-from node import BOTH, span, times
-from runner import THOROUGH, alone, say
-from samples import EXAMPLES, objects_of
+import pytest
+from harness.kinds import semaphore
+from harness.node import BOTH, span, times
+from harness.samples import EXAMPLES, objects_of
+from harness.world import THOROUGH, wait_for
 from stage import most_at_once
 
 COUNT, PERMITS, SECONDS = (100 if THOROUGH else 30), 5, 1
@@ -16,7 +16,7 @@ def progress(world, ns):
     return f"the Semaphore has {status('semaphores')}, the Job {status('jobs')}"
 
 
-@alone
+@pytest.mark.alone
 def test_a_crowd_of_pods_on_five_permits(world):
     with world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("run", 0, ttl="10m"))
@@ -39,7 +39,7 @@ def test_a_crowd_of_pods_on_five_permits(world):
             lines.setdefault(prefix, []).append(text + "\n")
         spans = [span(seen) for text in lines.values() if (seen := times("".join(text)))]
         makespan = (max(end for _, end in spans) - min(start for start, _ in spans)) / 1e9
-        say(f"      {len(spans)} pods, most at once {most_at_once(spans)} of {PERMITS}, makespan {makespan:.1f} s, "
+        print(f"      {len(spans)} pods, most at once {most_at_once(spans)} of {PERMITS}, makespan {makespan:.1f} s, "
             f"{makespan / IDEAL:.2f} x the ideal {IDEAL:.0f} s (target 1.15)")
         assert len(spans) == COUNT and most_at_once(spans) == PERMITS
         assert makespan < 2 * IDEAL

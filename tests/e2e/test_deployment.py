@@ -1,24 +1,9 @@
 """manifests/deploy/operator.yaml as it stands: the operator runs in pods, with its own role, and one replica takes over from the other."""
-import contextlib
 
-from harness import ROOT, wait_for
-from kinds import permit, phase, semaphore
-from runner import alone
-
-SYSTEM = "konductor-system"
-
-
-@contextlib.contextmanager
-def in_the_cluster(world):
-    """The operator in pods, in place of the one on the host."""
-    file = str(ROOT / "manifests/deploy/operator.yaml")
-    world.konductor.kill()
-    try:
-        world.kubectl("apply", "-f", file)
-        yield
-    finally:
-        world.kubectl("delete", "-f", file, "--timeout=60s", timeout=90, check=False)
-        world.konductor.start()
+import pytest
+from harness.kinds import permit, phase, semaphore
+from harness.node_programs import SYSTEM, in_the_cluster
+from harness.world import wait_for
 
 
 def leader(world):
@@ -28,7 +13,7 @@ def leader(world):
     return next((name for name in names if lock["spec"]["holderIdentity"].startswith(name)), None)
 
 
-@alone
+@pytest.mark.alone
 def test_the_operator_runs_in_the_cluster_as_its_manifest_says(world):
     with in_the_cluster(world), world.namespace() as ns:
         world.kubectl("-n", SYSTEM, "rollout", "status", "deployment", "konductor", "--timeout=90s", timeout=100)

@@ -9,11 +9,11 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from buildah import Buildah, contents_of
-from harness import BUILD, ROOT, World
-from node import BUSYBOX
-from pages import commands_of
-from runner import alone, thorough
+import pytest
+from harness.buildah import Buildah, contents_of
+from harness.node import BUSYBOX
+from harness.pages import commands_of
+from harness.world import BUILD, ROOT, World
 from stage import most_at_once
 
 # What runs this test, what this machine lacks, what test_install.py types, and what would change this machine: tests/packages does that in a root.
@@ -98,8 +98,8 @@ def most_pods_at_work(world: World, cluster: Path, job: str) -> int:
     return most_at_once([(one["startedAt"], one["finishedAt"]) for one in ended])
 
 
-@thorough
-@alone
+@pytest.mark.long
+@pytest.mark.alone
 def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) -> None:
     with reader(world) as user:
         user.follow("README.md")
@@ -110,8 +110,8 @@ def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) 
         user.completes("init-container")
 
 
-@thorough
-@alone
+@pytest.mark.long
+@pytest.mark.alone
 def test_install_page_works_as_typed_and_the_dockerfile_builds_the_images_of_make_image(world: World) -> None:
     with reader(world) as user:
         user.follow("docs/install.md")

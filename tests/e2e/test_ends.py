@@ -1,13 +1,30 @@
 """However a pod ends, the next one gets its permit: within a second, and not before."""
 import contextlib
 
-from harness import wait_for
-from kinds import phase, semaphore
-from node import (AT_WORK, BRIEFLY, Log, acquire, container, exit_code, is_finished, kill, most_granted, pod, restarts, run, script, span, state,
-                  status_of, times)
-from runner import alone, say
+import pytest
+from harness.kinds import phase, semaphore
+from harness.node import (
+    AT_WORK,
+    BRIEFLY,
+    Log,
+    acquire,
+    container,
+    exit_code,
+    is_finished,
+    kill,
+    most_granted,
+    pod,
+    restarts,
+    run,
+    script,
+    span,
+    state,
+    status_of,
+    times,
+)
+from harness.transitions import watched
+from harness.world import wait_for
 from stage import most_at_once
-from transitions import watched
 
 SOON = 1.0  # s
 
@@ -54,7 +71,7 @@ def as_job(one):
     return "jobs", {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "work"}, "spec": {"backoffLimit": 0, "template": template}}
 
 
-@alone
+@pytest.mark.alone
 def test_the_next_is_served_when_the_holders_pod_has_ended(world):
     waiting = pod("holder", [script(AT_WORK)], [acquire()])
     under_run = pod("holder", [run(AT_WORK)])
@@ -74,13 +91,13 @@ def test_the_next_is_served_when_the_holders_pod_has_ended(world):
             assert phase(next(one for one in world.api.list(pair.ns, "permits") if one["spec"]["holder"] == "next")) == "Pending", how
             ends[how][1](pair)
             (ended, ended_at), (granted, granted_at) = pair.judge()
-            say(f"      {how}: the next holds {1000 * (granted_at - ended_at):.0f} ms after the holder's pod is finished or gone")
+            print(f"      {how}: the next holds {1000 * (granted_at - ended_at):.0f} ms after the holder's pod is finished or gone")
             assert granted > ended, f"{how}: granted at {granted}, and the pod had ended at {ended}"
             assert granted_at - ended_at <= SOON, f"{how}: {granted_at - ended_at:.3f} s"
             assert most_granted(pair.permits) == 1, how
 
 
-@alone
+@pytest.mark.alone
 def test_a_namespace_goes_with_all_that_held_and_waited_and_the_next_of_its_name_starts_anew(world):
     with Pair(world, pod("holder", [script(AT_WORK)], [acquire()])) as gone, Pair(world, pod("holder", [run(AT_WORK)])) as other:
         for step in (Pair.holds, Pair.waits):

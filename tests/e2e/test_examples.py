@@ -5,17 +5,31 @@ Judged by what the main containers' own clocks say, in their logs: never more at
 import json
 import signal
 
-from harness import wait_for
-from kinds import phase
-from node import AT_WORK, Log, exit_code, is_finished, most_granted, pod, processes, restarts, run, send, span, state, times
-from runner import say, slow, thorough
-from samples import EXAMPLES, objects_of
+import pytest
+from harness.examples import PATIENCE, complete
+from harness.kinds import phase
+from harness.node import (
+    AT_WORK,
+    Log,
+    exit_code,
+    is_finished,
+    most_granted,
+    pod,
+    processes,
+    restarts,
+    run,
+    send,
+    span,
+    state,
+    times,
+)
+from harness.samples import EXAMPLES, objects_of
+from harness.transitions import watched
+from harness.world import wait_for
 from stage import most_at_once
-from transitions import watched
 
 JOBS = ("init-container", "native-sidecar", "run", "fail-fast", "fail-fast-run")
 FOR_EVER = ("run", "sidecar")  # in Deployments: the others renew nothing, let a restarted main start by itself, or fail
-PATIENCE = 180
 
 
 def create(world, ns, *objects):
@@ -27,18 +41,6 @@ def example(world, name):
     semaphore, workload = objects_of(world, EXAMPLES / f"{name}.yaml")
     assert (semaphore["kind"], semaphore["metadata"]["name"], workload["metadata"]["name"]) == ("Semaphore", name, name)
     return semaphore, workload
-
-
-def complete(world, ns, names):
-    def done():
-        found = [world.api.get(ns, "jobs", name).get("status", {}).get("conditions", []) for name in names]
-        kinds = [{condition["type"] for condition in conditions if condition["status"] == "True"} for conditions in found]
-        assert not any("Failed" in one for one in kinds), f"a Job failed: {found}"
-        return all("Complete" in one for one in kinds)
-    try:
-        wait_for(f"{names} are complete", done, PATIENCE, 0.3)
-    except AssertionError as late:
-        raise AssertionError(f"{late}\n{world.describe(ns)}") from None
 
 
 def all_worked(world, ns, count, permits):
@@ -131,7 +133,7 @@ def add(name, form, test):
 for number, each in enumerate(JOBS):
     forms = {"job": as_job(each), "indexed_job": as_job(each, completionMode="Indexed"), "cron_job": as_cron_job(each)}
     for other, (form, test) in enumerate(forms.items()):
-        add(each, form, test if number == 0 or other == number % len(forms) else thorough(test))
+        add(each, form, test if number == 0 or other == number % len(forms) else pytest.mark.long(test))
 for each in FOR_EVER:
     add(each, "deployment", as_deployment(each))
 
@@ -216,13 +218,13 @@ def lost(world, name, at_work, ends=takes_rights):
             ends(world, ns, holder)
             wait_for("the next works", lambda: times(world.logs(ns, "next")), PATIENCE)
             earlier, later = log.all_times(), times(world.logs(ns, "next"))
-        say(f"      {name}: main was stopped {(later[0] - earlier[-1]) / 1e9:.1f} s before the next began")
+        print(f"      {name}: main was stopped {(later[0] - earlier[-1]) / 1e9:.1f} s before the next began")
         assert earlier[-1] < later[0], f"together for {(earlier[-1] - later[0]) / 1e9:.3f} s"
         after = world.wait_for_pod(ns, holder, "shows that main was stopped", lambda one: is_finished(one) or restarts(one))
         assert is_finished(after) or restarts(after) == 1 and not times(world.logs(ns, holder)), f"main works on\n{world.describe(ns)}"
 
 
-@slow
+@pytest.mark.waits
 def test_a_native_sidecar_that_cannot_renew_stops_main_in_time(world):
     def at_work(main):
         main["command"] = ["sh", "-c", f"trap '' TERM; {AT_WORK}"]
@@ -236,11 +238,11 @@ def deaf_main_of_one_replica(main):
     return {"replicas": 1}
 
 
-@slow
+@pytest.mark.waits
 def test_a_sidecar_that_cannot_renew_stops_main_in_time(world):
     lost(world, "sidecar", deaf_main_of_one_replica)
 
 
-@slow
+@pytest.mark.waits
 def test_main_is_stopped_and_does_not_start_again_beside_a_frozen_sidecar(world):
     lost(world, "sidecar", deaf_main_of_one_replica, freezes)

@@ -6,12 +6,12 @@ import re
 import shutil
 import tarfile
 
-from harness import BUILD, ROOT, wait_for
-from node import BUSYBOX, IMAGE, SAFE, exit_code, is_finished, pod
-from pages import BLOCK
-from runner import alone
-from test_deployment import SYSTEM, in_the_cluster
-from test_image import CLI, OPERATOR
+import pytest
+from harness.images import CLI, OPERATOR
+from harness.node import BUSYBOX, IMAGE, SAFE, exit_code, is_finished, pod
+from harness.node_programs import SYSTEM, in_the_cluster
+from harness.pages import BLOCK
+from harness.world import BUILD, ROOT, wait_for
 
 PLUGIN = BUILD / "tests/plugins/toys/rwlock.so"
 DOCUMENTED = "registry.example.com/rwlock"
@@ -80,7 +80,7 @@ def is_served(world, ns, name):
     return {one["type"]: one["status"] for one in conditions}["Ready"] == "True"
 
 
-@alone
+@pytest.mark.alone
 def test_a_plugin_arrives_by_an_init_container_or_in_the_operators_image(world):
     world.control("image", copied_into(world, "work.tar", BUSYBOX, "rwlock.so", WITH_CP),
                   documented_image(world, IMAGE, WITH_OPERATOR))

@@ -5,11 +5,10 @@ import json
 import time
 from typing import Any
 
-from harness import World, wait_for
-from kinds import arrival, barrier, permit, phase, semaphore
-from node import exit_code, pod, script, state, times
-from runner import say
-from samples import EXAMPLES, objects_of
+from harness.kinds import arrival, barrier, permit, phase, semaphore
+from harness.node import exit_code, pod, script, state, times
+from harness.samples import EXAMPLES, objects_of
+from harness.world import World, wait_for
 
 SOON = 1.0  # seconds, from the last condition being met to the Gate being open
 LOADS = ("load-1", "load-2", "load-3")
@@ -71,7 +70,7 @@ def test_a_job_waits_for_three_jobs_a_deployment_permits_and_a_barrier(world: Wo
             took = time.monotonic() - began
             world.wait_for_pod(ns, name, "has worked", lambda one: exit_code(one) == 0)
             assert len(times(world.logs(ns, name))) == 2
-            say(f"      open {took * 1000:.0f} ms after the last condition was met")
+            print(f"      open {took * 1000:.0f} ms after the last condition was met")
             assert took < SOON, f"it opened after {took:.2f} s"
         except AssertionError as failure:
             gates = world.kubectl("-n", ns, "get", "gates", "-o", "yaml", check=False).stdout

@@ -2,11 +2,10 @@
 import contextlib
 import time
 
-from credentials import until_access
-from harness import wait_for
-from node import container, exit_code, pod, script, state, status_of
-from runner import say
-from transitions import watched
+from harness.credentials import until_access
+from harness.node import container, exit_code, pod, script, state, status_of
+from harness.transitions import watched
+from harness.world import wait_for
 
 LATEST = 10.0  # seconds; generous, because the machine may be busy. The test prints the real delay.
 LABELS = {"app": "api"}
@@ -76,7 +75,7 @@ class Rollout:
         client = self.world.wait_for_pod(self.ns, "client", "has worked", lambda one: exit_code(one) == 0 or exit_code(one, "wait"))
         assert exit_code(client, "wait") == 0, "kondctl succeeds"
         went_on = int(status_of(client, "wait")["state"]["terminated"]["message"]) / 1e9
-        say(f"      the init container went on {(went_on - reached) * 1000:.0f} ms after {what}")
+        print(f"      the init container went on {(went_on - reached) * 1000:.0f} ms after {what}")
         assert went_on > began, f"it went on {began - went_on:.2f} s before the last step"
         assert went_on - reached < LATEST, f"it went on after {went_on - reached:.2f} s"
 

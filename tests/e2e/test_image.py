@@ -1,32 +1,28 @@
 """The images, and what kondctl says in pods that may not, or cannot, ask."""
 import json
-import tarfile
 
-from harness import BUILD, ROOT
-from kinds import semaphore
-from node import IMAGE, SAFE, acquire, container, exit_code, is_finished, pod, status_of
-from runner import say
+from harness.images import CLI, OPERATOR, SHORT, images_of
+from harness.kinds import semaphore
+from harness.node import (
+    IMAGE,
+    SAFE,
+    acquire,
+    container,
+    exit_code,
+    is_finished,
+    pod,
+    status_of,
+)
+from harness.world import BUILD, ROOT
 
 LIMIT = 30_000_000
 PARTS = {"usr/lib/konductor/1/semaphore.so", "etc/passwd", "etc/group", "tmp", "etc/ssl/certs/ca-certificates.crt", "usr/lib/ssl/cert.pem"}
-OPERATOR, CLI, SHORT = "konductor.io/operator:dev", "konductor.io/cli:dev", "konductor/cli:latest"
 PROGRAMS = {IMAGE: {"konductor", "kondctl"}, OPERATOR: {"konductor"}, CLI: {"kondctl"}, SHORT: {"kondctl"}}
 
 
 def is_release(world):
     """Debug information is not what is shipped."""
     return ".debug_info" not in world.run("readelf", "--section-headers", "--wide", str(BUILD / "bin/kondctl")).stdout
-
-
-def images_of(path):
-    """The sizes of their files, by the names of the images."""
-    with tarfile.open(path) as archive:
-        for image in json.load(archive.extractfile("manifest.json")):
-            files = {}
-            for layer in image["Layers"]:
-                with tarfile.open(fileobj=archive.extractfile(layer)) as tar:
-                    files.update({entry.name: entry.size for entry in tar})
-            yield from ((name, files) for name in image["RepoTags"])
 
 
 def test_the_images_are_small_and_have_no_shell(world):
@@ -37,7 +33,7 @@ def test_the_images_are_small_and_have_no_shell(world):
         assert {name.removeprefix("usr/bin/") for name in files if name.startswith("usr/bin/")} == PROGRAMS[image], files.keys()
         assert not [name for name in files if name.rpartition("/")[2] in ("sh", "bash", "dash", "busybox")] and "bin" not in files, files.keys()
         size = sum(files.values())
-        say(f"      {image}: {size / 1e6:.1f} MB unpacked" + ("" if is_release(world) else " with debug information: the limit is for a release build"))
+        print(f"      {image}: {size / 1e6:.1f} MB unpacked" + ("" if is_release(world) else " with debug information: the limit is for a release build"))
         assert size < LIMIT or not is_release(world)
 
 

@@ -1,16 +1,13 @@
 """Each documented way to install gives a new cluster an operator that runs the README's Job, also where every Pod must be restricted."""
 import contextlib
 import os
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import ROOT, World
-from pages import commands_of
-from runner import alone, thorough
-
-sys.path.insert(0, str(ROOT / "tests/support"))
+import pytest
 from go_program import go_program
+from harness.pages import commands_of
+from harness.world import ROOT, World
 
 SYSTEM = "konductor-system"
 RESTRICTED = "pod-security.kubernetes.io/enforce=restricted"
@@ -48,8 +45,8 @@ def new_cluster(world: World) -> Iterator[User]:
         yield user
 
 
-@thorough
-@alone
+@pytest.mark.long
+@pytest.mark.alone
 def test_install_yaml_is_all_that_a_cluster_needs(world: World) -> None:
     with new_cluster(world) as user:
         user.types(f"packaging/manifests {world.dir} && kubectl apply --server-side -f {world.dir}/install.yaml")
@@ -57,8 +54,8 @@ def test_install_yaml_is_all_that_a_cluster_needs(world: World) -> None:
         user.runs_the_first_job()
 
 
-@thorough
-@alone
+@pytest.mark.long
+@pytest.mark.alone
 def test_the_documented_helm_commands_install_test_upgrade_and_uninstall(world: World) -> None:
     page = (ROOT / "docs/install.md").read_text()
     install, test, upgrade, uninstall = (command for command in commands_of(page) if command.startswith("helm "))

@@ -1,33 +1,22 @@
 """Jobs that wait without a pod, on a real node: `konductor jobs` beside the operator, judged by the pods' own clocks."""
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
-from harness import ROOT, Operator, World, wait_for
-from kinds import semaphore
-from node import Log, pod, script, span, state
-from runner import alone, say
-from samples import EXAMPLES
+import pytest
+from harness.examples import complete
+from harness.kinds import semaphore
+from harness.node import Log, pod, script, span, state
+from harness.node_programs import BRIEF, jobs_program
+from harness.samples import EXAMPLES
+from harness.world import ROOT, World, wait_for
 from stage import most_at_once
-from test_examples import complete
 
 SYSTEM = "konductor-system"
 LABELS = {"sync.konductor.io/semaphore": "q"}
 # It notes its time until it is killed. Asked to end, it works on for five seconds.
 STUBBORN = "trap 'end=$(($(/bin/date +%s) + 5))' TERM; while /bin/date +%s%N; do [ \"${end:-9999999999}\" -gt \"$(/bin/date +%s)\" ] || exit 1; sleep 0.05; done"
-BRIEF = "/bin/date +%s%N; sleep 1; /bin/date +%s%N"
-
-
-@contextlib.contextmanager
-def jobs_program(world: World) -> Iterator[None]:
-    program = Operator(world, "jobs", log_name="jobs.log")
-    try:
-        program.start()
-        yield
-    finally:
-        program.kill()
 
 
 def job(name: str, text: str, **spec: Any) -> dict[str, Any]:
@@ -61,7 +50,7 @@ def reach_its_deadline(world: World, ns: str) -> None:
 ENDS: tuple[Callable[[World, str], None], ...] = (delete, delete_in_the_foreground, suspend, reach_its_deadline)
 
 
-@alone
+@pytest.mark.alone
 def test_the_next_job_starts_after_pods_that_take_five_seconds_to_end(world: World) -> None:
     with jobs_program(world):
         for end in ENDS:
@@ -78,10 +67,10 @@ def test_the_next_job_starts_after_pods_that_take_five_seconds_to_end(world: Wor
                 name = world.pods(ns, app="next")[0]["metadata"]["name"]
                 after = span([int(line) for line in world.logs(ns, name).split()])
                 assert most_at_once([before, after]) == 1, (end.__name__, before, after)
-                say(f"      {end.__name__}: the next Job works {(after[0] - before[1]) / 1e9:.2f} s after the last sign of the first one")
+                print(f"      {end.__name__}: the next Job works {(after[0] - before[1]) / 1e9:.2f} s after the last sign of the first one")
 
 
-@alone
+@pytest.mark.alone
 def test_the_second_recipe_of_the_readme_works_with_its_own_deployment(world: World) -> None:
     files = [word for name in ("role", "deployment") for word in ("-f", str(ROOT / f"manifests/jobs/{name}.yaml"))]
     world.kubectl("create", "namespace", SYSTEM, check=False)

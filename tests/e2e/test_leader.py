@@ -1,10 +1,9 @@
 """docs/examples/leader-election.yaml as it stands: one of three replicas leads at any time, whatever becomes of the leader."""
 import itertools
 
-from harness import wait_for
-from node import Log, state
-from runner import say
-from samples import EXAMPLES
+from harness.node import Log, state
+from harness.samples import EXAMPLES
+from harness.world import wait_for
 
 NAME = "leader-election"
 DELETED = 10
@@ -47,7 +46,7 @@ def test_one_replica_leads_at_a_time_however_often_the_leader_is_deleted(world):
             terms = wait_for("another one leads after a step-down", lambda: len(found := replicas.terms()) > DELETED + 1 and found, PATIENCE, 0.2)
             assert len(terms) == DELETED + 2, f"two led at once: {terms}"
             transitions = world.api.get(ns, "leases", NAME)["status"]["transitions"]
-            say(f"      {len(terms)} leaders, one after the other; the Lease counts {transitions} changes")
+            print(f"      {len(terms)} leaders, one after the other; the Lease counts {transitions} changes")
             assert transitions == DELETED + 1
         except AssertionError as failure:
             raise AssertionError(f"{failure}\n{world.describe(ns)}") from None

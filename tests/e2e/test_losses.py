@@ -2,10 +2,22 @@
 import signal
 import time
 
-from harness import wait_for
-from kinds import phase, semaphore
-from node import AT_WORK, Log, exit_code, is_finished, pod, processes, run, send, span, state, times
-from runner import alone, say
+import pytest
+from harness.kinds import phase, semaphore
+from harness.node import (
+    AT_WORK,
+    Log,
+    exit_code,
+    is_finished,
+    pod,
+    processes,
+    run,
+    send,
+    span,
+    state,
+    times,
+)
+from harness.world import wait_for
 
 
 def test_a_frozen_kondctl_does_not_leave_its_command_at_work(world):
@@ -26,14 +38,14 @@ def test_a_frozen_kondctl_does_not_leave_its_command_at_work(world):
         assert exit_code(frozen) == 125, world.describe(ns)
         earlier, later = times(world.logs(ns, "frozen")), times(world.logs(ns, "next"))
         assert earlier[-1] < later[0], f"together for {(earlier[-1] - later[0]) / 1e9:.3f} s"
-        say(f"      the command of the frozen one stopped {(later[0] - earlier[-1]) / 1e9:.1f} s before the next began")
+        print(f"      the command of the frozen one stopped {(later[0] - earlier[-1]) / 1e9:.1f} s before the next began")
         assert state(world.api.get(ns, "pods", "next")) == "running", "it is left alone"
 
 
 OUTAGE = 20  # s
 
 
-@alone
+@pytest.mark.alone
 def test_an_outage_of_the_api_server_stops_only_whose_ttl_it_outlasts(world):
     with world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("long", 1, ttl="10m"))
@@ -59,7 +71,7 @@ def test_an_outage_of_the_api_server_stops_only_whose_ttl_it_outlasts(world):
             last = times(world.logs(ns, "short"))[-1]
             # It was renewed for the last time before the pause.
             assert last < paused + limits["short"] * 10**9, f"at work {(last - paused) / 1e9:.1f} s after the API server went"
-            say(f"      TTL {limits['short']} s: stopped {(last - paused) / 1e9:.1f} s after the API server went")
+            print(f"      TTL {limits['short']} s: stopped {(last - paused) / 1e9:.1f} s after the API server went")
         seen = wait_for("the long one's log goes on", lambda: (now := times(world.logs(ns, "long"))) and now[-1] > resumed and now)
         gap = max(after - before for before, after in zip(seen, seen[1:]))
         began, until = span(seen)

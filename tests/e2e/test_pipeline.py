@@ -3,13 +3,13 @@ from __future__ import annotations
 
 import json
 
-from harness import World, wait_for
-from node import script, span
-from runner import alone
-from samples import EXAMPLES, objects_of
+import pytest
+from harness.examples import complete
+from harness.node import script, span
+from harness.node_programs import BRIEF, jobs_program
+from harness.samples import EXAMPLES, objects_of
+from harness.world import World, wait_for
 from stage import most_at_once
-from test_examples import complete
-from test_jobs import BRIEF, jobs_program
 
 EXAMPLE = EXAMPLES / "pipeline.yaml"
 TRANSFORMS = ["transform-eu", "transform-us", "transform-asia"]
@@ -34,7 +34,7 @@ def check_order(world: World, ns: str) -> None:
     assert most_at_once(transforms) <= 2, spans
 
 
-@alone
+@pytest.mark.alone
 def test_three_nights_have_their_own_order_and_a_failed_load_fails_the_rest(world: World) -> None:
     with jobs_program(world), world.namespace(users=False) as ns:
         night(world, ns, BRIEF)

@@ -3,17 +3,14 @@ import contextlib
 import json
 import re
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import ROOT, World, wait_for
-from runner import thorough
-from test_image import images_of
-
-sys.path[:0] = [str(ROOT / part) for part in ("packaging", "tests/cluster", "tests/support")]
+import pytest
 from charts import charts
 from go_program import go_program
+from harness.images import images_of
+from harness.world import ROOT, World, wait_for
 from processes import free_ports
 from project import version
 
@@ -68,7 +65,7 @@ def release_for(registry: Registry) -> Path:
     return release
 
 
-@thorough
+@pytest.mark.long
 def test_a_published_chart_names_published_images(world: World) -> None:
     with Registry(world, "open").running() as registry:
         release = release_for(registry)
@@ -81,7 +78,7 @@ def test_a_published_chart_names_published_images(world: World) -> None:
             registry.skopeo("inspect", "--tls-verify=false", f"docker://{image}")
 
 
-@thorough
+@pytest.mark.long
 def test_a_pulled_image_is_the_one_that_was_pushed(world: World) -> None:
     with Registry(world, "copy").running() as registry:
         release = release_for(registry)
@@ -94,7 +91,7 @@ def test_a_pulled_image_is_the_one_that_was_pushed(world: World) -> None:
         assert names == [f"team/{name}" for name in ("charts/konductor", "charts/konductor-crds", "cli", "konductor", "operator")], names
 
 
-@thorough
+@pytest.mark.long
 def test_who_is_refused_hears_why_and_what_to_do(world: World) -> None:
     locked, full = Registry(world, "locked", password=PASSWORD), Registry(world, "full", readonly=True)
     release = release_for(locked)

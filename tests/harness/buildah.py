@@ -1,14 +1,12 @@
 """buildah in the place of a Docker engine, and what an image contains."""
 import json
 import subprocess
-import sys
 import tarfile
 from pathlib import Path
 
-from harness import ROOT, World
-
-sys.path.insert(0, str(ROOT / "tests/packages"))
 from root import CACHE
+
+from harness.world import World
 
 BASE = "docker.io/library/debian:12"
 SETTINGS = ("User", "Env", "WorkingDir", "Entrypoint", "Cmd")

@@ -1,7 +1,10 @@
 """kondctl as a process: what it must do whatever it is asked, and how exactly it keeps its time."""
 import re
+import signal
 import threading
 import time
+
+from harness.world import wait_for
 
 EXACT = 0.1  # seconds: how late --timeout may be
 
@@ -79,3 +82,24 @@ class Timeouts:
     def __str__(self):
         return (f"{len(self.late)} time-outs, late by {min(self.late) * 1000:.0f} to {max(self.late) * 1000:.0f} ms, "
                 "the start of the process included")
+
+
+class Lines:
+    """What a process prints, as it comes."""
+
+    def __init__(self, process):
+        self.process, self.text = process, ""
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def _read(self):
+        for line in self.process.stdout:
+            self.text += line
+
+    def show(self, what):
+        wait_for(lambda: f"it shows {what!r}: {self.text}", lambda: re.search(what, self.text))
+        return self
+
+    def end(self, how=signal.SIGINT):
+        if self.process.poll() is None:
+            self.process.send_signal(how)
+        return self.process.wait(30)

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import tempfile
 
-from harness import BUILD, wait_for
+from harness.world import BUILD, wait_for
 
 
 class Command:
@@ -91,3 +91,13 @@ LOGGING = "echo $$ > $D/pid; while :; do date +%s.%N >> $D/times; sleep 0.02; do
 def times(command):
     """When a LOGGING command was at work, to its last complete line."""
     return [float(line) for line in command.text("times").splitlines(keepends=True) if line.endswith("\n") and line.strip()]
+
+
+def permits(world, ns):
+    return world.api.list(ns, "permits")
+
+
+def never_together(earlier, later):
+    """The first command was not at work any more when the second one began."""
+    assert times(earlier) and times(later), "both were at work"
+    assert times(earlier)[-1] < times(later)[0], f"together for {times(earlier)[-1] - times(later)[0]:.3f} s"

@@ -4,14 +4,11 @@ import contextlib
 import json
 import socket
 import subprocess
-import sys
 import time
 
-import yaml_lite
-from harness import ROOT, wait_for
+from pki import Pki, subject
 
-sys.path.insert(0, str(ROOT / "tests/cluster"))
-from pki import Pki, subject  # noqa: E402
+from harness.world import load_kubeconfig, wait_for
 
 
 class Kubeconfig:
@@ -19,7 +16,7 @@ class Kubeconfig:
 
     def __init__(self, world):
         self.file = world.dir / f"kubeconfig-{time.monotonic_ns()}"
-        known = yaml_lite.load_kubeconfig(world.kubeconfig)
+        known = load_kubeconfig(world.kubeconfig)
         self.cluster = {"server": known["server"], "certificate-authority-data": known["ca"]}
         self.user = {"client-certificate-data": known["cert"], "client-key-data": known["key"]}
 

@@ -11,8 +11,8 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from harness import GROUP, POOL, World, wait_for
-from kinds import held, permit, phase, semaphore
+from harness.kinds import held, permit, phase, semaphore
+from harness.world import GROUP, POOL, World, wait_for
 
 PATIENCE = 60.0  # seconds
 

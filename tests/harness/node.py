@@ -2,27 +2,66 @@
 import contextlib
 import os
 import pathlib
+import re
 import signal
 import subprocess
 
-from command import name_of
-from harness import BUILD, ROOT, Operator, World, wait_for
-from kinds import phase
+from harness.command import name_of
+from harness.kinds import phase
+from harness.world import BUILD, ROOT, Operator, World, wait_for
 
 IMAGE, WORK, BOTH = "konductor.io/konductor:dev", "example.com/work:1", "example.com/work-and-kondctl:1"
 BUSYBOX = "docker.io/library/busybox:1.36"  # of Debian's busybox: there is no registry
 SAFE = {"runAsNonRoot": True, "readOnlyRootFilesystem": True, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 
 
+class SharedOperator(Operator):
+    """Any process of the run may kill and start it, and it outlives that process: its PID and its output are in files."""
+
+    def __init__(self, world):
+        super().__init__(world)
+        self.log_file, self.pid_file = world.first_dir / self.log_name, world.first_dir / "operator.pid"
+
+    def start(self):
+        with open(self.log_file, "ab") as log:
+            begin = log.tell()
+            self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        self.pid_file.write_text(str(self.process.pid))
+
+        def is_ready():
+            text = self.log_file.read_bytes()[begin:].decode(errors="replace")
+            found = re.search(r"probes on port (\d+)\D", text)
+            self.lines, self.port = text.splitlines(), found and int(found.group(1))
+            return self.is_ready()
+        wait_for("the operator is ready", is_ready, 30)
+        return self
+
+    def running_pid(self):
+        with contextlib.suppress(OSError):
+            pid = int(self.pid_file.read_text())
+            if bytes(self.kubeconfig) in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes():  # a zombie has none
+                return pid
+        return None
+
+    def kill(self, how=signal.SIGKILL):
+        if pid := self.running_pid():
+            send(how, [pid])
+            wait_for("the operator has ended", lambda: not self.running_pid(), 15)
+
+
 class NodeWorld(World):
     FLAGS = ("--node",)
+
+    def __init__(self, folder=None):
+        super().__init__(folder)
+        self.konductor = SharedOperator(self)
 
     def up(self):
         super().up()
         self.kubectl("apply", "-f", str(ROOT / "manifests/guards/refuse/guards.yaml"))  # Pods with tokens of their own notice nothing of them
         archives = [self.make_image("konductor.tar"), self.make_image("work.tar", "--shell", "--name", WORK, "--name", BOTH, "--name", BUSYBOX)]
         self.control("image", *archives)
-        self.konductor = Operator(self).start()
+        self.konductor.start()
         return self
 
     def make_image(self, file, *flags):
@@ -36,8 +75,7 @@ class NodeWorld(World):
         self.run(self.cluster, command, *arguments, "--dir", str(self.cluster_dir))
 
     def down(self):
-        if hasattr(self, "konductor"):
-            self.konductor.kill()
+        self.konductor.kill()
         super().down()
 
     @contextlib.contextmanager

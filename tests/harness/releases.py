@@ -6,7 +6,9 @@ import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from harness import ROOT, Operator, World
+import pytest
+
+from harness.world import ROOT, Operator, World
 
 V0_1_0, V0_2_0 = "f63b314", "4df69e3"
 COMMITS = V0_1_0, V0_2_0
@@ -15,9 +17,7 @@ Test = Callable[[World], None]
 
 def needs_release(test: Test) -> Test:
     """The test runs programs of a former release. Their first build takes minutes, so `make test` leaves the test out."""
-    test.thorough = True
-    test.needs_release = True
-    return test
+    return pytest.mark.long(pytest.mark.former_release(test))
 
 
 def built(commit: str) -> Path:
@@ -60,6 +60,7 @@ def with_each_release(test: Callable[[World, Release], None]) -> Test:
                 test(world, Release(world, commit))
             except Exception as error:
                 raise AssertionError(f"failed with release {commit}") from error
+    del with_each.__wrapped__  # else pytest takes the parameter `release` for a fixture
     return needs_release(with_each)
 
 

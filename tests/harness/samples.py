@@ -2,7 +2,7 @@
 import json
 from pathlib import Path
 
-from harness import ROOT, World
+from harness.world import ROOT, World
 
 EXAMPLES = ROOT / "docs/examples"
 

@@ -6,7 +6,7 @@ import socket
 import threading
 import time
 
-from harness import wait_for
+from harness.world import wait_for
 
 
 class History(threading.Thread):

@@ -8,7 +8,7 @@ import itertools
 import threading
 import time
 
-from harness import wait_for
+from harness.world import wait_for
 
 MET, WAITS, FAILS, REFUSED = "met", "waits", "fails", "refused"
 EXITS = {0: MET, 7: FAILS, 2: REFUSED}

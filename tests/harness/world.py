@@ -1,6 +1,6 @@
 """What integration tests share: a real API server, operators as processes, kondctl as a process, objects over HTTPS.
 
-One cluster serves a whole run; each test has a namespace of its own. Waiting is by watching the world with a deadline,
+One cluster serves many tests; each test has a namespace of its own. Waiting is by watching the world with a deadline,
 never by sleeping for a guess.
 """
 import base64
@@ -21,17 +21,31 @@ import threading
 import time
 import urllib.parse
 
+import yaml
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("KONDUCTOR_BUILD", ROOT / "build/dev"))
+THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; other targets run a short form of each check
 GROUP = "/apis/sync.konductor.io/v1"
 OTHER_GROUPS = {**dict.fromkeys(("pods", "events", "namespaces", "serviceaccounts", "configmaps", "services"), "/api/v1"),
                 **dict.fromkeys(("jobs", "cronjobs"), "/apis/batch/v1"), "deployments": "/apis/apps/v1",
                 "endpointslices": "/apis/discovery.k8s.io/v1"}
 POOL = concurrent.futures.ThreadPoolExecutor(8)
 # Started by nohup, or in the background of a script, we would ignore these, and so would all that we start: kondctl promises that.
-signal.signal(signal.SIGINT, signal.default_int_handler)
-for number in (signal.SIGHUP, signal.SIGQUIT):
-    signal.signal(number, signal.SIG_DFL)
+if threading.current_thread() is threading.main_thread():
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    for number in (signal.SIGHUP, signal.SIGQUIT):
+        signal.signal(number, signal.SIG_DFL)
+
+
+def load_kubeconfig(path):
+    """The server, its CA and the client's certificate, of a kubeconfig that has one cluster and one user."""
+    config = yaml.safe_load(pathlib.Path(path).read_text(encoding="utf-8"))
+    cluster, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
+    known = {"server": cluster["server"], "ca": cluster.get("certificate-authority-data")}
+    if "client-certificate-data" in user:
+        known["cert"], known["key"] = user["client-certificate-data"], user["client-key-data"]
+    return known
 
 
 class ApiError(Exception):
@@ -55,8 +69,7 @@ class Api:
     headers = {}  # of every request
 
     def __init__(self, kubeconfig):
-        import yaml_lite
-        config = yaml_lite.load_kubeconfig(kubeconfig)
+        config = load_kubeconfig(kubeconfig)
         self.host = urllib.parse.urlparse(config["server"])
         self.context = ssl.create_default_context(cadata=base64.b64decode(config["ca"]).decode())
         if "cert" in config:
@@ -146,13 +159,14 @@ class Operator:
         self.kubeconfig = kubeconfig or world.kubeconfig
         self.process = None
 
+    def command(self):
+        return [str(self.program), "--plugin-dir", str(self.plugin_dir), "--kubeconfig", str(self.kubeconfig),
+                "--metrics-address", "127.0.0.1:0", *self.flags]
+
     def start(self, ready=True):
         self.log = open(self.world.dir / self.log_name, "ab")
-        address = "127.0.0.1:0"
         self.process = subprocess.Popen(
-            [str(self.program), "--plugin-dir", str(self.plugin_dir), "--kubeconfig", str(self.kubeconfig),
-             "--metrics-address", address, *self.flags],
-            stdout=self.log, stderr=subprocess.PIPE, text=True, errors="replace", start_new_session=True,
+            self.command(), stdout=self.log, stderr=subprocess.PIPE, text=True, errors="replace", start_new_session=True,
             env={**os.environ, **self.env})
         self.lines, self.port = [], None
         threading.Thread(target=self._read, daemon=True).start()
@@ -222,34 +236,45 @@ class World:
 
     FLAGS = ()  # of the cluster's programs, and of `up`
 
-    def __init__(self):
-        self.dir = self.first_dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-integration-"))
+    def __init__(self, folder=None):
+        self.dir = self.first_dir = folder or pathlib.Path(tempfile.mkdtemp(prefix="konductor-integration-"))
         self.cluster_dir = self.dir / "cluster"
         self.kubeconfig = self.cluster_dir / "kubeconfig"
         self.cluster = str(ROOT / "tests/cluster/cluster")
         self.plugins = self.dir / "plugins"
         self.count, self.counting = 0, threading.Lock()
 
-    def up(self):
-        subprocess.run([self.cluster, "up", *self.FLAGS, "--dir", str(self.cluster_dir)], check=True, stdout=subprocess.DEVNULL)
-        binaries = subprocess.run([self.cluster, "binaries", *self.FLAGS], check=True, capture_output=True, text=True).stdout.strip().splitlines()[-1]
+    def find_programs(self):
+        """The directory of kubectl and the servers. They are built first if they are missing."""
+        return subprocess.run([self.cluster, "binaries", *self.FLAGS], check=True, stdout=subprocess.PIPE, text=True).stdout.strip().splitlines()[-1]
+
+    def attach(self):
+        """Lets this process use the cluster, which another process may have started."""
+        binaries = self.find_programs()
         os.environ["PATH"] = f"{BUILD}/bin:{binaries}:{os.environ['PATH']}"
         for name in ("KUBECONFIG", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"):
             os.environ.pop(name, None)
             os.environ.pop(name.lower(), None)
         os.environ["OPENSSL_CONF"] = os.devnull  # the library's own rules for TLS: those of a machine can cost 5 ms a connection
+        self.api = Api(self.kubeconfig)
+        return self
+
+    def up(self):
+        self.first_dir.mkdir(mode=0o700, exist_ok=True)
+        subprocess.run([self.cluster, "up", *self.FLAGS, "--dir", str(self.cluster_dir)], check=True, stdout=subprocess.DEVNULL)
+        self.attach()
         self.plugins.mkdir(mode=0o755)
         for plugin in [*(BUILD / "lib/konductor/1").glob("*.so"), *(BUILD / "tests/plugins/toys").glob("*.so")]:
             shutil.copy(plugin, self.plugins)
             (self.plugins / plugin.name).chmod(0o644)
         self.apply_manifests()
-        self.api = Api(self.kubeconfig)
         self.wait_until_served()
         return self
 
     def new_dir(self):
-        """For tests that run once more: they give their files in `dir` the same names again."""
+        """Makes `dir` an empty directory, and returns it."""
         self.dir = pathlib.Path(tempfile.mkdtemp(dir=self.first_dir))
+        return self.dir
 
     def wait_until_served(self):
         """A kind that was just installed is answered with 429 for a moment, which some test would take for a slow server."""

@@ -4,7 +4,7 @@ import itertools
 import json
 import re
 
-from harness import BUILD, wait_for
+from harness.world import BUILD, wait_for
 
 GROUP = "/apis/toys.example.org/v1"
 CRD = {

@@ -19,8 +19,8 @@ PROGRAMS = ["plugin-api/all", "core/all", "plugins/all", "kondctl/all", "tests/p
 CTEST = re.compile(r"\d+% tests passed, (\d+) tests failed out of (\d+)")
 PLAIN = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
 CTEST_FAILED = re.compile(r"^\s*\d+ - (\S+) \(([^)]+)\)", re.MULTILINE)
-PLAIN_FAILED = re.compile(r"^FAIL\s+(\S+).*\n((?:(?!FAIL |ok ).*\n)*)", re.MULTILINE)
-REASON = re.compile(r"^\w+(?:Error|Exception|Expired)\b.*", re.MULTILINE)
+PLAIN_FAILED = re.compile(r"^FAIL\s+(\S+).*\n((?:(?!FAIL |AGAIN |ok |=+ ).*\n)*)", re.MULTILINE)
+REASON = re.compile(r"^(?:[\w.]+(?:Error|Exception|Expired)\b|assert |Failed: ).*", re.MULTILINE)
 # Thousands of passing lines hide the failing one.
 NOISE = re.compile(r"^\s+Start\s+\d+:|^\s*\d+/\d+ Test .*Passed|^\[\d+/\d+\]")
 
@@ -60,7 +60,7 @@ class Stages:
         self.only = only
         self.passed = self.failed = 0
         self.broken: list[str] = []
-        self.unsteady: list[str] = []
+        self.remarks: list[str] = []  # the lines that name skipped and unsteady tests
         self.prepared: dict[tuple[str, ...], bool] = {}
         os.environ.setdefault("CCACHE_NOHASHDIR", "1")
         os.environ.setdefault("CCACHE_BASEDIR", str(ROOT))
@@ -83,7 +83,7 @@ class Stages:
         counts = counts_in(text)
         self.passed += sum(passed for passed, _ in counts)
         self.failed += max(sum(failed for _, failed in counts), not good)
-        self.unsteady += [line.rstrip() for line in lines if line.startswith("UNSTEADY")]
+        self.remarks += [line.rstrip() for line in lines if line.startswith(("SKIPPED ", "UNSTEADY "))]
         if not good:
             self.broken += [name, *(f"  {failure}" for failure in failures(text))]
         return good
@@ -113,8 +113,8 @@ class Stages:
         return self.run(name, *command, *(["--only", self.only] if self.only else []))
 
     def sum_up(self) -> None:
-        if self.unsteady:
-            print("\n" + "\n".join(self.unsteady))
+        if self.remarks:
+            print("\n" + "\n".join(self.remarks))
         if self.broken:
             print("\nfailed:\n" + "\n".join(self.broken))
         print(f"\n{self.passed} passed, {self.failed} failed")

@@ -1,45 +1,16 @@
 """Barriers on the real API server: who is counted, when one opens and when it fails, and what is refused."""
-import contextlib
 import datetime
-import json
 import time
 
-from harness import POOL, ROOT, create_all, wait_for
-from kinds import arrival, barrier, phase
-from test_refusals import refused
+import pytest
+from harness.barriers import a_barrier, arrive, conditions, events_since, shown, status
+from harness.checks import refused
+from harness.kinds import arrival, barrier, phase
+from harness.world import POOL, ROOT, create_all, wait_for
+
+pytestmark = pytest.mark.main
 
 MANY = 1000
-
-
-def status(world, ns, name="b"):
-    return world.api.get(ns, "barriers", name).get("status", {})
-
-
-def conditions(thing):
-    return {c["type"]: c for c in thing.get("conditions", [])}
-
-
-def shown(world, ns, name="b", timeout=30.0, **wanted):
-    """The status once it shows this."""
-    look = lambda: all((s := status(world, ns, name)).get(key) == value for key, value in wanted.items()) and s
-    try:
-        return wait_for(f"{name} shows {wanted}", look, timeout)
-    except AssertionError as error:
-        raise AssertionError(f"{error}; it shows {status(world, ns, name)}") from None
-
-
-def arrive(world, ns, *participants, at="b", **spec):
-    for who in participants:
-        name = f"{at}-{who}" + (f"-{spec['round']}" if "round" in spec else "")
-        world.api.create(ns, "arrivals", arrival(name, at, who, **spec))
-
-
-@contextlib.contextmanager
-def a_barrier(world, expected, **spec):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "barriers", barrier("b", expected, **spec))
-        shown(world, ns, phase="Waiting", progress=f"0/{expected}")
-        yield ns
 
 
 def test_kubectl_waits_until_the_last_participant_has_arrived(world):
@@ -273,13 +244,6 @@ def test_a_thousand_arrivals_open_it_exactly_at_the_last(world):
         writes = [e for e in events_since(world, ns, version) if int(e["metadata"]["resourceVersion"]) > int(last["metadata"]["resourceVersion"])]
         assert [w["status"]["phase"] for w in writes] == ["Open"], f"{len(writes)} writes after the last arrival"
         assert all(phase(claim) == "" for claim in world.api.list(ns, "arrivals")), "and none of an arrival"
-
-
-def events_since(world, ns, version, plural="barriers"):
-    """Every state that the primitive had since, for longer than a coalesced write would wait."""
-    path = f"{world.api.path(ns, plural)}?watch=1&resourceVersion={version}&timeoutSeconds=3"
-    done = world.kubectl("get", "--raw", path)
-    return [json.loads(line)["object"] for line in done.stdout.splitlines()]
 
 
 def test_a_burst_of_a_thousand_costs_few_writes(world):

@@ -4,11 +4,12 @@ import contextlib
 import signal
 import time
 
-from harness import Operator, wait_for
-from kinds import BARRIER, arrival, barrier, phase
-from runner import slow
-from test_crash_at_every_write import ELECTION, STANDBY_WAYS, WAYS, History, Lane, side_by_side
-from test_pods import pod, pod_exists
+import pytest
+from harness.crashes import ELECTION, STANDBY_WAYS, WAYS, Lane, side_by_side
+from harness.kinds import BARRIER, arrival, barrier, phase
+from harness.pods import pod, pod_exists
+from harness.transitions import History
+from harness.world import Operator, wait_for
 
 
 class BarrierHistory(History):
@@ -165,7 +166,7 @@ def test_pods_are_counted_as_who_they_are_wherever_the_operator_or_its_connectio
     side_by_side(world, lane_of(pods_run, "barrier-pods", WAYS))
 
 
-@slow
+@pytest.mark.waits
 def test_rounds_open_and_fail_once_wherever_the_operator_or_its_connection_dies(world):
     side_by_side(world, lane_of(rounds_run, "barrier-rounds", WAYS))
 

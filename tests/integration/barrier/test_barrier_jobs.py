@@ -1,11 +1,11 @@
 """Barriers and Jobs: retried pods are the participants that they were, whatever becomes of pods and operator meanwhile."""
 import time
 
-from harness import Operator, create_all, wait_for
-from kinds import arrival, barrier, phase
-from test_barrier import conditions, shown, status
-from test_participants import index_of, job, kill, pods_of
-from test_pods import pod, pod_exists
+from harness.barriers import conditions, shown, status
+from harness.kinds import arrival, barrier, phase
+from harness.participants import index_of, job, kill, pods_of
+from harness.pods import pod, pod_exists
+from harness.world import Operator, create_all, wait_for
 
 
 def of_pod(name, pod_object, at="b", **spec):

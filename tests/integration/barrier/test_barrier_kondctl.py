@@ -3,12 +3,12 @@ import json
 import re
 import time
 
-from client import end_of, kondctl
-from harness import wait_for
-from kinds import barrier
-from runner import alone
-from test_barrier import a_barrier, arrive, shown, status
-from test_waiting import says
+import pytest
+from harness.barriers import a_barrier, arrive, shown, status
+from harness.client import end_of, kondctl
+from harness.client import until_said as says
+from harness.kinds import barrier
+from harness.world import wait_for
 
 
 def start(world, ns, *arguments, **options):
@@ -95,7 +95,7 @@ def test_all_who_wait_end_when_it_is_deleted(world):
         assert codes == [4] * 20 and time.monotonic() - began < 30, codes
 
 
-@alone
+@pytest.mark.alone
 def test_a_thousand_who_wait_end_when_it_is_deleted(world):
     with a_barrier(world, 1001) as ns:
         waits = []

@@ -1,13 +1,12 @@
 """Kinds that count: who a claim stands for, whichever Pod it came in, and what one write of the primitive means for all."""
 import contextlib
 
-from credentials import operator_user
-from harness import POOL, Operator, create_all, wait_for
-from kinds import phase
-from test_plans import attendee, events, meeting, shown
-from test_pods import pod, pod_exists
-
-INDEX = "batch.kubernetes.io/job-completion-index"
+from harness.credentials import operator_user
+from harness.kinds import phase
+from harness.participants import index_of, job, kill, pods_of
+from harness.pods import pod, pod_exists
+from harness.toys import attendee, events, meeting, shown
+from harness.world import POOL, Operator, create_all, wait_for
 
 
 def of_pod(name, meeting_name, pod_object, **spec):
@@ -17,41 +16,11 @@ def of_pod(name, meeting_name, pod_object, **spec):
     return body
 
 
-def jobs(ns, name=""):
-    return f"/apis/batch/v1/namespaces/{ns}/jobs" + (f"/{name}" if name else "")
-
-
-def job(world, ns, name, owners=(), **spec):
-    """A Job, whose Pods the controller manager makes; nothing runs them."""
-    template = {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "none"}]}}
-    body = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name, "ownerReferences": list(owners)},
-            "spec": {"template": template, **spec}}
-    return world.api.request("POST", jobs(ns), body)
-
-
-def pods_of(world, ns, name, count, without=()):
-    """So many Pods of the Job, none of them among those."""
-    def there():
-        mine = [p for p in world.api.list(ns, "pods") if p["metadata"].get("labels", {}).get("job-name") == name
-                and p["metadata"]["uid"] not in without and "deletionTimestamp" not in p["metadata"]]
-        return len(mine) == count and mine
-    return wait_for(f"{count} pods of {name}", there, 90)  # the controller makes one anew after 10 s at the earliest
-
-
-def kill(world, ns, pod_object):
-    world.api.request("DELETE", world.api.path(ns, "pods", pod_object["metadata"]["name"]), {"gracePeriodSeconds": 0})
-
-
 def participant(world, ns, name):
     """Once it is known: who it is, and the condition that doubts it."""
     status = wait_for(f"it is known who {name} is", lambda: (s := world.api.get(ns, "attendees", name).get("status", {})).get("participant") and s)
     conditions = [c for c in status.get("conditions", []) if c["type"] == "Participant"]
     return status["participant"], conditions[0] if conditions else None
-
-
-def index_of(pod_object):
-    meta = pod_object["metadata"]
-    return meta.get("labels", {}).get(INDEX) or meta["annotations"][INDEX]
 
 
 def test_a_retried_pod_of_an_indexed_job_is_the_same_participant(world):

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from pathlib import Path
 
-from credentials import Kubeconfig, default_token
-from harness import ROOT, World, wait_for
-from kinds import permit, phase, reason, semaphore
-from runner import slow
-from tcp_proxy import proxy_to
+import pytest
+from harness.credentials import Kubeconfig, default_token
+from harness.kinds import permit, phase, reason, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import ROOT, World, wait_for
 
 
 @contextlib.contextmanager
@@ -30,7 +30,7 @@ def renewed_for(claim: dict) -> timedelta:
     return datetime.fromisoformat(claim["spec"].get("renewTime", claim["metadata"]["creationTimestamp"])) - created
 
 
-@slow
+@pytest.mark.waits
 def test_the_python_example_waits_for_longer_than_its_ttl_and_then_works(world: World) -> None:
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 1))

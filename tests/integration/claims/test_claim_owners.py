@@ -1,11 +1,11 @@
 """Whose a claim is: each command of kondctl finds the claim of its own Pod or user, also if another has taken its name."""
 import json
 
-from client import end_of, kondctl
-from credentials import until_access, user
-from harness import wait_for
-from kinds import arrival, barrier, permit, phase, semaphore
-from test_pods import pod, pod_exists
+from harness.client import end_of, kondctl
+from harness.credentials import until_access, user
+from harness.kinds import arrival, barrier, permit, phase, semaphore
+from harness.pods import pod, pod_exists
+from harness.world import wait_for
 
 
 def two_pods(world, ns):

@@ -2,8 +2,11 @@
 import signal
 import time
 
-from harness import POOL, Operator, create_all, wait_for
-from kinds import BOOKSHELF, HOLDING, held, permit, phase, semaphore
+import pytest
+from harness.kinds import BOOKSHELF, HOLDING, held, permit, phase, semaphore
+from harness.world import POOL, Operator, create_all, wait_for
+
+pytestmark = pytest.mark.main
 
 
 def drive(world, ns, name, limit, total, during=lambda freed: None, timeout=180):

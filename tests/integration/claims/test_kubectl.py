@@ -4,8 +4,8 @@ import json
 import re
 import time
 
-from harness import wait_for
-from kinds import BOOKSHELF, permit, phase, semaphore
+from harness.kinds import BOOKSHELF, permit, phase, semaphore
+from harness.world import wait_for
 
 POOL = concurrent.futures.ThreadPoolExecutor(4)
 LONGEST_NAME = "q" + 62 * "x"

@@ -1,8 +1,8 @@
 """Who holds, and for how long."""
 import time
 
-from harness import wait_for
-from kinds import HOLDING, permit, phase, reason, semaphore
+from harness.kinds import HOLDING, permit, phase, reason, semaphore
+from harness.world import wait_for
 
 
 def test_a_silent_holder_is_released_when_its_ttl_has_passed_and_not_before(world):

@@ -2,17 +2,13 @@
 import contextlib
 import json
 
-from harness import ApiError, wait_for
-from kinds import permit, phase, reason, semaphore
-from test_hold import Hold
-from test_pods import goes_to_the_next, permit_of, pod, pod_exists
+from harness.checks import condition
+from harness.hold import Hold
+from harness.kinds import permit, phase, reason, semaphore
+from harness.pods import goes_to_the_next, permit_of, pod, pod_exists
+from harness.world import ApiError, wait_for
 
 LEASE = {"apiVersion": "sync.konductor.io/v1", "kind": "Lease", "metadata": {"name": "l"}, "spec": {"ttl": "1s", "lifetime": "Pod", "preemptionPolicy": "PreemptLowerPriority"}}
-
-
-def condition(world, ns, plural, name, kind):
-    conditions = world.api.get(ns, plural, name).get("status", {}).get("conditions", [])
-    return next((one for one in conditions if one["type"] == kind), None)
 
 
 def several_ttls_pass(world, ns):

@@ -1,23 +1,12 @@
 """Who is alive: a claim goes with its Pod, however the Pod goes, and not before."""
 import contextlib
 
-from harness import POOL, create_all, wait_for
-from kinds import held, permit, phase, reason, semaphore
-from runner import alone
+import pytest
+from harness.kinds import held, permit, phase, reason, semaphore
+from harness.pods import goes_to_the_next, permit_of, pod, pod_exists
+from harness.world import POOL, create_all, wait_for
 
-
-def pod(name, **spec):
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name},
-            "spec": {"containers": [{"name": "c", "image": "none"}], **spec}}
-
-
-def pod_exists(world, ns):
-    wait_for("the default service account is there", lambda: world.api.list(ns, "serviceaccounts"))
-
-
-def permit_of(name, pod_object, **spec):
-    meta = pod_object["metadata"]
-    return permit(name, "q", pod={"name": meta["name"], "uid": meta["uid"]}, **spec)
+pytestmark = pytest.mark.main
 
 
 @contextlib.contextmanager
@@ -32,12 +21,6 @@ def held_by_a_pod(world, **pod_spec):
         world.api.create(ns, "permits", permit("next", "q"))
         wait_for("the next waits", lambda: phase(world.api.get(ns, "permits", "next")) == "Pending")
         yield ns
-
-
-def goes_to_the_next(world, ns):
-    wait_for("the next has it", lambda: phase(world.api.get(ns, "permits", "next")) == "Granted")
-    ended = world.api.get(ns, "permits", "mine")
-    assert (phase(ended), reason(ended)) == ("Expired", "PodEnded"), ended["status"]
 
 
 def test_a_claim_goes_with_its_deleted_pod(world):
@@ -89,7 +72,7 @@ def test_a_claim_of_a_pod_of_another_uid_is_not_served(world):
         assert reason(ended) == "PodEnded"
 
 
-@alone
+@pytest.mark.alone
 def test_three_hundred_pods_force_deleted_at_once_free_all_they_held(world):
     count = 300
     with world.operator(), world.namespace() as ns:

@@ -2,18 +2,12 @@
 import contextlib
 import json
 
-import harness
-from harness import wait_for
-from kinds import BOOKSHELF, FAUCET, HOLDING, permit, phase, semaphore
-from test_plans import attendee
+from harness.checks import ready, refused
+from harness.kinds import BOOKSHELF, FAUCET, HOLDING, permit, phase, semaphore
+from harness.toys import attendee
+from harness.world import Operator, wait_for
 
 ANOTHER_POD = {"name": "other", "uid": "99999999-2222-3333-4444-555555555555"}
-
-
-def refused(answer, words, what=""):
-    status, body = answer
-    assert status in (403, 422), f"{what}: {status} {body.get('message', body)}"
-    assert words in body["message"], f"{what}: {body['message']}"
 
 
 def put(world, ns, kind, claim, sub=""):
@@ -24,12 +18,6 @@ def put(world, ns, kind, claim, sub=""):
 def granted(world, ns, kind, name="holder", **spec):
     world.api.create(ns, kind.claim_plural, kind.claim(name, "q", **spec))
     return wait_for(f"{name} holds", lambda: phase(c := world.api.get(ns, kind.claim_plural, name)) == "Granted" and c)
-
-
-def ready(primitive):
-    """The condition Ready."""
-    conditions = {c["type"]: c for c in primitive.get("status", {}).get("conditions", [])}
-    return conditions.get("Ready", {"status": "", "reason": ""})
 
 
 def test_what_was_granted_cannot_be_edited(world):
@@ -230,7 +218,7 @@ def crd_without(world, name, *path):
 
 
 def test_a_crd_that_would_lose_the_ledger_is_not_served(world):
-    operator = harness.Operator(world)
+    operator = Operator(world)
     with world.namespace() as ns:
         world.api.create(ns, "faucets", FAUCET.primitive("f"))
         world.api.create(ns, "semaphores", semaphore("q", 1))
@@ -252,7 +240,7 @@ def test_a_crd_that_would_lose_the_ledger_is_not_served(world):
 
 
 def test_a_crd_that_lacks_a_rule_of_the_host_is_not_served(world):
-    operator = harness.Operator(world)
+    operator = Operator(world)
     try:
         with crd_without(world, "loans.sync.konductor.io", "x-kubernetes-validations"):
             operator.start(ready=False)

@@ -5,14 +5,13 @@ A Bookshelf of the toys asks all its Loans back where its spec says `recall: GRA
 import signal
 import time
 
-from command import LOGGING, UNTIL_TOLD, Command, is_gone, times
-from credentials import Kubeconfig
-from harness import wait_for
-from kinds import BOOKSHELF, phase
-from runner import slow
-from tcp_proxy import proxy_to
-from test_hold import Hold
-from test_run import never_together
+import pytest
+from harness.command import LOGGING, UNTIL_TOLD, Command, is_gone, never_together, times
+from harness.credentials import Kubeconfig
+from harness.hold import Hold
+from harness.kinds import BOOKSHELF, phase
+from harness.tcp_proxy import proxy_to
+from harness.world import wait_for
 
 KIND = {"kind": "bookshelf", "verb": "work"}
 WRITE = ("--mode", "write")
@@ -81,7 +80,7 @@ def test_run_ends_its_command_and_gives_back(world):
                 never_together(command, other)
 
 
-@slow
+@pytest.mark.waits
 def test_run_kills_a_command_that_does_not_stop_within_its_grace_and_within_that_of_the_claim(world):
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "bookshelves", BOOKSHELF.primitive("b"))

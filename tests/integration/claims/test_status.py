@@ -2,19 +2,16 @@
 import json
 import pathlib
 import re
-import sys
 import tempfile
 from typing import Any
 
-from harness import ROOT, World, wait_for
-from kinds import arrival, barrier, permit, semaphore
-from test_jobs import STOP, job, starting_jobs
-from test_pipelines import fail, follower, plain, reason
-
-sys.path.insert(0, str(ROOT / "tests/support"))
 from go_program import go_program
+from harness.jobs import STOP, job, starting_jobs
+from harness.kinds import arrival, barrier, permit, semaphore
+from harness.pipelines import fail, follower, plain, reason
+from harness.world import ROOT, World, wait_for
 
-HEALTH = pathlib.Path(__file__).resolve().parent / "health"
+HEALTH = ROOT / "tests/integration/health"
 
 
 def rows(world: World, ns: str, what: str) -> dict[str, dict[str, str]]:

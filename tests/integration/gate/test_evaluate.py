@@ -4,10 +4,10 @@ import signal
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from client import Timeouts, end_of, kondctl, until_said
-from credentials import allow, user
-from harness import World, wait_for
-from test_plans import beacon
+from harness.client import Timeouts, end_of, kondctl, until_said
+from harness.credentials import allow, user
+from harness.toys import beacon
+from harness.world import World, wait_for
 
 
 def switch(world: World, ns: str, lit: str) -> None:

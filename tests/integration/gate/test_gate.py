@@ -3,13 +3,15 @@ import contextlib
 import http.client
 import json
 
-from client import end_of, until_said
-from harness import POOL, ROOT, Operator, wait_for
-from kinds import semaphore
-from test_barrier import conditions, events_since
-from test_participants import job, pods_of
-from test_pods import pod_exists
-from test_refusals import refused
+import pytest
+from harness.barriers import conditions, events_since
+from harness.checks import refused
+from harness.client import end_of, until_said
+from harness.gates import a_job, end_pods, gate, shown, status
+from harness.kinds import semaphore
+from harness.world import POOL, ROOT, Operator, wait_for
+
+pytestmark = pytest.mark.main
 
 # As it stands in the specification, word by word.
 EXAMPLE = """\
@@ -26,38 +28,6 @@ spec:
 status:
   phase: Waiting
 """
-
-
-def gate(name, *wanted, **spec):
-    return {"apiVersion": "sync.konductor.io/v1", "kind": "Gate", "metadata": {"name": name}, "spec": {"conditions": list(wanted), **spec}}
-
-
-def status(world, ns, name="g"):
-    return world.api.get(ns, "gates", name).get("status", {})
-
-
-def shown(world, ns, name="g", timeout=30.0, **wanted):
-    """The status once it shows this."""
-    look = lambda: all((s := status(world, ns, name)).get(key) == value for key, value in wanted.items()) and s
-    try:
-        return wait_for(f"{name} shows {wanted}", look, timeout)
-    except AssertionError as error:
-        raise AssertionError(f"{error}; it shows {status(world, ns, name)}") from None
-
-
-def end_pod(world, ns, pod, phase):
-    world.api.end_pod(ns, pod["metadata"]["name"], phase)
-
-
-def end_pods(world, ns, name, count=1, phase="Succeeded"):
-    """What the kubelet would say of a Job's Pods; the controller manager then ends the Job."""
-    for pod in pods_of(world, ns, name, count):
-        end_pod(world, ns, pod, phase)
-
-
-def a_job(world, ns, name, **spec):
-    pod_exists(world, ns)
-    return job(world, ns, name, **spec)
 
 
 def test_the_example_of_the_specification_waits(world):

@@ -1,13 +1,13 @@
 """Gates and the real Job controller: the verdict is the one of the Job's own conditions, with a Gate and with `kondctl gate wait --for`."""
-from client import end_of, kondctl, until_said
-from harness import World, wait_for
-from kinds import semaphore
-from runner import slow
-from test_gate import a_job, end_pod, end_pods, gate, shown, status
-from test_participants import index_of, pods_of
+import pytest
+from harness.client import end_of, kondctl, until_said
+from harness.gates import a_job, end_pod, end_pods, gate, shown, status
+from harness.kinds import semaphore
+from harness.participants import index_of, pods_of
+from harness.world import World, wait_for
 
 
-@slow
+@pytest.mark.waits
 def test_a_job_that_failed_once_and_then_completes_opens_it(world: World) -> None:
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "gates", gate("g", {"job": "load"}))

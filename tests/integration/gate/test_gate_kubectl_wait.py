@@ -4,10 +4,8 @@ import signal
 import subprocess
 from typing import NamedTuple
 
-from client import end_of, until_said
-from harness import Client
-from runner import say
-from verdicts import (
+from harness.client import end_of, until_said
+from harness.verdicts import (
     FAILS,
     MET,
     REFUSED,
@@ -18,6 +16,7 @@ from verdicts import (
     in_parallel,
     new_scene,
 )
+from harness.world import Client
 
 # The deliberate differences, as (the verdict of kubectl, ours). Each one must occur, and no other.
 DIFFERENCES = {
@@ -256,7 +255,7 @@ def test_verdicts_agree_with_kubectl_wait(world):
         makers = (jobs, workloads, selections, conditions, generations, values, paths, phases, terminating, existence)
         rows = [row for made in in_parallel(lambda make: make(scene), makers) for row in made]
         wrong = [text for texts in in_parallel(lambda row: compare(scene, row), rows) for text in texts]
-        say(f"      {len(rows)} comparisons with kubectl wait")
+        print(f"      {len(rows)} comparisons with kubectl wait")
         assert not wrong, "\n" + "\n".join(wrong)
         assert {row.expected for row in rows} == {MET, WAITS, *DIFFERENCES}, "each difference has a row"
 

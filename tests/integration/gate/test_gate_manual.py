@@ -2,9 +2,9 @@
 import re
 import shlex
 
-from harness import ROOT, World, wait_for
-from runner import slow
-from verdicts import MET, WAITS, Command, Scene, condition, new_scene
+import pytest
+from harness.verdicts import MET, WAITS, Command, Scene, condition, new_scene
+from harness.world import ROOT, World, wait_for
 
 WEB = {"app": "web"}
 
@@ -87,7 +87,7 @@ def steps(scene: Scene):
     yield ["pod=Deleted -l app=web"]
 
 
-@slow
+@pytest.mark.waits
 def test_each_row_waits_until_its_state_is_reached(world: World) -> None:
     with new_scene(world) as scene:
         # Other tests share the cluster, so names without a namespace get that of the test.

@@ -1,9 +1,9 @@
 """Gates that wait for objects of other namespaces: they see what these objects allow, and nothing else there."""
-from harness import World, wait_for
-from kinds import LEASE, semaphore
-from test_barrier import conditions
-from test_gate import gate, shown, status
-from test_refusals import refused
+from harness.barriers import conditions
+from harness.checks import refused
+from harness.gates import gate, shown, status
+from harness.kinds import LEASE, semaphore
+from harness.world import World, wait_for
 
 ALL = {"from": "All"}
 

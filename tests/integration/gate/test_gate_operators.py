@@ -5,12 +5,12 @@ import signal
 import time
 from collections.abc import Callable, Iterator
 
-from harness import POOL, World, create_all, wait_for
-from runner import slow, thorough
-from test_barrier import conditions, events_since
-from test_gate import a_job, end_pods, gate, shown
-from test_high_availability import holder, replicas
-from test_plans import observers
+import pytest
+from harness.barriers import conditions, events_since
+from harness.gates import a_job, end_pods, gate, shown
+from harness.replicas import holder, replicas
+from harness.toys import observers
+from harness.world import POOL, World, create_all, wait_for
 
 TIMEOUT = 10  # seconds
 
@@ -48,7 +48,7 @@ def verdicts_depend_on_the_deadline_alone(world: World, ns: str, away: Callable[
         assert [phase for phase, _ in itertools.groupby(phases)] in (["Waiting", verdict], [verdict]), (name, phases)
 
 
-@slow
+@pytest.mark.waits
 def test_a_restart_around_the_deadline_changes_no_verdict(world: World) -> None:
     with world.operator() as operator, world.namespace() as ns:
         @contextlib.contextmanager
@@ -60,8 +60,8 @@ def test_a_restart_around_the_deadline_changes_no_verdict(world: World) -> None:
         verdicts_depend_on_the_deadline_alone(world, ns, killed)
 
 
-@thorough
-@slow
+@pytest.mark.long
+@pytest.mark.waits
 def test_a_change_of_the_leader_around_the_deadline_changes_no_verdict(world: World) -> None:
     with world.namespace() as ns, replicas(world, ns, 2) as made:
         @contextlib.contextmanager
@@ -74,7 +74,7 @@ def test_a_change_of_the_leader_around_the_deadline_changes_no_verdict(world: Wo
         verdicts_depend_on_the_deadline_alone(world, ns, replaced)
 
 
-@thorough
+@pytest.mark.long
 def test_few_watches_serve_500_gates_on_2000_objects_and_end_with_the_last_gate(world: World) -> None:
     def phases() -> list[str]:
         return [one["status"].get("phase") for one in world.api.list(ns, "gates")]

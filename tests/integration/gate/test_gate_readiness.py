@@ -1,12 +1,10 @@
 """`TYPE/NAME` waits until the object is ready. Compares that with the kstatus library and `kubectl rollout status`, stage by stage."""
 import json
-import pathlib
-import sys
 import traceback
 
-from harness import ROOT, wait_for
-from runner import alone, say, slow
-from verdicts import (
+import pytest
+from go_program import go_program
+from harness.verdicts import (
     FAILS,
     MET,
     REFUSED,
@@ -18,11 +16,9 @@ from verdicts import (
     in_parallel,
     new_scene,
 )
+from harness.world import ROOT, wait_for
 
-sys.path.insert(0, str(ROOT / "tests/support"))
-from go_program import go_program
-
-HEALTH = pathlib.Path(__file__).resolve().parent / "health"
+HEALTH = ROOT / "tests/integration/health"
 KSTATUS = {"Current": MET, "InProgress": WAITS, "Terminating": WAITS, "Failed": FAILS}
 
 # The deliberate differences, as (the verdict of kstatus, ours). Each one must occur, and no other.
@@ -109,7 +105,7 @@ class Comparison:
             self.wrong.append(traceback.format_exc())
 
     def conclude(self):
-        say(f"      {len(set(self.stages))} objects in {len(self.stages)} stages; {len(self.rollouts)} answers of kubectl rollout status")
+        print(f"      {len(set(self.stages))} objects in {len(self.stages)} stages; {len(self.rollouts)} answers of kubectl rollout status")
         assert not self.wrong, "\n" + "\n".join(sorted(self.wrong))
         assert self.occurred >= set(self.differences), f"these differences did not occur: {set(self.differences) - self.occurred}"
 
@@ -415,7 +411,7 @@ SCENARIOS = (
     volume_claims, other_types_of_kubernetes, widget_through_changes, widgets_with_generations_in_conditions)
 
 
-@slow
+@pytest.mark.waits
 def test_readiness_agrees_with_kstatus_in_every_stage(world):
     with new_scene(world) as scene:
         check = Comparison(scene, DIFFERENCES)
@@ -425,7 +421,7 @@ def test_readiness_agrees_with_kstatus_in_every_stage(world):
         assert set(check.rollouts) == {MET, WAITS, FAILS, REFUSED}, "kubectl gave each of its answers"
 
 
-@alone
+@pytest.mark.alone
 def test_nothing_is_ready_before_its_controller_has_seen_the_change(world):
     """Pauses the controller manager. Otherwise these stages last a few milliseconds."""
     control = lambda verb: world.run(world.cluster, verb, "controller-manager", "--dir", str(world.cluster_dir))

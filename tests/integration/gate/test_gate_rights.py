@@ -4,9 +4,9 @@ import resource
 import shlex
 import subprocess
 
-from client import end_of, kondctl, until_said
-from credentials import allow, until_access, user
-from harness import BUILD, World, wait_for
+from harness.client import end_of, kondctl, until_said
+from harness.credentials import allow, until_access, user
+from harness.world import BUILD, World, wait_for
 
 
 def config_map(world: World, ns: str, name: str, **data: str) -> None:

@@ -5,16 +5,16 @@ import pathlib
 import re
 import shutil
 
-from credentials import until_access, user
-from harness import BUILD, ROOT, World, wait_for
-from kinds import arrival, barrier, permit, phase, semaphore
-from samples import objects_of
-from test_gate import gate
-from test_guards import GUARDS
-from test_lifetime import condition
-from test_participants import job, pods_of
-from test_plans import beacon
-from test_pods import pod, pod_exists
+from harness.checks import condition
+from harness.credentials import until_access, user
+from harness.gates import gate
+from harness.guards import GUARDS
+from harness.kinds import arrival, barrier, permit, phase, semaphore
+from harness.participants import job, pods_of
+from harness.pods import pod, pod_exists
+from harness.samples import objects_of
+from harness.toys import beacon
+from harness.world import BUILD, ROOT, World, wait_for
 
 NAME = "audited-operator"
 WITHOUT_PLUGIN = ("beacons",)  # a toy
@@ -120,7 +120,7 @@ def everything_happens(world: World, ns: str) -> None:
 def test_the_operator_uses_each_rule_of_its_role_and_needs_no_other(world: World) -> None:
     rules, woken = shipped_rules(world), world.dir / "slept"
     clock = world.dir / "sleeping_clock.so"
-    world.run("cc", "-shared", "-fPIC", "-O1", "-o", str(clock), str(ROOT / "tests/integration/moved_clock.c"))
+    world.run("cc", "-shared", "-fPIC", "-O1", "-o", str(clock), str(ROOT / "tests/harness/moved_clock.c"))
     world.api.request("POST", "/api/v1/nodes", {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "audited-lost"}})
     world.api.request("PATCH", "/api/v1/nodes/audited-lost/status", {"status": {"conditions": [LOST]}}, "application/merge-patch+json")
     world.kubectl("apply", "-f", str(GUARDS / "refuse/guards.yaml"))

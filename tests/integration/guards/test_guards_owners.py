@@ -2,10 +2,10 @@
 import json
 import uuid
 
-from harness import World
-from kinds import SEMAPHORE, semaphore
-from releases import Release, with_each_release
-from test_guards import KINDS, OK, REFUSED, USER, guarded
+from harness.guards import KINDS, OK, REFUSED, USER, guarded
+from harness.kinds import SEMAPHORE, semaphore
+from harness.releases import Release, with_each_release
+from harness.world import World
 
 # Who creates a claim under a name that kondctl makes for this Pod alone; "" is a name that ends with another UUID.
 NAMES = {

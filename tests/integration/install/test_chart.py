@@ -3,27 +3,19 @@ import json
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
 
-from harness import ROOT, World, wait_for
-from runner import thorough
-from samples import by_name, pod_monitor
-from test_manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
+import pytest
+from harness.helm import KUBERNETES, SYSTEM, Helm, helms
+from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
+from harness.samples import by_name, pod_monitor
+from harness.world import ROOT, World, wait_for
 
-sys.path.insert(0, str(ROOT / "tests/support"))
-from go_program import go_program
-
-HERE = Path(__file__).resolve().parent
 CHART = ROOT / "packaging/helm/konductor"
 CRDS = CHART / "charts/konductor-crds"
-SYSTEM = "konductor-system"
-# Without it Helm assumes the Kubernetes that it was built for, and this build names none.
-KUBERNETES = "--kube-version=1.34"
-KEPT = "helm.sh/resource-policy"
 
 # Wrong values, and what Helm says of each.
 REFUSED = {
@@ -35,34 +27,6 @@ REFUSED = {
     "image.tag=11": "'/image/tag': got number, want string",
     "registry=https://registry.example.com": "'/registry': 'https://registry.example.com' does not match",
 }
-
-
-class Helm:
-    """One of the two programs."""
-
-    def __init__(self, world: World, version: int) -> None:
-        self.world, self.version = world, version
-        self.program = str(go_program(HERE / f"helm{version}"))
-
-    def __call__(self, *arguments: str, kubeconfig: str = "/dev/null", check: bool = True) -> subprocess.CompletedProcess:
-        home = {f"HELM_{name}_HOME": str(self.world.dir / "helm") for name in ("CACHE", "CONFIG", "DATA")}
-        return self.world.run(self.program, *arguments, check=check, env={"KUBECONFIG": kubeconfig, **home}, timeout=120)
-
-    def template(self, chart: Path, *flags: str, namespace: str = SYSTEM) -> str:
-        return self("template", "any-name", str(chart), "--namespace", namespace, "--no-hooks", KUBERNETES, *flags).stdout
-
-    def objects(self, chart: Path, *flags: str) -> dict[tuple[str, str], dict]:
-        """Those of the template, without the annotation that Helm alone reads."""
-        found = objects(self.world, self.template(chart, *flags))
-        for one in found.values():
-            annotations = one["metadata"].get("annotations", {})
-            if annotations.pop(KEPT, None) and not annotations:
-                del one["metadata"]["annotations"]
-        return found
-
-
-def helms(world: World) -> list[Helm]:
-    return [Helm(world, version) for version in (3, 4)]
 
 
 def parent_chart(world: World, *charts: Path) -> Path:
@@ -82,7 +46,7 @@ def test_the_charts_have_the_version_of_the_project(world: World) -> None:
         assert len(stated) >= 2 and {*stated} == {version}, f"{chart}/Chart.yaml: {stated}, but the project is {version}"
 
 
-@thorough
+@pytest.mark.long
 def test_default_values_give_the_committed_manifests(world: World) -> None:
     committed = by_name(world, *EVERYTHING)
     del committed["Namespace", SYSTEM]  # `helm install --create-namespace` makes it
@@ -96,7 +60,7 @@ def test_default_values_give_the_committed_manifests(world: World) -> None:
         assert f"namespace: {SYSTEM}" not in elsewhere and elsewhere.count("namespace: other") > 5, elsewhere
 
 
-@thorough
+@pytest.mark.long
 def test_guards_have_three_levels(world: World) -> None:
     values = world.dir / "values.yaml"
     values.write_text("guards: off\n")  # which YAML reads as false
@@ -108,7 +72,7 @@ def test_guards_have_three_levels(world: World) -> None:
             assert policies == {"konductor-kept-claims", "konductor-job-hints"}, policies  # these are no guards that anybody chooses
 
 
-@thorough
+@pytest.mark.long
 def test_jobs_is_the_component_of_that_name(world: World) -> None:
     plain, wanted = (objects(world, kustomized(world, *components)) for components in ((), ("jobs",)))
     added = {key: one for key, one in wanted.items() if key not in plain}
@@ -121,7 +85,7 @@ def test_jobs_is_the_component_of_that_name(world: World) -> None:
         assert "konductor-jobs-suspend" in suspending
 
 
-@thorough
+@pytest.mark.long
 def test_one_value_lets_the_operator_read_workloads_and_one_names_cluster_types(world: World) -> None:
     plain, wanted = (objects(world, kustomized(world, *components)) for components in ((), ("observe-workloads",)))
     added, = (one for key, one in wanted.items() if key not in plain)
@@ -136,20 +100,20 @@ def test_one_value_lets_the_operator_read_workloads_and_one_names_cluster_types(
         assert [(*rule["apiGroups"], *rule["resources"]) for rule in rules] == [("", "nodes"), ("storage.k8s.io", "storageclasses")], rules
 
 
-@thorough
+@pytest.mark.long
 def test_the_registry_is_one_value_for_all_images(world: World) -> None:
     for helm in helms(world):
         shown = helm("template", "any-name", str(CHART), KUBERNETES, "--set=registry=registry.example.com:5000/team").stdout
         assert set(re.findall(r"image: (\S+)", shown)) == {"registry.example.com:5000/team/konductor:dev"}
 
 
-@thorough
+@pytest.mark.long
 def test_one_replica_does_not_block_a_drain(world: World) -> None:
     for helm in helms(world):
         assert "PodDisruptionBudget" not in helm.template(CHART, "--set=replicas=1")
 
 
-@thorough
+@pytest.mark.long
 def test_the_pod_monitor_of_the_component_has_the_labels_that_prometheus_selects(world: World) -> None:
     wanted = pod_monitor(world, kustomized(world, "metrics"))
     wanted["metadata"]["labels"]["release"] = "prometheus"
@@ -158,14 +122,14 @@ def test_the_pod_monitor_of_the_component_has_the_labels_that_prometheus_selects
         assert pod_monitor(world, shown) == wanted
 
 
-@thorough
+@pytest.mark.long
 def test_each_wrong_value_is_refused_with_a_sentence(world: World) -> None:
     for helm in helms(world):
         done = helm("template", str(CHART), KUBERNETES, "--set", ",".join(REFUSED), check=False)
         assert done.returncode != 0 and not [said for said in REFUSED.values() if said not in done.stderr], done.stderr
 
 
-@thorough
+@pytest.mark.long
 def test_a_chart_can_depend_on_both(world: World) -> None:
     parent = parent_chart(world, CHART, CRDS)
     for helm in helms(world):
@@ -231,7 +195,7 @@ def on_new_clusters(test: Callable[[Cluster], None]) -> Callable[[World], None]:
         for program in helms(world):
             with world.another_cluster(world.dir / "empty"):
                 test(Cluster(program, world.dir / "empty"))
-    return thorough(on_each)
+    return pytest.mark.long(on_each)
 
 
 def older_chart(world: World, version: int) -> Path:

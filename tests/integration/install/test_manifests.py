@@ -1,33 +1,12 @@
 """What people install from besides Helm: `make manifests`, and kustomize with its components."""
-import json
-import os
 import re
 
-from harness import ROOT, World
-from samples import by_name, pod_monitor
+import pytest
+from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
+from harness.samples import by_name, pod_monitor
+from harness.world import ROOT, World
 
-MANIFESTS = ROOT / "manifests"
-EVERYTHING = [MANIFESTS / file for file in ("konductor.yaml", "guards/refuse/guards.yaml", "deploy/operator.yaml")]
-
-
-def install_yaml(world: World, registry: str = "", guards: str = "", component: str = "") -> str:
-    world.run(str(ROOT / "packaging/manifests"), str(world.dir / "written"), registry, guards, component)
-    return (world.dir / "written/install.yaml").read_text()
-
-
-def kustomized(world: World, *components: str) -> str:
-    """What a user's own kustomization gives."""
-    overlay = world.dir / "overlay"
-    overlay.mkdir(exist_ok=True)
-    base = os.path.relpath(MANIFESTS, overlay.resolve())
-    (overlay / "kustomization.yaml").write_text(json.dumps({"resources": [base], "components": [f"{base}/{one}" for one in components]}))
-    return world.kubectl("kustomize", str(overlay)).stdout
-
-
-def objects(world: World, text: str) -> dict[tuple[str, str], dict]:
-    file = world.dir / "objects.yaml"
-    file.write_text(text)
-    return by_name(world, file)
+pytestmark = pytest.mark.main
 
 
 def test_one_file_and_one_directory_have_everything(world: World) -> None:

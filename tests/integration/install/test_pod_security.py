@@ -1,7 +1,7 @@
 """The Pods of the project's manifests suit strict clusters, and say why they failed."""
-from credentials import default_token
-from harness import ROOT, World
-from samples import EXAMPLES, objects_of
+from harness.credentials import default_token
+from harness.samples import EXAMPLES, objects_of
+from harness.world import ROOT, World
 
 SAMPLES, DEPLOY = ROOT / "manifests/samples", ROOT / "manifests/deploy"
 

@@ -2,11 +2,11 @@
 import datetime
 import time
 
-from harness import wait_for
-from kinds import phase, semaphore
-from runner import slow, thorough
-from test_jobs import Jobs, job, starting_jobs
-from test_pods import pod_exists
+import pytest
+from harness.jobs import Jobs, job, starting_jobs
+from harness.kinds import phase, semaphore
+from harness.pods import pod_exists
+from harness.world import wait_for
 
 AWAY = 60  # seconds: many times the TTL
 
@@ -22,8 +22,8 @@ def test_a_job_asks_with_the_exact_time_so_that_jobs_of_one_second_keep_their_or
             assert before <= asked.timestamp() <= after
 
 
-@slow
-@thorough
+@pytest.mark.waits
+@pytest.mark.long
 def test_waiting_jobs_keep_their_order_while_konductor_jobs_is_away_for_a_minute(world):
     with world.operator(), world.namespace() as ns, world.operator("jobs", log_name="jobs.log") as program:
         pod_exists(world, ns)

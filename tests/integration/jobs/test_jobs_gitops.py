@@ -1,8 +1,8 @@
 """What GitOps tools send while Jobs wait and run, with the settings of docs/jobs.md; and CronJobs."""
 from datetime import UTC, datetime, timedelta
 
-from harness import wait_for
-from test_jobs import job, starting_jobs
+from harness.jobs import job, starting_jobs
+from harness.world import wait_for
 
 TOKEN = "sync.konductor.io/token"
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 import contextlib
 import json
 
-from harness import World, wait_for
-from kinds import semaphore
-from test_jobs import LABEL, Jobs, Object, job, policies, starting_jobs
-from test_pipelines import PREFIX, until_reason
-from test_pods import pod_exists
+from harness.jobs import LABEL, Jobs, Object, job, policies, starting_jobs
+from harness.kinds import semaphore
+from harness.pipelines import PREFIX, until_reason
+from harness.pods import pod_exists
+from harness.world import World, wait_for
 
 WAIT = {PREFIX + "wait": "true"}
 

@@ -7,12 +7,12 @@ import re
 import subprocess
 from collections.abc import Callable
 
-from harness import ROOT, World, wait_for
-from kinds import semaphore
-from test_chart import Helm, helms
-from test_jobs import Jobs, job, starting_jobs
-from test_pipelines import fail, failure, plain, until_reason
-from test_pods import pod_exists
+from harness.helm import Helm, helms
+from harness.jobs import Jobs, job, starting_jobs
+from harness.kinds import semaphore
+from harness.pipelines import fail, failure, plain, until_reason
+from harness.pods import pod_exists
+from harness.world import ROOT, World, wait_for
 
 REVISION = "{{ .Release.Revision }}"
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 import time
 from datetime import datetime
 
-from harness import World, wait_for
-from kinds import barrier
-from runner import slow
-from test_gate import gate, shown
-from test_jobs import Jobs, Object, job, starting_jobs
-from test_pods import pod_exists
+import pytest
+from harness.gates import gate, shown
+from harness.jobs import Jobs, Object, job, starting_jobs
+from harness.kinds import barrier
+from harness.pods import pod_exists
+from harness.world import World, wait_for
 
 ALL = {"from": "All"}
 OPEN = {"job": "load", "missing": "Pass"}  # a Gate with this condition opens at once
@@ -36,7 +36,7 @@ def test_jobs_of_two_namespaces_start_together_at_a_barrier_of_a_third_one(world
         wait_for("its Arrival is gone", lambda: not world.api.list(near.ns, "arrivals"))
 
 
-@slow
+@pytest.mark.waits
 def test_a_job_whose_namespace_is_deleted_keeps_its_place_until_its_pod_is_gone(world: World) -> None:
     with starting_jobs(world) as home, world.namespace() as other:
         pod_exists(world, other)
@@ -71,7 +71,7 @@ def test_a_job_starts_when_an_open_gate_of_another_namespace_allows_it(world: Wo
         jobs.pod("a")
 
 
-@slow
+@pytest.mark.waits
 def test_what_does_not_exist_and_what_is_not_allowed_give_the_same_events_at_the_same_time(world: World) -> None:
     with starting_jobs(world) as jobs, world.namespace() as home:
         world.api.create(home, "barriers", barrier("there", 1))

@@ -5,12 +5,12 @@ import contextlib
 import random
 import time
 
-from harness import Operator, World, wait_for
-from kinds import semaphore
-from runner import slow, thorough
-from test_jobs import FOR_JOB, Jobs, job, policies
-from test_pods import pod_exists
-from transitions import History, watched
+import pytest
+from harness.jobs import FOR_JOB, Jobs, job, policies
+from harness.kinds import semaphore
+from harness.pods import pod_exists
+from harness.transitions import History, watched
+from harness.world import Operator, World, wait_for
 
 LIMIT = 5
 
@@ -66,12 +66,12 @@ def storm(world: World, number: int, patience: float) -> None:
         assert (most := most_jobs_at_once(pods)) == LIMIT, f"{most} Jobs ran at once, and the limit is {LIMIT}"
 
 
-@slow
+@pytest.mark.waits
 def test_twenty_jobs_keep_the_limit_while_both_replicas_are_killed(world: World) -> None:
     storm(world, 20, patience=300)
 
 
-@slow
-@thorough
+@pytest.mark.waits
+@pytest.mark.long
 def test_two_hundred_jobs_keep_the_limit_while_both_replicas_are_killed(world: World) -> None:
     storm(world, 200, patience=1200)

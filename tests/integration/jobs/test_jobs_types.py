@@ -4,8 +4,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from harness import World, wait_for
-from test_jobs import LABEL, job, starting_jobs
+from harness.jobs import LABEL, job, starting_jobs
+from harness.world import World, wait_for
 
 GROUP = "jobset.x-k8s.io"
 # Only what `konductor jobs` reads. The tests play JobSet's controller.

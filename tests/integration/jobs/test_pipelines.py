@@ -6,41 +6,21 @@ import pathlib
 import time
 from datetime import UTC, datetime, timedelta
 
-from harness import World, create_all, wait_for
-from runner import say, slow, thorough
-from test_jobs import Jobs, Object, job, policies, starting_jobs
-from transitions import watched
+import pytest
+from harness.jobs import Jobs, job, policies, starting_jobs
+from harness.pipelines import (
+    PREFIX,
+    fail,
+    failure,
+    follower,
+    plain,
+    reason,
+    until_reason,
+)
+from harness.transitions import watched
+from harness.world import World, create_all, wait_for
 
-PREFIX = "sync.konductor.io/"
-
-
-def follower(name: str, after: str, **annotations: str) -> Object:
-    notes = {PREFIX + key.replace("_", "-"): value for key, value in {"after": after, **annotations}.items()}
-    return job(name, {PREFIX + "wait": "true"}, notes)
-
-
-def plain(name: str) -> Object:
-    return job(name, {}, suspend=False)
-
-
-def reason(jobs: Jobs, name: str) -> str:
-    return jobs.api.get(jobs.ns, "jobs", name)["metadata"].get("annotations", {}).get(PREFIX + "waiting", "")
-
-
-def until_reason(jobs: Jobs, name: str, *words: str, timeout: float = 30) -> None:
-    try:
-        wait_for(f"job {name} has a reason with {words}", lambda: all(one in reason(jobs, name) for one in words), timeout)
-    except AssertionError as late:
-        raise AssertionError(f"{late}; it has {reason(jobs, name)!r}") from None
-
-
-def failure(jobs: Jobs, name: str) -> Object:
-    conditions = lambda: jobs.api.get(jobs.ns, "jobs", name)["status"].get("conditions", [])
-    return wait_for(f"job {name} has failed", lambda: next((one for one in conditions() if one["type"] == "Failed"), None))
-
-
-def fail(jobs: Jobs, name: str) -> None:
-    jobs.api.end_pod(jobs.ns, jobs.pod(name)["metadata"]["name"], "Failed")
+pytestmark = pytest.mark.main
 
 
 def test_each_night_has_its_own_order_and_a_failure_travels_down(world: World) -> None:
@@ -157,8 +137,8 @@ def test_bad_input_gets_a_warning_and_stops_nothing_else(world: World) -> None:
         wait_for("the corrected Jobs start", lambda: jobs.running() == {"typed", "unreadable", "endless"}, 10)
 
 
-@slow
-@thorough
+@pytest.mark.waits
+@pytest.mark.long
 def test_a_thousand_waiting_jobs_cause_no_write(world: World) -> None:
     with policies(world), world.operator() as operator, world.operator("jobs", log_name="jobs.log") as program, world.namespace() as ns:
         jobs = Jobs(world, ns)
@@ -173,4 +153,4 @@ def test_a_thousand_waiting_jobs_cause_no_write(world: World) -> None:
             assert [(history.error, history.events) for history in histories] == [(None, [])] * 2
         for name, one in (("the operator", operator), ("konductor jobs", program)):
             status = pathlib.Path(f"/proc/{one.process.pid}/status").read_text(encoding="ascii")
-            say(f"      {name}: {int(status.partition('VmRSS:')[2].split()[0]) // 1024} MB")
+            print(f"      {name}: {int(status.partition('VmRSS:')[2].split()[0]) // 1024} MB")

@@ -13,13 +13,19 @@ import threading
 import time
 import urllib.parse
 
-from client import Timeouts
-from connect_proxy import connect_proxy
-from credentials import Kubeconfig, certificate, closed_port, default_token, signed
-from harness import BUILD, wait_for
-from kinds import permit, phase, semaphore
-from runner import alone, slow
-from tcp_proxy import proxy_to
+import pytest
+from harness.client import Timeouts
+from harness.connect_proxy import connect_proxy
+from harness.credentials import (
+    Kubeconfig,
+    certificate,
+    closed_port,
+    default_token,
+    signed,
+)
+from harness.kinds import permit, phase, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import BUILD, wait_for
 
 ADMINISTRATORS = ("system:masters",)
 
@@ -205,7 +211,7 @@ def test_at_a_terminal_a_plugin_may_ask(world):
         assert done.stderr.startswith("word? ") == asks, f"{mode}: {done.stderr}"
 
 
-@slow
+@pytest.mark.waits
 def test_a_login_has_the_time_that_it_needs_and_shows_its_code_at_once(world):
     pem = dict(zip(("clientCertificateData", "clientKeyData"), certificate(world, "by-exec", ADMINISTRATORS)))
     plugin = Plugin(world, "echo 'type in ABCD' >&2; sleep 11; cat answer")  # longer than a request may take
@@ -224,7 +230,7 @@ def test_a_login_has_the_time_that_it_needs_and_shows_its_code_at_once(world):
     assert len(plugin.runs()) == 1
 
 
-@alone
+@pytest.mark.alone
 def test_a_timeout_is_kept_while_a_plugin_hangs(world):
     plugin = Plugin(world, "sleep 1000 & sleep 1000")
     config = Kubeconfig(world).with_exec(plugin.file)
@@ -406,7 +412,7 @@ def test_a_client_certificate_that_expires_during_a_watch_is_replaced_on_disk(wo
         granted(world, ns, "after")
 
 
-@slow
+@pytest.mark.waits
 def test_a_token_file_is_replaced_while_the_operator_runs(world):
     file = world.dir / "rotating-token"
     with world.namespace() as ns:

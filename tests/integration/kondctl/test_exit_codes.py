@@ -1,15 +1,13 @@
 """Each exit code of docs/kondctl.md is reached by a test: which one, and what the others leave out."""
-import importlib
-import inspect
+import ast
 import re
 import signal
 
-from client import took_back
-from command import UNTIL_TOLD, Command
-from credentials import Kubeconfig, closed_port
-from harness import ROOT, wait_for
-from kinds import permit, phase, semaphore
-from test_run import permits
+from harness.client import took_back
+from harness.command import UNTIL_TOLD, Command, permits
+from harness.credentials import Kubeconfig, closed_port
+from harness.kinds import permit, phase, semaphore
+from harness.world import ROOT, wait_for
 
 OWN = "test_exit_codes.test_run_and_hold_end_with_each_code_before_they_hold"
 # Code, words of its meaning in the table of docs/kondctl.md, and tests that reach it.
@@ -51,14 +49,21 @@ def documented():
     return {int(code): meaning for codes, meaning in rows for code in codes.split(",")}
 
 
+def source_of(name):
+    module, _, function = name.partition(".")
+    file, = (ROOT / "tests/integration").glob(f"*/{module}.py")
+    text = file.read_text()
+    definition, = (node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef) and node.name == function)
+    return ast.get_source_segment(text, definition)
+
+
 def test_each_documented_code_has_a_test(world):
     meanings = documented()
     assert set(meanings) == {code for code, *_ in REACHED}, f"documented: {sorted(meanings)}"
     for code, words, *tests in REACHED:
         assert words in meanings[code], f"{code}: {words!r} is not what it means: {meanings[code]}"
         for name in tests:
-            module, _, function = name.partition(".")
-            source = inspect.getsource(getattr(importlib.import_module(module), function))
+            source = source_of(name)
             assert code == 0 or re.search(rf"\b{code}\b", source), f"{name} asks for {code} no more"
 
 

@@ -1,56 +1,17 @@
 """`kondctl KIND hold` for what runs beside it, `renew` as a single command, and the same verbs of a kind with other words."""
-import contextlib
-import http.client
 import json
-import re
 import signal
 
-from client import end_of, kondctl
-from command import UNTIL_TOLD, Command
-from credentials import Kubeconfig
-from harness import wait_for
-from kinds import BOOKSHELF, permit, phase, semaphore
-from tcp_proxy import proxy_to
+import pytest
+from harness.client import kondctl
+from harness.command import UNTIL_TOLD, Command
+from harness.credentials import Kubeconfig
+from harness.hold import Hold
+from harness.kinds import BOOKSHELF, permit, phase, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import wait_for
 
-
-class Hold:
-    """`kondctl KIND hold NAME` with a ready file and a probe."""
-
-    def __init__(self, world, ns, name, *flags, kind="semaphore", verb="hold", **options):
-        self.ready = world.dir / f"ready-{ns}-{name}"
-        self.ready.write_text("left by an earlier life")
-        self.process = world.start_kondctl(kind, verb, name, "-n", ns, "-v", "--ready-file", str(self.ready), "--probe-address", "127.0.0.1:0", *flags, **options)
-        for line in self.process.stderr:
-            if found := re.search(r"probes on port (\d+)", line):
-                self.port = int(found.group(1))
-                return
-        raise AssertionError("it never said its port")
-
-    def probe(self, path="/readyz"):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=5)
-        with contextlib.closing(connection):
-            connection.request("GET", path)
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode()
-
-    def is_held(self):
-        assert self.process.poll() is None, "it ended: " + self.process.stderr.read()
-        return self.probe()[0] == 200
-
-    def end(self, expect, number=None):
-        if number:
-            self.process.send_signal(number)
-        code, out, err = end_of(self.process, 60)
-        assert code == expect, f"exit {code}, not {expect}: {err}"
-        assert not self.ready.exists(), "it says no longer that it holds"
-        return out + err
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.kill()
-        self.process.wait(10)
+pytestmark = pytest.mark.main
 
 
 def permits(world, ns):

@@ -8,11 +8,21 @@ import subprocess
 import threading
 import time
 
-from client import Timeouts, end_of, kondctl, took_back, withdraws
-from credentials import Kubeconfig, allow, closed_port, default_token, signed, silent_server, user
-from harness import BUILD, wait_for
-from kinds import BOOKSHELF, FAUCET, permit, phase, semaphore
-from runner import alone
+import pytest
+from harness.client import Timeouts, end_of, kondctl, took_back, withdraws
+from harness.credentials import (
+    Kubeconfig,
+    allow,
+    closed_port,
+    default_token,
+    signed,
+    silent_server,
+    user,
+)
+from harness.kinds import BOOKSHELF, FAUCET, permit, phase, semaphore
+from harness.world import BUILD, wait_for
+
+pytestmark = pytest.mark.main
 
 
 def acquire(world, ns, name, *flags, **options):
@@ -184,7 +194,7 @@ def test_names_of_63_characters_work(world):
 # ---- its time
 
 
-@alone
+@pytest.mark.alone
 def test_a_timeout_is_kept_to_a_tenth_of_a_second(world):
     timeouts = Timeouts(world)
     with world.operator(), world.namespace() as ns, silent_server() as silent:
@@ -576,7 +586,7 @@ def without_rules(schema):
     return {name: without_rules(value) for name, value in schema.items() if name != "x-kubernetes-validations"}
 
 
-@alone
+@pytest.mark.alone
 def test_a_field_that_the_crds_lack_is_named_with_the_cure(world):
     with world.namespace() as ns:
         world.api.create(ns, "faucets", FAUCET.primitive("f"))

@@ -7,13 +7,12 @@ import shutil
 import signal
 import subprocess
 import sys
-import threading
 
-from client import kondctl
-from credentials import Kubeconfig, allow, user
-from harness import BUILD, wait_for
-from kinds import BOOKSHELF, barrier, permit, semaphore
-from tcp_proxy import proxy_to
+from harness.client import Lines, kondctl
+from harness.credentials import Kubeconfig, allow, user
+from harness.kinds import BOOKSHELF, barrier, permit, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import BUILD, wait_for
 
 
 def columns(text):
@@ -330,27 +329,6 @@ def test_what_waits_for_a_finalizer_is_not_deleted_yet(world):
 
 
 # ---- following, colours
-
-
-class Lines:
-    """What a process prints, as it comes."""
-
-    def __init__(self, process):
-        self.process, self.text = process, ""
-        threading.Thread(target=self._read, daemon=True).start()
-
-    def _read(self):
-        for line in self.process.stdout:
-            self.text += line
-
-    def show(self, what):
-        wait_for(lambda: f"it shows {what!r}: {self.text}", lambda: re.search(what, self.text))
-        return self
-
-    def end(self, how=signal.SIGINT):
-        if self.process.poll() is None:
-            self.process.send_signal(how)
-        return self.process.wait(30)
 
 
 def test_watch_follows_lists(world):

@@ -8,15 +8,14 @@ import signal
 import subprocess
 import time
 
-from client import Timeouts, end_of, kondctl, until_said, withdraws
-from command import LOGGING, UNTIL_TOLD, Command
-from credentials import Kubeconfig, silent_server, until_access
-from harness import BUILD, ROOT, wait_for
-from kinds import phase, semaphore
-from runner import slow
-from tcp_proxy import proxy_to
-from test_pods import pod, pod_exists
-from test_run import permits
+import pytest
+from harness.client import Timeouts, end_of, kondctl, until_said, withdraws
+from harness.command import LOGGING, UNTIL_TOLD, Command, permits
+from harness.credentials import Kubeconfig, silent_server, until_access
+from harness.kinds import phase, semaphore
+from harness.pods import pod, pod_exists
+from harness.tcp_proxy import proxy_to
+from harness.world import BUILD, ROOT, wait_for
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces"
 
@@ -50,17 +49,16 @@ class PodFolder:
                                 env={**os.environ, **self.env})
 
 
-def has_mounts():
-    return os.geteuid() == 0 and shutil.which("unshare")
+needs_unshare = pytest.mark.skipif(not shutil.which("unshare"), reason="needs unshare")
 
 
 def ca_of(world):
     return (world.cluster_dir / "ca.crt").read_text()
 
 
+@pytest.mark.root
+@needs_unshare
 def test_a_pod_without_a_usable_service_account_is_told_what_is_missing(world):
-    if not has_mounts():
-        return
     place = "/var/run/secrets/kubernetes.io/serviceaccount/"
     cases = {"nothing is mounted": ({}, f"this pod has no usable service account token: read {place}token"),
              "an empty token": ({"token": "", "ca_crt": ca_of(world)}, f"{place}token is empty"),
@@ -73,9 +71,9 @@ def test_a_pod_without_a_usable_service_account_is_told_what_is_missing(world):
             assert words in said and said.count("\n") == 1, f"{what}, {line}: {said}"
 
 
+@pytest.mark.root
+@needs_unshare
 def test_in_a_pod_a_container_that_is_told_to_end_before_its_turn_keeps_its_place(world):
-    if not has_mounts():
-        return
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         kondctl(world, ns, "semaphore", "acquire", "q", "--holder", "first")
@@ -219,10 +217,10 @@ def test_a_token_that_ends_stops_the_command_in_time(world):
 # ---- clocks
 
 
-@slow
+@pytest.mark.waits
 def test_a_wall_clock_that_is_an_hour_off_changes_nothing(world):
     moves = world.dir / "moved_clock.so"
-    world.run("cc", "-shared", "-fPIC", "-O1", "-o", str(moves), str(ROOT / "tests/integration/moved_clock.c"))
+    world.run("cc", "-shared", "-fPIC", "-O1", "-o", str(moves), str(ROOT / "tests/harness/moved_clock.c"))
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         for offset in ("+3600", "-3600"):
@@ -373,7 +371,7 @@ def test_arguments_as_long_as_can_be_reach_the_command(world):
 # ---- time
 
 
-@slow
+@pytest.mark.waits
 def test_a_ttl_that_is_shorter_than_the_way_starts_no_command(world):
     with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))

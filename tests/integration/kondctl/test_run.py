@@ -3,23 +3,29 @@ import json
 import os
 import signal
 
-from client import kondctl, withdraws
-from command import LOGGING, UNTIL_TOLD, Command, is_gone, times
-from credentials import Kubeconfig
-from harness import wait_for
-from kinds import phase, semaphore
-from tcp_proxy import proxy_to
-from test_pods import pod, pod_exists
+import pytest
+from harness.client import kondctl, withdraws
+from harness.command import (
+    LOGGING,
+    UNTIL_TOLD,
+    Command,
+    is_gone,
+    never_together,
+    permits,
+)
+from harness.credentials import Kubeconfig
+from harness.kinds import phase, semaphore
+from harness.pods import pod, pod_exists
+from harness.tcp_proxy import proxy_to
+from harness.world import wait_for
+
+pytestmark = pytest.mark.main
 
 
 def run(world, ns, name, *words, flags=(), expect=0, **options):
     done = world.kondctl("semaphore", "run", name, "-n", ns, *flags, "--", *words, **options)
     assert done.returncode == expect, f"{words}: exit {done.returncode}, not {expect}: {done.stdout}{done.stderr}"
     return done
-
-
-def permits(world, ns):
-    return world.api.list(ns, "permits")
 
 
 def api_proxy(world):
@@ -225,12 +231,6 @@ def test_a_short_outage_is_not_noticed_by_the_command(world):
             command.says("renewed again")
             command.touch("go")
             command.end(0)
-
-
-def never_together(earlier, later):
-    """The first command was not at work any more when the second one began."""
-    assert times(earlier) and times(later), "both were at work"
-    assert times(earlier)[-1] < times(later)[0], f"together for {times(earlier)[-1] - times(later)[0]:.3f} s"
 
 
 def test_an_outage_longer_than_the_ttl_stops_the_command_before_its_end(world):

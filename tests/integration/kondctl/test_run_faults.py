@@ -5,12 +5,11 @@ import os
 import pathlib
 import signal
 
-from command import LOGGING, Command, is_gone, name_of
-from credentials import Kubeconfig
-from harness import wait_for
-from kinds import phase, semaphore
-from tcp_proxy import proxy_to
-from test_run import never_together, permits
+from harness.command import LOGGING, Command, is_gone, name_of, never_together, permits
+from harness.credentials import Kubeconfig
+from harness.kinds import phase, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import wait_for
 
 CATCHABLE = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2, signal.SIGCHLD, signal.SIGCONT, signal.SIGPIPE)
 IGNORED = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGCHLD, signal.SIGPIPE)

@@ -9,9 +9,10 @@ import signal
 import subprocess
 import threading
 
-from command import UNTIL_TOLD, Command, name_of, state_of
-from harness import BUILD, wait_for
-from kinds import semaphore
+import pytest
+from harness.command import UNTIL_TOLD, Command, name_of, state_of
+from harness.kinds import semaphore
+from harness.world import BUILD, wait_for
 
 
 class Shell:
@@ -154,9 +155,8 @@ def test_an_interrupt_ends_the_script_that_runs_it(world):
                 assert world.api.list(ns, "permits") == []
 
 
+@pytest.mark.root
 def test_as_process_1_it_collects_zombies(world):
-    if os.geteuid() != 0:
-        return
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         orphan = "(setsid sh -c 'while [ ! -e $D/go ]; do sleep 0.02; done; : > $D/orphan' &) ; : > $D/started; while [ ! -e $D/orphan ]; do sleep 0.02; done; "
@@ -172,10 +172,9 @@ def test_as_process_1_it_collects_zombies(world):
 AS_PROCESS_1 = {"prefix": ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")}
 
 
+@pytest.mark.root
 def test_as_process_1_it_returns_the_commands_code_when_orphans_end_with_it(world):
     """The orphans read from a pipe that the command alone has open: they end at the very moment at which it does."""
-    if os.geteuid() != 0:
-        return
     orphans = "mkfifo $D/f; exec 3<>$D/f; for i in 1 2 3 4 5 6 7 8; do (setsid sh -c \"exec 3>&-; : > $D/up$i; read x < $D/f\" &); done; "
     all_up = "for i in 1 2 3 4 5 6 7 8; do while [ ! -e $D/up$i ]; do sleep 0.01; done; done; "
     with world.operator(), world.namespace() as ns:
@@ -190,9 +189,8 @@ def test_as_process_1_it_returns_the_commands_code_when_orphans_end_with_it(worl
                 assert world.api.list(ns, "permits") == [], "given back"
 
 
+@pytest.mark.root
 def test_as_process_1_it_passes_signals_on_and_withdraws_before_it_holds(world):
-    if os.geteuid() != 0:
-        return
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "semaphores", semaphore("q", 1))
 

@@ -3,7 +3,7 @@ import json
 import subprocess
 import time
 
-from harness import BUILD, World, wait_for
+from harness.world import BUILD, World, wait_for
 
 
 def without_cluster(world: World, *words: str) -> subprocess.CompletedProcess:

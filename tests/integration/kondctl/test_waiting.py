@@ -3,14 +3,15 @@ import json
 import signal
 import time
 
-from client import Timeouts, end_of, kondctl
-from client import until_said as says
-from credentials import Kubeconfig, allow, closed_port, silent_server, user
-from harness import wait_for
-from runner import slow
-from tcp_proxy import proxy_to
-from test_plans import attendee
-from test_pods import pod as pod_of, pod_exists
+import pytest
+from harness.client import Timeouts, end_of, kondctl
+from harness.client import until_said as says
+from harness.credentials import Kubeconfig, allow, closed_port, silent_server, user
+from harness.pods import pod as pod_of
+from harness.pods import pod_exists
+from harness.tcp_proxy import proxy_to
+from harness.toys import attendee
+from harness.world import wait_for
 
 
 def meeting(name, wanted, **spec):
@@ -47,7 +48,7 @@ def status(world, ns, name):
 # ---- what it is for
 
 
-@slow
+@pytest.mark.waits
 def test_who_joins_waits_until_enough_have_come(world):
     with world.operator(), world.namespace() as ns:
         created = world.api.create(ns, "meetings", meeting("m", 3))
@@ -293,7 +294,7 @@ def test_an_interrupt_leaves_the_claim(world):
 # ---- what goes wrong around it
 
 
-@slow
+@pytest.mark.waits
 def test_cut_connections_are_not_noticed(world):
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "meetings", meeting("m", 2))
@@ -327,7 +328,7 @@ def test_nobody_answers_is_said_once(world):
             assert code == 0 and "is Begun" in out, f"{code}: {err}"
 
 
-@slow
+@pytest.mark.waits
 def test_little_permission_is_enough(world):
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "meetings", meeting("m", 2))

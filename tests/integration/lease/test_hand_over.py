@@ -3,9 +3,12 @@ import json
 import subprocess
 from typing import Any
 
-from client import end_of, kondctl
-from credentials import allow, user
-from harness import World, wait_for
+import pytest
+from harness.client import end_of, kondctl
+from harness.credentials import allow, user
+from harness.world import World, wait_for
+
+pytestmark = pytest.mark.main
 
 LEASE = {"apiVersion": "sync.konductor.io/v1", "kind": "Lease", "metadata": {"name": "l"}, "spec": {"ttl": "1h", "gracePeriod": "1s"}}
 

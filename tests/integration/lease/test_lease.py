@@ -6,13 +6,15 @@ import json
 import re
 from typing import Any
 
-from client import kondctl
-from command import LOGGING, Command, times
-from harness import World, wait_for
-from kinds import LEASE, phase, reason
-from runner import alone
-from test_hold import Hold
-from test_pods import pod, pod_exists
+import pytest
+from harness.client import kondctl
+from harness.command import LOGGING, Command, times
+from harness.hold import Hold
+from harness.kinds import LEASE, phase, reason
+from harness.pods import pod, pod_exists
+from harness.world import World, wait_for
+
+pytestmark = pytest.mark.main
 
 EXAMPLE = """
 apiVersion: sync.konductor.io/v1
@@ -195,7 +197,7 @@ def test_replicas_elect_one_leader_that_steps_down_for_the_next(world: World) ->
         assert sorted(requests(world, ns).values()) == ["Granted", "Pending"]
 
 
-@alone
+@pytest.mark.alone
 def test_a_lease_that_is_made_again_knows_who_holds_it_and_its_tokens_go_on(world: World) -> None:
     with world.operator(), world.namespace() as ns:
         world.api.create(ns, "leases", lease("l"))

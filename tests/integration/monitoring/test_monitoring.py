@@ -7,17 +7,14 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import urllib.parse
 from collections.abc import Iterator
 
-from harness import ROOT, Operator, World, wait_for
-from kinds import permit, phase, semaphore
-from runner import thorough
-from samples import pod_monitor
-
-sys.path.insert(0, str(ROOT / "tests/cluster"))
+import pytest
+from harness.kinds import permit, phase, semaphore
+from harness.samples import pod_monitor
+from harness.world import ROOT, Operator, World, wait_for
 from processes import free_ports
 
 MONITORING = ROOT / "manifests/monitoring"
@@ -79,7 +76,7 @@ def queries() -> list[str]:
     return [re.sub(r"\$(kind|namespace)\b", ".*", one).replace("$__rate_interval", "10s") for one in found]
 
 
-@thorough
+@pytest.mark.long
 def test_each_alert_fires_and_stays_quiet(world: World) -> None:
     folder = pathlib.Path(tempfile.mkdtemp(prefix="alerts-", dir=world.dir))
     rules = (MONITORING / "alerts.yaml").read_text().partition("\nspec:\n")[2]
@@ -91,7 +88,7 @@ def test_each_alert_fires_and_stays_quiet(world: World) -> None:
     assert tested == set(re.findall(r"alert: (\w+)", rules)), "each has its test"
 
 
-@thorough
+@pytest.mark.long
 def test_every_query_of_the_dashboard_returns_data(world: World) -> None:
     with (world.operator() as operator, world.operator("jobs", log_name="jobs.log") as jobs, world.namespace() as ns,
           prometheus(world, {"konductor": operator, "konductor-jobs": jobs}) as server):

@@ -1,10 +1,10 @@
 """Claims that pretend to belong to another team: they get nothing that the list does not allow, and touch nobody else's claims."""
-from harness import Api, wait_for
-from kinds import arrival, barrier, permit, phase, reason, semaphore
-from test_barrier import conditions
-from test_jobs import job, starting_jobs
-from test_namespaces import ALL, teams, user_of
-from test_pods import pod, pod_exists
+from harness.barriers import conditions
+from harness.jobs import job, starting_jobs
+from harness.kinds import arrival, barrier, permit, phase, reason, semaphore
+from harness.pods import pod, pod_exists
+from harness.teams import ALL, teams, user_of
+from harness.world import Api, wait_for
 
 
 def grants(world, ns):

@@ -1,44 +1,17 @@
 """One limit for several namespaces: claims on an object of another one, by users who have no right there."""
-import contextlib
 import json
 import threading
-import types
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
-from client import end_of, kondctl
-from client import until_said as says
-from credentials import until_access, user
-from harness import create_all, wait_for
-from kinds import barrier, permit, phase, reason, semaphore
-from runner import slow
-from test_output import Lines
-from test_pods import pod, pod_exists
-
-ALL = {"from": "All"}
-
-
-def user_of(world, ns):
-    """The kubeconfig of a user who may use Konductor in this namespace and nowhere else."""
-    worker = f"worker-{ns}"
-    config = user(world, worker)
-    world.kubectl("create", "rolebinding", "uses", "-n", ns, "--clusterrole=konductor-user", f"--user={worker}")
-    until_access(world, ns, worker, "create", "permits.sync.konductor.io")
-    return config
-
-
-@contextlib.contextmanager
-def teams(world):
-    """An operator and the namespaces of three teams, each with a user who may use Konductor there and nowhere else."""
-    with contextlib.ExitStack() as stack:
-        stack.enter_context(world.operator())
-        names = [stack.enter_context(world.namespace()) for _ in range(3)]
-        configs = {ns: user_of(world, ns) for ns in names}
-
-        def does(ns, verb, name, *flags, **options):
-            return kondctl(world, ns, "semaphore", verb, name, *flags, kubeconfig=configs[ns], **options)
-
-        yield types.SimpleNamespace(home=names[0], near=names[1], far=names[2], all=names, configs=configs, does=does)
+import pytest
+from harness.client import Lines, end_of, kondctl
+from harness.client import until_said as says
+from harness.credentials import until_access
+from harness.kinds import barrier, permit, phase, reason, semaphore
+from harness.pods import pod, pod_exists
+from harness.teams import ALL, teams
+from harness.world import create_all, wait_for
 
 
 def granted(world, *namespaces):
@@ -116,7 +89,7 @@ def test_a_selector_lets_in_the_namespaces_with_its_labels(world):
 # ---- nothing is revealed
 
 
-@slow
+@pytest.mark.waits
 def test_what_does_not_exist_and_what_is_not_allowed_get_the_same_answer_at_the_same_time(world):
     with teams(world) as team:
         world.api.create(team.home, "semaphores", semaphore("q", 9))
@@ -219,7 +192,7 @@ def test_with_fairness_a_namespace_with_many_waiters_does_not_hold_up_the_first_
 # ---- a list that changes
 
 
-@slow
+@pytest.mark.waits
 def test_a_namespace_taken_off_the_list_keeps_what_it_holds_and_gets_nothing_new(world):
     with teams(world) as team:
         shared = f"{team.home}/q"

@@ -2,11 +2,11 @@
 import contextlib
 import time
 
-from harness import wait_for
-from kinds import arrival, barrier, permit, phase, semaphore
-from test_jobs import NODE, node_exists
-from test_namespaces import ALL
-from test_pods import permit_of, pod, pod_exists
+from harness.jobs import NODE, node_exists
+from harness.kinds import arrival, barrier, permit, phase, semaphore
+from harness.pods import permit_of, pod, pod_exists
+from harness.teams import ALL
+from harness.world import wait_for
 
 
 def names(world, ns, plural):

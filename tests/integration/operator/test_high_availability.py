@@ -1,33 +1,11 @@
 """What a change of the leader costs those who wait, with the election's default times. Measured and printed; the bounds are the promise."""
-import contextlib
 import signal
 import time
 
-from harness import Operator, wait_for
-from kinds import permit, phase, semaphore
-from runner import alone
-
-LOCK = "/apis/coordination.k8s.io/v1/namespaces/{}/leases/konductor"
-
-
-def holder(world, ns):
-    status, lock = world.api.request("GET", LOCK.format(ns), expect_ok=False)
-    return lock["spec"].get("holderIdentity", "") if status == 200 else ""
-
-
-@contextlib.contextmanager
-def replicas(world, ns, count):
-    """By identity, as the lock names them."""
-    made = {f"op-{number}": Operator(world, "--leader-elect", "--leader-elect-namespace", ns, "--identity", f"op-{number}")
-            for number in range(count)}
-    try:
-        for replica in made.values():
-            replica.start()
-        wait_for("one of them leads", lambda: holder(world, ns) in made)
-        yield made
-    finally:
-        for replica in made.values():
-            replica.kill()
+import pytest
+from harness.kinds import permit, phase, semaphore
+from harness.replicas import holder, replicas
+from harness.world import wait_for
 
 
 def first_grant_after(world, ns, made, how, name):
@@ -50,12 +28,12 @@ def measure(world, how, rounds, bound):
     assert max(took) < bound, f"{max(took):.2f} s"
 
 
-@alone
+@pytest.mark.alone
 def test_a_graceful_handover_is_served_within_a_second(world):
     measure(world, signal.SIGTERM, 5, 1.0)
 
 
-@alone
+@pytest.mark.alone
 def test_after_a_kill_the_first_grant_comes_within_ten_seconds(world):
     measure(world, signal.SIGKILL, 2, 10.0)
 

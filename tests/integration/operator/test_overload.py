@@ -8,10 +8,9 @@ import ssl
 import threading
 import time
 
-import yaml_lite
-from harness import ROOT, create_all, wait_for
-from kinds import permit, phase, semaphore
-from runner import alone
+import pytest
+from harness.kinds import permit, phase, semaphore
+from harness.world import ROOT, create_all, load_kubeconfig, wait_for
 
 CROWD = 800
 
@@ -27,7 +26,7 @@ def crowd(world, ns, number, limit=0, name="crowd"):
     wait_for("all of the crowd wait", lambda: world.api.get(ns, "semaphores", name).get("status", {}).get("waiting") == number, 120)
 
 
-@alone
+@pytest.mark.alone
 def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world):
     with world.operator(), world.namespace() as ns, world.namespace() as other:
         crowd(world, ns, CROWD)
@@ -42,7 +41,7 @@ def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world):
         assert one < max(crowded), "the crowd was served first, all of it"
 
 
-@alone
+@pytest.mark.alone
 def test_who_creates_as_fast_as_it_can_costs_few_requests_and_little_memory(world):
     number, limit = 2000, 3
     with world.operator() as operator, world.namespace() as ns, world.namespace() as other:
@@ -87,7 +86,7 @@ def test_requests_keep_to_their_rate(world):
 
 def flow_schema_of(world, token, path):
     """The name of the FlowSchema that the API server puts a request of this token under."""
-    ca = base64.b64decode(yaml_lite.load_kubeconfig(world.kubeconfig)["ca"]).decode()
+    ca = base64.b64decode(load_kubeconfig(world.kubeconfig)["ca"]).decode()
     # Without the administrator's certificate, which would count before the token.
     context = ssl.create_default_context(cadata=ca)
     connection = http.client.HTTPSConnection(world.api.host.hostname, world.api.host.port, context=context, timeout=10)

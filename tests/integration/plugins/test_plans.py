@@ -2,40 +2,15 @@
 that the role which `konductor manifests` prints is enough for all of it."""
 import contextlib
 
-import yaml_lite
-from credentials import Kubeconfig, operator_user, until_access
-from harness import wait_for
-from kinds import permit, phase, semaphore
-from tcp_proxy import proxy_to
-
-
-def meeting(name, wanted, **spec):
-    return {"apiVersion": "sync.konductor.io/v1", "kind": "Meeting", "metadata": {"name": name}, "spec": {"wanted": wanted, **spec}}
-
-
-def attendee(name, meeting, seat=None, **spec):
-    return {"apiVersion": "sync.konductor.io/v1", "kind": "Attendee", "metadata": {"name": name},
-            "spec": {"meeting": meeting, "holder": name, **({"seat": seat} if seat else {}), **spec}}
-
-
-def beacon(name, source, **spec):
-    return {"apiVersion": "sync.konductor.io/v1", "kind": "Beacon", "metadata": {"name": name}, "spec": {"source": source, **spec}}
+from harness.credentials import Kubeconfig, operator_user, until_access
+from harness.kinds import permit, phase, semaphore
+from harness.tcp_proxy import proxy_to
+from harness.toys import attendee, beacon, events, meeting, observers, shown
+from harness.world import load_kubeconfig, wait_for
 
 
 def switch(name, lit, **data):
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": {"lit": lit, **data}}
-
-
-def shown(world, ns, plural, name, **wanted):
-    """The status once it shows this."""
-    def look():
-        status = world.api.get(ns, plural, name).get("status", {})
-        return all(status.get(key) == value for key, value in wanted.items()) and status
-    return wait_for(f"{plural} {name} shows {wanted}", look)
-
-
-def events(world, ns, about):
-    return {(e["type"], e["reason"]): e["message"] for e in world.api.list(ns, "events") if e["involvedObject"]["name"] == about}
 
 
 def test_a_kind_that_counts_needs_no_grant_and_remembers(world):
@@ -147,13 +122,6 @@ def test_the_last_state_of_what_is_deleted_at_once_is_not_missed(world):
         shown(world, ns, "beacons", "b", phase="Dark", burntOut=count, why="there is no such source")
 
 
-def observers(world, plural="configmaps"):
-    """How many watches of a type run in the API server."""
-    lines = world.kubectl("get", "--raw", "/metrics").stdout.splitlines()
-    return sum(float(line.split()[-1]) for line in lines
-               if line.startswith("apiserver_longrunning_requests{") and f'resource="{plural}"' in line and 'verb="WATCH"' in line)
-
-
 def test_one_watch_serves_many_and_ends_with_the_last(world):
     before = observers(world)
     with world.operator(), world.namespace() as ns:
@@ -235,7 +203,7 @@ def behind_a_proxy(world, name):
     path = "/apis/rbac.authorization.k8s.io/v1/clusterroles/konductor-operator"
     role = world.api.request("GET", path)
     with operator_user(world, name) as kubeconfig, contextlib.ExitStack() as finally_:
-        known = yaml_lite.load_kubeconfig(kubeconfig)
+        known = load_kubeconfig(kubeconfig)
         proxy = finally_.enter_context(proxy_to(int(known["server"].rpartition(":")[2])))
         access = Kubeconfig(world)
         access.user = {"client-certificate-data": known["cert"], "client-key-data": known["key"]}

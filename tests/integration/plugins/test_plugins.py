@@ -5,10 +5,13 @@ import os
 import shutil
 import signal
 
-from harness import BUILD, Operator, wait_for
-from kinds import permit, phase, semaphore
-from runner import alone
-from test_refusals import ready
+import pytest
+from harness.checks import ready
+from harness.kinds import permit, phase, semaphore
+from harness.plugin_dirs import folder
+from harness.world import BUILD, Operator, wait_for
+
+pytestmark = pytest.mark.main
 
 ZOO = {"wrong-major": "has plugin ABI 7, expected draft 1",
        "newer-minor": "needs a host of plugin ABI draft 1.999 or later",
@@ -21,17 +24,6 @@ ZOO = {"wrong-major": "has plugin ABI 7, expected draft 1",
        "exits": "has a static constructor that ends the process",
        "crashes": "has a static constructor that crashes (Aborted)"}
 LAMPS = "lamps.sync.konductor.io", "switches.sync.konductor.io"
-
-
-def folder(world, name, *bad):
-    """A plugin folder with the good ones and the bad ones that are named."""
-    path = world.dir / name
-    shutil.copytree(world.plugins, path)
-    path.chmod(0o755)
-    for one in bad:
-        shutil.copy(BUILD / f"tests/bad-plugins/{one}.so", path)
-        (path / f"{one}.so").chmod(0o644)
-    return path
 
 
 def kondctl(world, *arguments, plugin_dir, kubeconfig=None):
@@ -231,7 +223,7 @@ def test_a_plugin_that_keeps_garbage_is_quarantined(world):
     quarantined(world, "garbage", "state is not JSON: it is not UTF-8 text")
 
 
-@alone
+@pytest.mark.alone
 def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
     """The plugin uses 1.5 s of processor time, and kondctl waits 5 s for a decision: it needs a third of a core."""
     quarantined(world, "slow", "took 1.", whole_kind=True)

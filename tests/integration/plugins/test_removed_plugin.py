@@ -6,10 +6,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from harness import BUILD, Operator, World, wait_for
-from test_plugins import folder
-from test_production_plugins import put, with_other_plugins
-from test_refusals import ready
+from harness.checks import ready
+from harness.plugin_dirs import folder, put, with_other_plugins
+from harness.world import BUILD, Operator, World, wait_for
 
 THIRD_PARTY = BUILD / "tests/plugins/minimal/minimal.so"
 

@@ -2,10 +2,10 @@
 import json
 import re
 
-from harness import ROOT, World
-from kinds import LEASE, arrival, barrier, permit, semaphore
-from samples import by_name
-from test_gate import gate
+from harness.gates import gate
+from harness.kinds import LEASE, arrival, barrier, permit, semaphore
+from harness.samples import by_name
+from harness.world import ROOT, World
 
 # The fields of `spec` in release 0.1.0.
 FORMER = {

@@ -4,14 +4,12 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from harness import BUILD, ROOT, World, wait_for
-from test_jobs import LABEL, Jobs, Object, job, starting_jobs
-
-sys.path.insert(0, str(ROOT / "tests/cluster"))
+import pytest
+from harness.jobs import LABEL, Jobs, Object, job, starting_jobs
+from harness.world import BUILD, World, wait_for
 from programs import kubernetes_folder, version
 
 FIRST = (1, 36)  # with MutatingAdmissionPolicy in v1
@@ -19,14 +17,12 @@ QUEUE = "kueue.x-k8s.io/queue-name"
 Test = Callable[[World], None]
 
 
-def needs_mutating_policies(test: Test) -> Test | None:
-    """Leaves the test out on a Kubernetes that is too old for them."""
+def needs_mutating_policies(test: Test) -> Test:
+    """Skips the test on a Kubernetes that is too old for them."""
     release = version(kubernetes_folder(os.environ.get("KONDUCTOR_KUBERNETES", "")))
     major, minor = release.lstrip("v").split(".")[:2]
-    if (int(major), int(minor)) >= FIRST:
-        return test
-    print(f"left out: {test.__name__} (needs Kubernetes {FIRST[0]}.{FIRST[1]}, and this is {release})")
-    return None
+    reason = f"needs Kubernetes {FIRST[0]}.{FIRST[1]}, and this is {release}"
+    return pytest.mark.skipif((int(major), int(minor)) < FIRST, reason=reason)(test)
 
 
 def manifest(name: str, labels: dict[str, str] | None = None, **spec: Any) -> Object:

@@ -7,9 +7,8 @@ import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from harness import World, wait_for
-from kinds import phase
-from releases import (
+from harness.kinds import phase
+from harness.releases import (
     V0_1_0,
     V0_2_0,
     Release,
@@ -17,6 +16,7 @@ from releases import (
     needs_release,
     with_each_release,
 )
+from harness.world import World, wait_for
 
 Kondctl = Callable[..., subprocess.CompletedProcess]
 

@@ -1,30 +1,15 @@
 """Plugins are upgraded, added and removed one at a time, while claims of other kinds are handed on."""
 from __future__ import annotations
 
-import shutil
-import signal
-from pathlib import Path
 from typing import Any
 
-from handoffs import handoffs
-from harness import BUILD, Operator, World, wait_for
-from kinds import phase, reason
-from releases import Release, crds_as_before, with_each_release
-from test_plugins import folder
+from harness.handoffs import handoffs
+from harness.kinds import phase, reason
+from harness.plugin_dirs import folder, put, with_other_plugins
+from harness.releases import Release, crds_as_before, with_each_release
+from harness.world import BUILD, World, wait_for
 
 NUMBER = 5  # of claims that hold, and of claims that wait
-
-
-def with_other_plugins(world: World, operator: Operator, plugins: Path) -> None:
-    """As docs/plugins.md deploys them: the CRDs and roles of all plugins together, then a restart."""
-    world.apply_manifests(plugins)
-    operator.kill(signal.SIGTERM)
-    operator.start()
-
-
-def put(plugin: Path, plugins: Path) -> None:
-    shutil.copy(plugin, plugins)
-    (plugins / plugin.name).chmod(0o644)
 
 
 @with_each_release

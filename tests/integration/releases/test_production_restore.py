@@ -4,17 +4,14 @@ from __future__ import annotations
 import datetime
 import os
 import shlex
-import sys
 import time
 
-from credentials import Kubeconfig, until_access
-from harness import ROOT, Operator, World, wait_for
-from kinds import permit, reason, semaphore
-from runner import slow, thorough
-
-sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/e2e")]
+import pytest
 from go_program import go_program
-from pages import commands_of
+from harness.credentials import Kubeconfig, until_access
+from harness.kinds import permit, reason, semaphore
+from harness.pages import commands_of
+from harness.world import ROOT, Operator, World, wait_for
 
 SYSTEM = "konductor-system"
 TTL = 60  # seconds: longer than it takes to restore etcd and to start the API server
@@ -145,8 +142,8 @@ def restored_by_the_steps(world: World) -> None:
         operator.kill()
 
 
-@thorough
-@slow
+@pytest.mark.long
+@pytest.mark.waits
 def test_no_limit_is_exceeded_after_etcd_was_restored_by_the_documented_steps(world: World) -> None:
     own = type(world)()  # other tests keep their cluster
     try:

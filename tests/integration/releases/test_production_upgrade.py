@@ -6,11 +6,11 @@ import signal
 import time
 from collections.abc import Callable
 
-from handoffs import Handoffs, handoffs
-from harness import Operator, World, wait_for
-from releases import Release, crds_as_before, with_each_release
-from runner import THOROUGH, slow
-from test_high_availability import holder
+import pytest
+from harness.handoffs import Handoffs, handoffs
+from harness.releases import Release, crds_as_before, with_each_release
+from harness.replicas import holder
+from harness.world import THOROUGH, Operator, World, wait_for
 
 NUMBER = 200 if THOROUGH else 20  # of claims that hold, and of claims that wait
 HANDOFFS = 20  # that follow each change, so that it is over
@@ -31,7 +31,7 @@ def replaced(world: World, ns: str, going: Handoffs, leader: Operator, successor
 
 
 @with_each_release
-@slow
+@pytest.mark.waits
 def test_an_upgrade_and_the_way_back_lose_no_claim(world: World, release: Release) -> None:
     with crds_as_before(world), world.namespace() as ns, contextlib.ExitStack() as ended:
         def replica(make: Callable[..., Operator], name: str) -> Operator:

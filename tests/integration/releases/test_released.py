@@ -8,12 +8,15 @@ import shutil
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from client import kondctl
-from harness import BUILD, OTHER_GROUPS, ROOT, Operator, World, wait_for
-from kinds import arrival, phase
-from releases import V0_1_0, V0_2_0, Release, crds_as_before, with_each_release
-from test_jobs import LABEL, Jobs, job
-from test_plugins import folder
+import pytest
+from harness.client import kondctl
+from harness.jobs import LABEL, Jobs, job
+from harness.kinds import arrival, phase
+from harness.plugin_dirs import folder
+from harness.releases import V0_1_0, V0_2_0, Release, crds_as_before, with_each_release
+from harness.world import BUILD, OTHER_GROUPS, ROOT, Operator, World, wait_for
+
+pytestmark = pytest.mark.main
 
 # COMMIT.jsonl has the objects that this release stored, without managedFields: one JSON text a line. Owners come first, because the
 # garbage collector looks at once.

@@ -1,0 +1,1 @@
+"""What the tests on real servers share with each other, with tests/bench and with tests/chaos."""
