@@ -115,17 +115,16 @@ def test_a_namespace_goes_with_all_that_held_and_waited_and_the_next_of_its_name
         assert max(one["status"]["token"] for one in world.api.list(gone.ns, "permits")) > token
 
 
-def test_what_an_init_container_acquired_is_free_when_its_ttl_is_over_also_while_main_works(world):
+def test_what_an_init_container_acquired_is_free_when_its_ttl_is_over_also_while_main_works(world, ns):
     """With lifetime TTL, that is: nobody renews it."""
-    with world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        world.api.create(ns, "pods", pod("holder", [script(AT_WORK)], [acquire("acquire", "--ttl=5s")]))
-        world.wait_for_pod(ns, "holder", "works", lambda one: state(one) == "running" and times(world.logs(ns, "holder")))
-        world.api.create(ns, "pods", pod("next", [script(BRIEFLY)], [acquire("acquire", "--wait")]))
-        assert exit_code(world.wait_for_pod(ns, "next", "is done", is_finished)) == 0
-        assert state(world.api.get(ns, "pods", "holder")) == "running"
-        spans = [span(times(world.logs(ns, one))) for one in ("holder", "next")]
-        assert most_at_once(spans) == 2, spans
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    world.api.create(ns, "pods", pod("holder", [script(AT_WORK)], [acquire("acquire", "--ttl=5s")]))
+    world.wait_for_pod(ns, "holder", "works", lambda one: state(one) == "running" and times(world.logs(ns, "holder")))
+    world.api.create(ns, "pods", pod("next", [script(BRIEFLY)], [acquire("acquire", "--wait")]))
+    assert exit_code(world.wait_for_pod(ns, "next", "is done", is_finished)) == 0
+    assert state(world.api.get(ns, "pods", "holder")) == "running"
+    spans = [span(times(world.logs(ns, one))) for one in ("holder", "next")]
+    assert most_at_once(spans) == 2, spans
 
 
 def test_what_an_init_container_acquired_with_lifetime_pod_is_held_until_the_pod_has_ended(world):
@@ -194,8 +193,8 @@ def test_a_killed_sidecar_finds_its_permit_again(world):
 # ---- two containers of one pod
 
 
-def test_two_containers_of_one_pod_never_share_a_permit(world):
-    with world.namespace() as ns, watched(world, ns, "permits") as permits:
+def test_two_containers_of_one_pod_never_share_a_permit(world, ns):
+    with watched(world, ns, "permits") as permits:
         world.api.create(ns, "semaphores", semaphore("q", 2))
         world.api.create(ns, "pods", pod("same", [run(AT_WORK, "--wait", name="a"), run(AT_WORK, "--wait", name="b")]))
         same = world.wait_for_pod(ns, "same", "has one that is refused", lambda one: 2 in (exit_code(one, "a"), exit_code(one, "b")))
@@ -211,8 +210,8 @@ def test_two_containers_of_one_pod_never_share_a_permit(world):
         assert [phase(claim) for claim in world.api.list(ns, "permits")].count("Granted") == 2, "with a permit each"
 
 
-def test_two_containers_of_one_pod_that_acquire_are_not_told_of_one_permit(world):
-    with world.namespace() as ns, watched(world, ns, "permits") as permits:
+def test_two_containers_of_one_pod_that_acquire_are_not_told_of_one_permit(world, ns):
+    with watched(world, ns, "permits") as permits:
         world.api.create(ns, "semaphores", semaphore("q", 2))
         world.api.create(ns, "pods", pod("same", [acquire("a", "--wait"), acquire("b", "--wait")], init=[acquire("first", "--wait", "--as=c")]))
         ended = world.wait_for_pod(ns, "same", "is over", is_finished)

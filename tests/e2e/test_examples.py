@@ -138,8 +138,8 @@ for each in FOR_EVER:
     add(each, "deployment", as_deployment(each))
 
 
-def test_the_readme_begins_with_two_pods_at_a_time(world):
-    with world.namespace() as ns, watched(world, ns, "permits") as permits:
+def test_the_readme_begins_with_two_pods_at_a_time(world, ns):
+    with watched(world, ns, "permits") as permits:
         world.kubectl("apply", "-n", ns, "-f", str(EXAMPLES / "first.yaml"))
         complete(world, ns, ["first"])
         assert most_granted(permits) == 2

@@ -83,11 +83,10 @@ def test_who_has_no_rights_hears_which_are_missing(world):
                 assert words in said, said
 
 
-def test_without_a_token_it_says_so(world):
-    with world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        world.api.create(ns, "pods", pod("silent", [container("main", "true")], [acquire("acquire", "--wait")], automountServiceAccountToken=False))
-        ended = world.wait_for_pod(ns, "silent", "has ended", is_finished)
-        said = world.logs(ns, "silent", "acquire")
-        assert exit_code(ended, "acquire") == 2, said
-        assert "this pod has no usable service account token" in said and "/var/run/secrets/kubernetes.io/serviceaccount/token" in said, said
+def test_without_a_token_it_says_so(world, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    world.api.create(ns, "pods", pod("silent", [container("main", "true")], [acquire("acquire", "--wait")], automountServiceAccountToken=False))
+    ended = world.wait_for_pod(ns, "silent", "has ended", is_finished)
+    said = world.logs(ns, "silent", "acquire")
+    assert exit_code(ended, "acquire") == 2, said
+    assert "this pod has no usable service account token" in said and "/var/run/secrets/kubernetes.io/serviceaccount/token" in said, said

@@ -32,23 +32,22 @@ class Replicas:
             log.close()
 
 
-def test_one_replica_leads_at_a_time_however_often_the_leader_is_deleted(world):
-    with world.namespace() as ns:
-        world.kubectl("apply", "-n", ns, "-f", str(EXAMPLES / f"{NAME}.yaml"))
-        replicas = Replicas(world, ns)
-        try:
-            for number in range(1, DELETED + 1):
-                wait_for(f"leader {number}", lambda number=number: len(replicas.terms()) == number and len(replicas.logs) >= number + 2, PATIENCE, 0.2)
-                world.api.delete(ns, "pods", replicas.terms()[-1])
-            terms = wait_for("the last one leads", lambda: len(found := replicas.terms()) > DELETED and found, PATIENCE, 0.2)
-            assert len(terms) == len(set(terms)) == DELETED + 1, f"two led at once: {terms}"
-            world.kondctl("lease", "step-down", NAME, "-n", ns, check=True)
-            terms = wait_for("another one leads after a step-down", lambda: len(found := replicas.terms()) > DELETED + 1 and found, PATIENCE, 0.2)
-            assert len(terms) == DELETED + 2, f"two led at once: {terms}"
-            transitions = world.api.get(ns, "leases", NAME)["status"]["transitions"]
-            print(f"      {len(terms)} leaders, one after the other; the Lease counts {transitions} changes")
-            assert transitions == DELETED + 1
-        except AssertionError as failure:
-            raise AssertionError(f"{failure}\n{world.describe(ns)}") from None
-        finally:
-            replicas.close()
+def test_one_replica_leads_at_a_time_however_often_the_leader_is_deleted(world, ns):
+    world.kubectl("apply", "-n", ns, "-f", str(EXAMPLES / f"{NAME}.yaml"))
+    replicas = Replicas(world, ns)
+    try:
+        for number in range(1, DELETED + 1):
+            wait_for(f"leader {number}", lambda number=number: len(replicas.terms()) == number and len(replicas.logs) >= number + 2, PATIENCE, 0.2)
+            world.api.delete(ns, "pods", replicas.terms()[-1])
+        terms = wait_for("the last one leads", lambda: len(found := replicas.terms()) > DELETED and found, PATIENCE, 0.2)
+        assert len(terms) == len(set(terms)) == DELETED + 1, f"two led at once: {terms}"
+        world.kondctl("lease", "step-down", NAME, "-n", ns, check=True)
+        terms = wait_for("another one leads after a step-down", lambda: len(found := replicas.terms()) > DELETED + 1 and found, PATIENCE, 0.2)
+        assert len(terms) == DELETED + 2, f"two led at once: {terms}"
+        transitions = world.api.get(ns, "leases", NAME)["status"]["transitions"]
+        print(f"      {len(terms)} leaders, one after the other; the Lease counts {transitions} changes")
+        assert transitions == DELETED + 1
+    except AssertionError as failure:
+        raise AssertionError(f"{failure}\n{world.describe(ns)}") from None
+    finally:
+        replicas.close()

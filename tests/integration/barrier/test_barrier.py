@@ -105,44 +105,42 @@ def test_arrivals_that_cannot_be_are_refused_or_denied(world):
             refused(world.api.patch(ns, "arrivals", "b-bob", {"spec": {field: value}}, expect_ok=False), f"spec.{field} cannot be changed")
 
 
-def test_an_arrival_is_counted_only_at_a_barrier_that_was_there(world):
-    with world.operator(), world.namespace() as ns:
-        arrive(world, ns, "early")
-        old = world.api.get(ns, "arrivals", "b-early")["metadata"]["creationTimestamp"]
-        newer = lambda: datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ") > old
-        wait_for("another second", newer)
-        made = world.api.create(ns, "barriers", barrier("b", 2))
-        assert made["metadata"]["creationTimestamp"] > old
-        arrive(world, ns, "ann")
-        shown(world, ns, progress="1/2")
-        # Of a barrier's former life: its owner is another one.
-        owner = {"apiVersion": "sync.konductor.io/v1", "kind": "Barrier", "name": "b", "uid": made["metadata"]["uid"]}
-        owned = arrival("owned", "b", "bob")
-        owned["metadata"]["ownerReferences"] = [owner]
-        world.api.create(ns, "arrivals", owned)
-        shown(world, ns, phase="Open", progress="2/2")
-        world.api.delete(ns, "barriers", "b")
-        world.api.create(ns, "barriers", barrier("b", 2))
-        shown(world, ns, phase="Waiting")
-        wait_for("what it owned goes with it", lambda: "owned" not in {c["metadata"]["name"] for c in world.api.list(ns, "arrivals")}, 90, 0.5)
+def test_an_arrival_is_counted_only_at_a_barrier_that_was_there(world, operator, ns):
+    arrive(world, ns, "early")
+    old = world.api.get(ns, "arrivals", "b-early")["metadata"]["creationTimestamp"]
+    newer = lambda: datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ") > old
+    wait_for("another second", newer)
+    made = world.api.create(ns, "barriers", barrier("b", 2))
+    assert made["metadata"]["creationTimestamp"] > old
+    arrive(world, ns, "ann")
+    shown(world, ns, progress="1/2")
+    # Of a barrier's former life: its owner is another one.
+    owner = {"apiVersion": "sync.konductor.io/v1", "kind": "Barrier", "name": "b", "uid": made["metadata"]["uid"]}
+    owned = arrival("owned", "b", "bob")
+    owned["metadata"]["ownerReferences"] = [owner]
+    world.api.create(ns, "arrivals", owned)
+    shown(world, ns, phase="Open", progress="2/2")
+    world.api.delete(ns, "barriers", "b")
+    world.api.create(ns, "barriers", barrier("b", 2))
+    shown(world, ns, phase="Waiting")
+    wait_for("what it owned goes with it", lambda: "owned" not in {c["metadata"]["name"] for c in world.api.list(ns, "arrivals")}, 90, 0.5)
 
 
-def test_a_quorum_opens_at_once_or_at_the_timeout(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "barriers", barrier("now", 5, quorum=2))
-        world.api.create(ns, "barriers", barrier("then", 5, quorum=2, quorumPolicy="AtTimeout", timeout="2h"))
-        world.api.create(ns, "barriers", barrier("all", 3, quorum=2, quorumPolicy="AtTimeout", timeout="1h"))
-        for name in ("now", "then", "all"):
-            arrive(world, ns, "0", "1", at=name)
-        assert conditions(shown(world, ns, "now", phase="Open"))["Open"]["reason"] == "QuorumReached"
-        waits = shown(world, ns, "then", progress="2/5", phase="Waiting")
-        assert waits["deadline"] and "quorum 2 at the timeout" in conditions(waits)["Open"]["message"], waits
-        arrive(world, ns, "2", at="all")
-        assert conditions(shown(world, ns, "all", phase="Open"))["Open"]["reason"] == "AllArrived"
-        world.api.patch(ns, "barriers", "then", {"spec": {"timeout": "3s"}})
-        over = shown(world, ns, "then", phase="Open")
-        assert conditions(over)["Open"]["reason"] == "QuorumAtTimeout", over
-        assert conditions(over)["Open"]["message"] == "2 of 5 (quorum 2) had arrived when the timeout of 3s was over; missing: 2, 3, 4"
+def test_a_quorum_opens_at_once_or_at_the_timeout(world, operator, ns):
+    world.api.create(ns, "barriers", barrier("now", 5, quorum=2))
+    world.api.create(ns, "barriers", barrier("then", 5, quorum=2, quorumPolicy="AtTimeout", timeout="2h"))
+    world.api.create(ns, "barriers", barrier("all", 3, quorum=2, quorumPolicy="AtTimeout", timeout="1h"))
+    for name in ("now", "then", "all"):
+        arrive(world, ns, "0", "1", at=name)
+    assert conditions(shown(world, ns, "now", phase="Open"))["Open"]["reason"] == "QuorumReached"
+    waits = shown(world, ns, "then", progress="2/5", phase="Waiting")
+    assert waits["deadline"] and "quorum 2 at the timeout" in conditions(waits)["Open"]["message"], waits
+    arrive(world, ns, "2", at="all")
+    assert conditions(shown(world, ns, "all", phase="Open"))["Open"]["reason"] == "AllArrived"
+    world.api.patch(ns, "barriers", "then", {"spec": {"timeout": "3s"}})
+    over = shown(world, ns, "then", phase="Open")
+    assert conditions(over)["Open"]["reason"] == "QuorumAtTimeout", over
+    assert conditions(over)["Open"]["message"] == "2 of 5 (quorum 2) had arrived when the timeout of 3s was over; missing: 2, 3, 4"
 
 
 def test_it_fails_at_the_timeout_for_ever_and_says_why(world):
@@ -260,38 +258,36 @@ def test_a_burst_of_a_thousand_costs_few_writes(world):
         print(f"      1,000 arrivals: {len(states)} writes in {took:.1f} s", flush=True)
 
 
-def test_what_arrived_in_time_counts_although_the_operator_was_down(world):
-    with world.namespace() as ns:
-        world.api.create(ns, "barriers", barrier("enough", 2, timeout="3s"))
-        world.api.create(ns, "barriers", barrier("late", 2, timeout="2s"))
-        create_all(world, ns, "arrivals", [arrival(f"enough-{who}", "enough", who) for who in ("0", "1")])
-        arrive(world, ns, "0", at="late")
-        time.sleep(4)  # what is tested is the passing of time
-        arrive(world, ns, "1", at="late")
-        with world.operator():
-            shown(world, ns, "enough", phase="Open", progress="2/2")
-            shown(world, ns, "late", phase="Failed", progress="1/2")
+def test_what_arrived_in_time_counts_although_the_operator_was_down(world, ns):
+    world.api.create(ns, "barriers", barrier("enough", 2, timeout="3s"))
+    world.api.create(ns, "barriers", barrier("late", 2, timeout="2s"))
+    create_all(world, ns, "arrivals", [arrival(f"enough-{who}", "enough", who) for who in ("0", "1")])
+    arrive(world, ns, "0", at="late")
+    time.sleep(4)  # what is tested is the passing of time
+    arrive(world, ns, "1", at="late")
+    with world.operator():
+        shown(world, ns, "enough", phase="Open", progress="2/2")
+        shown(world, ns, "late", phase="Failed", progress="1/2")
 
 
-def test_a_restart_keeps_count_deadline_and_verdict(world):
-    with world.namespace() as ns:
-        with world.operator():
-            world.api.create(ns, "barriers", barrier("b", 3, timeout="1h"))
-            arrive(world, ns, "0")
-            before = shown(world, ns, progress="1/3", phase="Waiting")
-        world.api.delete(ns, "arrivals", "b-0")
-        with world.operator():
-            arrive(world, ns, "1")
-            again = shown(world, ns, progress="1/3", missing="0, 2")
-            assert again["deadline"] == before["deadline"], "the clock does not start anew"
-            world.api.patch(ns, "barriers", "b", {"spec": {"timeout": "6s"}})
-            failed = shown(world, ns, phase="Failed")
-        arrive(world, ns, "0", "2")
-        with world.operator():
-            arrive(world, ns, "3")
-            world.api.patch(ns, "barriers", "b", {"spec": {"expected": 1}})
-            after = wait_for("it was looked at", lambda: (s := status(world, ns))["observedGeneration"] == 3 and s)
-            assert (after["phase"], after["state"]) == ("Failed", failed["state"]), after
+def test_a_restart_keeps_count_deadline_and_verdict(world, ns):
+    with world.operator():
+        world.api.create(ns, "barriers", barrier("b", 3, timeout="1h"))
+        arrive(world, ns, "0")
+        before = shown(world, ns, progress="1/3", phase="Waiting")
+    world.api.delete(ns, "arrivals", "b-0")
+    with world.operator():
+        arrive(world, ns, "1")
+        again = shown(world, ns, progress="1/3", missing="0, 2")
+        assert again["deadline"] == before["deadline"], "the clock does not start anew"
+        world.api.patch(ns, "barriers", "b", {"spec": {"timeout": "6s"}})
+        failed = shown(world, ns, phase="Failed")
+    arrive(world, ns, "0", "2")
+    with world.operator():
+        arrive(world, ns, "3")
+        world.api.patch(ns, "barriers", "b", {"spec": {"expected": 1}})
+        after = wait_for("it was looked at", lambda: (s := status(world, ns))["observedGeneration"] == 3 and s)
+        assert (after["phase"], after["state"]) == ("Failed", failed["state"]), after
 
 
 def test_kubectl_explain_has_words_for_every_field(world):
@@ -306,9 +302,8 @@ def test_kubectl_explain_has_words_for_every_field(world):
             assert len(words) > 10 and "<empty>" not in words[:20], f"{kind}.{field}: {said}"
 
 
-def test_the_samples_are_accepted(world):
-    with world.operator(), world.namespace() as ns:
-        samples = ROOT / "manifests/samples"
-        for file in ("barrier", "barrier-arrival", "barrier-indexed-job", "barrier-jobs", "barrier-report-job"):
-            world.kubectl("apply", "-n", ns, "-f", str(samples / f"{file}.yaml"))
-        shown(world, ns, "all-loaded", progress="1/10")
+def test_the_samples_are_accepted(world, operator, ns):
+    samples = ROOT / "manifests/samples"
+    for file in ("barrier", "barrier-arrival", "barrier-indexed-job", "barrier-jobs", "barrier-report-job"):
+        world.kubectl("apply", "-n", ns, "-f", str(samples / f"{file}.yaml"))
+    shown(world, ns, "all-loaded", progress="1/10")

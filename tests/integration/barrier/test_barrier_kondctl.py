@@ -70,16 +70,15 @@ def test_a_failed_barrier_is_its_own_clear_message(world):
         assert f"barrier {ns}/b is Failed, which is final, so this change has no effect: 1 of 3 had arrived" in late.stderr, late
 
 
-def test_a_missing_barrier_is_waited_for_until_the_timeout(world):
-    with world.operator(), world.namespace() as ns:
-        kondctl(world, ns, "barrier", "arrive", "b", "--participant", "ann", "--timeout", "3s", expect=4)
-        kondctl(world, ns, "barrier", "arrive", "b", "--participant", "ann", "--wait", "--timeout", "1s", expect=124)
-        kondctl(world, ns, "barrier", "wait", "b", "--timeout", "1s", expect=124)
-        assert not arrivals(world, ns)
-        early = start(world, ns, "arrive", "b", "--participant", "ann", "--wait")
-        world.api.create(ns, "barriers", barrier("b", 1))
-        assert end_of(early)[0] == 0
-        shown(world, ns, phase="Open", progress="1/1")
+def test_a_missing_barrier_is_waited_for_until_the_timeout(world, operator, ns):
+    kondctl(world, ns, "barrier", "arrive", "b", "--participant", "ann", "--timeout", "3s", expect=4)
+    kondctl(world, ns, "barrier", "arrive", "b", "--participant", "ann", "--wait", "--timeout", "1s", expect=124)
+    kondctl(world, ns, "barrier", "wait", "b", "--timeout", "1s", expect=124)
+    assert not arrivals(world, ns)
+    early = start(world, ns, "arrive", "b", "--participant", "ann", "--wait")
+    world.api.create(ns, "barriers", barrier("b", 1))
+    assert end_of(early)[0] == 0
+    shown(world, ns, phase="Open", progress="1/1")
 
 
 def test_all_who_wait_end_when_it_is_deleted(world):

@@ -23,23 +23,22 @@ def participant(world, ns, name):
     return status["participant"], conditions[0] if conditions else None
 
 
-def test_a_retried_pod_of_an_indexed_job_is_the_same_participant(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2))
-        pod_exists(world, ns)
-        made = job(world, ns, "train", completions=2, parallelism=2, completionMode="Indexed", backoffLimit=9)
-        pods = {index_of(p): p for p in pods_of(world, ns, "train", 2)}
-        world.api.create(ns, "attendees", of_pod("first", "m", pods["0"]))
-        assert participant(world, ns, "first") == (f"{made['metadata']['uid']}/0", None)
-        shown(world, ns, "meetings", "m", phase="Gathering", present=1)
-        kill(world, ns, pods["0"])
-        again = pods_of(world, ns, "train", 1, [p["metadata"]["uid"] for p in pods.values()])[0]
-        assert index_of(again) == "0"
-        world.api.create(ns, "attendees", of_pod("retry", "m", again))
-        assert participant(world, ns, "retry") == participant(world, ns, "first")
-        assert shown(world, ns, "meetings", "m", present=1)["phase"] == "Gathering", "the second is not there yet"
-        world.api.create(ns, "attendees", of_pod("second", "m", pods["1"]))
-        shown(world, ns, "meetings", "m", phase="Begun", present=2)
+def test_a_retried_pod_of_an_indexed_job_is_the_same_participant(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 2))
+    pod_exists(world, ns)
+    made = job(world, ns, "train", completions=2, parallelism=2, completionMode="Indexed", backoffLimit=9)
+    pods = {index_of(p): p for p in pods_of(world, ns, "train", 2)}
+    world.api.create(ns, "attendees", of_pod("first", "m", pods["0"]))
+    assert participant(world, ns, "first") == (f"{made['metadata']['uid']}/0", None)
+    shown(world, ns, "meetings", "m", phase="Gathering", present=1)
+    kill(world, ns, pods["0"])
+    again = pods_of(world, ns, "train", 1, [p["metadata"]["uid"] for p in pods.values()])[0]
+    assert index_of(again) == "0"
+    world.api.create(ns, "attendees", of_pod("retry", "m", again))
+    assert participant(world, ns, "retry") == participant(world, ns, "first")
+    assert shown(world, ns, "meetings", "m", present=1)["phase"] == "Gathering", "the second is not there yet"
+    world.api.create(ns, "attendees", of_pod("second", "m", pods["1"]))
+    shown(world, ns, "meetings", "m", phase="Begun", present=2)
 
 
 def test_a_job_of_one_completion_is_one_participant_also_by_the_printed_role(world):
@@ -58,135 +57,127 @@ def test_a_job_of_one_completion_is_one_participant_also_by_the_printed_role(wor
         assert not [line for line in operator.lines if "forbidden" in line], operator.lines
 
 
-def test_a_pod_of_no_single_participant_counts_itself_with_a_warning(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 9))
-        pod_exists(world, ns)
-        bare = world.api.create(ns, "pods", pod("bare"))
-        job(world, ns, "many", completions=3, parallelism=1)
-        one = pods_of(world, ns, "many", 1)[0]
-        for name, named, why in (("a", bare, "pod bare belongs to no Job"), ("b", one, "Job many has 3 completions without indexes")):
-            world.api.create(ns, "attendees", of_pod(name, "m", named))
-            who, condition = participant(world, ns, name)
-            assert who == named["metadata"]["uid"], who
-            assert (condition["status"], condition["reason"]) == ("False", "PodIsParticipant"), condition
+def test_a_pod_of_no_single_participant_counts_itself_with_a_warning(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 9))
+    pod_exists(world, ns)
+    bare = world.api.create(ns, "pods", pod("bare"))
+    job(world, ns, "many", completions=3, parallelism=1)
+    one = pods_of(world, ns, "many", 1)[0]
+    for name, named, why in (("a", bare, "pod bare belongs to no Job"), ("b", one, "Job many has 3 completions without indexes")):
+        world.api.create(ns, "attendees", of_pod(name, "m", named))
+        who, condition = participant(world, ns, name)
+        assert who == named["metadata"]["uid"], who
+        assert (condition["status"], condition["reason"]) == ("False", "PodIsParticipant"), condition
+        assert why in condition["message"] and "--seat or spec.seat" in condition["message"], condition
+    shown(world, ns, "meetings", "m", present=2)
+
+
+def test_a_claim_whose_pod_is_gone_is_not_counted_and_says_so(world, ns):
+    world.api.create(ns, "meetings", meeting("m", 2))
+    pod_exists(world, ns)
+    bare = world.api.create(ns, "pods", pod("bare"))
+    retried = world.api.create(ns, "pods", pod("retried"))
+    kill(world, ns, retried)
+    other = {"metadata": {"name": "bare", "uid": "00000000-0000-0000-0000-000000000000"}}
+    world.api.create(ns, "attendees", of_pod("here", "m", bare))
+    for name, named in (("gone", retried), ("other", other)):
+        world.api.create(ns, "attendees", of_pod(name, "m", named))
+    with world.operator():
+        participant(world, ns, "here")
+        for name, why in (("gone", "pod retried was deleted"), ("other", "pod bare was deleted, and a new one has its name")):
+            status = wait_for(f"{name} hears why", lambda: world.api.get(ns, "attendees", name).get("status"))
+            condition = status["conditions"][0]
+            assert "participant" not in status, status
+            assert (condition["type"], condition["status"], condition["reason"]) == ("Participant", "Unknown", "PodGone"), condition
             assert why in condition["message"] and "--seat or spec.seat" in condition["message"], condition
-        shown(world, ns, "meetings", "m", present=2)
+
+        def ready():
+            status = world.api.get(ns, "meetings", "m").get("status", {})
+            return next((c for c in status.get("conditions", []) if c["type"] == "Ready"), {})
+        words = "2 attendees cannot be counted yet", "2 of them will never be counted"
+        wait_for("it says how many", lambda: all(part in ready().get("message", "") for part in words))
+        assert ready()["reason"] == "ParticipantsUnknown", ready()
+        assert shown(world, ns, "meetings", "m", present=1)["phase"] == "Gathering"
+        world.api.create(ns, "attendees", of_pod("again", "m", retried, seat="ann"))
+        shown(world, ns, "meetings", "m", phase="Begun", present=2)
+        for name in ("gone", "other"):
+            world.api.delete(ns, "attendees", name)
+        wait_for("all is well", lambda: ready().get("reason") != "ParticipantsUnknown")
 
 
-def test_a_claim_whose_pod_is_gone_is_not_counted_and_says_so(world):
-    with world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2))
-        pod_exists(world, ns)
-        bare = world.api.create(ns, "pods", pod("bare"))
-        retried = world.api.create(ns, "pods", pod("retried"))
-        kill(world, ns, retried)
-        other = {"metadata": {"name": "bare", "uid": "00000000-0000-0000-0000-000000000000"}}
-        world.api.create(ns, "attendees", of_pod("here", "m", bare))
-        for name, named in (("gone", retried), ("other", other)):
-            world.api.create(ns, "attendees", of_pod(name, "m", named))
-        with world.operator():
-            participant(world, ns, "here")
-            for name, why in (("gone", "pod retried was deleted"), ("other", "pod bare was deleted, and a new one has its name")):
-                status = wait_for(f"{name} hears why", lambda: world.api.get(ns, "attendees", name).get("status"))
-                condition = status["conditions"][0]
-                assert "participant" not in status, status
-                assert (condition["type"], condition["status"], condition["reason"]) == ("Participant", "Unknown", "PodGone"), condition
-                assert why in condition["message"] and "--seat or spec.seat" in condition["message"], condition
-
-            def ready():
-                status = world.api.get(ns, "meetings", "m").get("status", {})
-                return next((c for c in status.get("conditions", []) if c["type"] == "Ready"), {})
-            words = "2 attendees cannot be counted yet", "2 of them will never be counted"
-            wait_for("it says how many", lambda: all(part in ready().get("message", "") for part in words))
-            assert ready()["reason"] == "ParticipantsUnknown", ready()
-            assert shown(world, ns, "meetings", "m", present=1)["phase"] == "Gathering"
-            world.api.create(ns, "attendees", of_pod("again", "m", retried, seat="ann"))
-            shown(world, ns, "meetings", "m", phase="Begun", present=2)
-            for name in ("gone", "other"):
-                world.api.delete(ns, "attendees", name)
-            wait_for("all is well", lambda: ready().get("reason") != "ParticipantsUnknown")
+def test_who_names_itself_is_not_looked_up(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 2))
+    gone = {"metadata": {"name": "gone", "uid": "11111111-0000-0000-0000-000000000000"}}
+    world.api.create(ns, "attendees", of_pod("a", "m", gone, seat="ann"))
+    world.api.create(ns, "attendees", attendee("b", "m", "ann"))
+    shown(world, ns, "meetings", "m", present=1, phase="Gathering")
+    assert "status" not in world.api.get(ns, "attendees", "a"), "it costs no write"
+    world.api.create(ns, "attendees", attendee("c", "m"))
+    shown(world, ns, "meetings", "m", present=2, phase="Begun")
 
 
-def test_who_names_itself_is_not_looked_up(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2))
-        gone = {"metadata": {"name": "gone", "uid": "11111111-0000-0000-0000-000000000000"}}
-        world.api.create(ns, "attendees", of_pod("a", "m", gone, seat="ann"))
-        world.api.create(ns, "attendees", attendee("b", "m", "ann"))
-        shown(world, ns, "meetings", "m", present=1, phase="Gathering")
-        assert "status" not in world.api.get(ns, "attendees", "a"), "it costs no write"
-        world.api.create(ns, "attendees", attendee("c", "m"))
-        shown(world, ns, "meetings", "m", present=2, phase="Begun")
+def test_a_participant_stays_who_it_was_for_the_next_operator(world, ns):
+    pod_exists(world, ns)
+    world.api.create(ns, "meetings", meeting("m", 2))
+    made = job(world, ns, "once")
+    first = pods_of(world, ns, "once", 1)[0]
+    with world.operator():
+        world.api.create(ns, "attendees", of_pod("first", "m", first))
+        participant(world, ns, "first")
+        shown(world, ns, "meetings", "m", present=1)
+    kill(world, ns, first)
+    again = pods_of(world, ns, "once", 1, [first["metadata"]["uid"]])[0]
+    world.api.create(ns, "attendees", of_pod("retry", "m", again))
+    with world.operator():
+        assert participant(world, ns, "retry") == (made["metadata"]["uid"], None)
+        world.api.create(ns, "attendees", attendee("looked", "m", "ann", session=1))
+        wait_for("it has looked since", lambda: phase(world.api.get(ns, "attendees", "looked")) == "Denied")
+        assert world.api.get(ns, "meetings", "m")["status"]["present"] == 1
 
 
-def test_a_participant_stays_who_it_was_for_the_next_operator(world):
-    with world.namespace() as ns:
-        pod_exists(world, ns)
-        world.api.create(ns, "meetings", meeting("m", 2))
-        made = job(world, ns, "once")
-        first = pods_of(world, ns, "once", 1)[0]
-        with world.operator():
-            world.api.create(ns, "attendees", of_pod("first", "m", first))
-            participant(world, ns, "first")
-            shown(world, ns, "meetings", "m", present=1)
-        kill(world, ns, first)
-        again = pods_of(world, ns, "once", 1, [first["metadata"]["uid"]])[0]
-        world.api.create(ns, "attendees", of_pod("retry", "m", again))
-        with world.operator():
-            assert participant(world, ns, "retry") == (made["metadata"]["uid"], None)
-            world.api.create(ns, "attendees", attendee("looked", "m", "ann", session=1))
-            wait_for("it has looked since", lambda: phase(world.api.get(ns, "attendees", "looked")) == "Denied")
-            assert world.api.get(ns, "meetings", "m")["status"]["present"] == 1
+def test_what_is_known_cannot_be_changed(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 2))
+    pod_exists(world, ns)
+    bare = world.api.create(ns, "pods", pod("bare"))
+    world.api.create(ns, "attendees", of_pod("a", "m", bare))
+    participant(world, ns, "a")
+    for body, sub, words in (({"status": {"participant": "me"}}, "status", "status.participant cannot be changed once it is known"),
+                             ({"status": None}, "status", "the status cannot be removed once it is set"),
+                             ({"spec": {"seat": "me"}}, "", "spec.seat cannot be changed")):
+        status, answer = world.api.patch(ns, "attendees", "a", body, sub, expect_ok=False)
+        assert status == 422 and words in answer["message"], answer
 
 
-def test_what_is_known_cannot_be_changed(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2))
-        pod_exists(world, ns)
-        bare = world.api.create(ns, "pods", pod("bare"))
-        world.api.create(ns, "attendees", of_pod("a", "m", bare))
-        participant(world, ns, "a")
-        for body, sub, words in (({"status": {"participant": "me"}}, "status", "status.participant cannot be changed once it is known"),
-                                 ({"status": None}, "status", "the status cannot be removed once it is set"),
-                                 ({"spec": {"seat": "me"}}, "", "spec.seat cannot be changed")):
-            status, answer = world.api.patch(ns, "attendees", "a", body, sub, expect_ok=False)
-            assert status == 422 and words in answer["message"], answer
+def test_a_claim_that_is_refused_hears_why_and_that_is_final(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 2))
+    world.api.create(ns, "attendees", attendee("a", "m", "ann", session=1))
+    denied = wait_for("it is denied", lambda: phase(a := world.api.get(ns, "attendees", "a")) == "Denied" and a)
+    condition = denied["status"]["conditions"][0]
+    assert (condition["status"], condition["reason"], condition["message"]) == ("False", "NoSessions", "this meeting has no sessions"), condition
+    wait_for("an Event says so", lambda: ("Warning", "NoSessions") in events(world, ns, "a"))
+    status, answer = world.api.patch(ns, "attendees", "a", {"status": None}, "status", expect_ok=False)
+    assert status == 422 and "delete this claim and create a new one" in answer["message"], answer
+    shown(world, ns, "meetings", "m", phase="Gathering", present=0)
 
 
-def test_a_claim_that_is_refused_hears_why_and_that_is_final(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2))
-        world.api.create(ns, "attendees", attendee("a", "m", "ann", session=1))
-        denied = wait_for("it is denied", lambda: phase(a := world.api.get(ns, "attendees", "a")) == "Denied" and a)
-        condition = denied["status"]["conditions"][0]
-        assert (condition["status"], condition["reason"], condition["message"]) == ("False", "NoSessions", "this meeting has no sessions"), condition
-        wait_for("an Event says so", lambda: ("Warning", "NoSessions") in events(world, ns, "a"))
-        status, answer = world.api.patch(ns, "attendees", "a", {"status": None}, "status", expect_ok=False)
-        assert status == 422 and "delete this claim and create a new one" in answer["message"], answer
-        shown(world, ns, "meetings", "m", phase="Gathering", present=0)
+def test_claims_that_are_counted_have_no_fields_of_grants(world, ns):
+    body = attendee("a", "m", "ann")
+    body["spec"] |= {"ttl": "1s", "priority": 5, "wait": False, "renewTime": "2024-01-01T00:00:00Z"}
+    made = world.api.create(ns, "attendees", body)
+    assert made["spec"] == {"meeting": "m", "holder": "a", "seat": "ann"}, made["spec"]
+    changed = world.api.patch(ns, "attendees", "a", {"status": {"phase": "Granted"}}, "status", expect_ok=False)
+    assert changed[0] == 422, changed
 
 
-def test_claims_that_are_counted_have_no_fields_of_grants(world):
-    with world.namespace() as ns:
-        body = attendee("a", "m", "ann")
-        body["spec"] |= {"ttl": "1s", "priority": 5, "wait": False, "renewTime": "2024-01-01T00:00:00Z"}
-        made = world.api.create(ns, "attendees", body)
-        assert made["spec"] == {"meeting": "m", "holder": "a", "seat": "ann"}, made["spec"]
-        changed = world.api.patch(ns, "attendees", "a", {"status": {"phase": "Granted"}}, "status", expect_ok=False)
-        assert changed[0] == 422, changed
-
-
-def test_sessions_begin_one_after_the_other(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "meetings", meeting("m", 2, sessions=True))
-        create_all(world, ns, "attendees", [attendee(f"{seat}2", "m", seat, session=2) for seat in ("ann", "bob")])
-        world.api.create(ns, "attendees", attendee("ann1", "m", "ann", session=1))
-        shown(world, ns, "meetings", "m", phase="Gathering", present=1, begunSession=0)
-        world.api.create(ns, "attendees", attendee("bob1", "m", "bob", session=1))
-        shown(world, ns, "meetings", "m", begunSession=2)
-        world.api.create(ns, "attendees", attendee("none", "m", "ann"))
-        wait_for("one without a session is denied", lambda: phase(world.api.get(ns, "attendees", "none")) == "Denied")
+def test_sessions_begin_one_after_the_other(world, operator, ns):
+    world.api.create(ns, "meetings", meeting("m", 2, sessions=True))
+    create_all(world, ns, "attendees", [attendee(f"{seat}2", "m", seat, session=2) for seat in ("ann", "bob")])
+    world.api.create(ns, "attendees", attendee("ann1", "m", "ann", session=1))
+    shown(world, ns, "meetings", "m", phase="Gathering", present=1, begunSession=0)
+    world.api.create(ns, "attendees", attendee("bob1", "m", "bob", session=1))
+    shown(world, ns, "meetings", "m", begunSession=2)
+    world.api.create(ns, "attendees", attendee("none", "m", "ann"))
+    wait_for("one without a session is denied", lambda: phase(world.api.get(ns, "attendees", "none")) == "Denied")
 
 
 def test_a_thousand_arrivals_open_it_with_the_last_by_one_write(world):

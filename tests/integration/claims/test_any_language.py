@@ -9,7 +9,7 @@ import pytest
 from harness.credentials import Kubeconfig, default_token
 from harness.kinds import permit, phase, reason, semaphore
 from harness.tcp_proxy import proxy_to
-from harness.world import ROOT, World, wait_for
+from harness.world import ROOT, Operator, World, wait_for
 
 
 @contextlib.contextmanager
@@ -31,25 +31,24 @@ def renewed_for(claim: dict) -> timedelta:
 
 
 @pytest.mark.waits
-def test_the_python_example_waits_for_longer_than_its_ttl_and_then_works(world: World) -> None:
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        world.api.create(ns, "permits", permit("first", "q"))
-        wait_for("the first holds", lambda: phase(world.api.get(ns, "permits", "first")) == "Granted")
-        token = default_token(world, ns)
-        world.kubectl("-n", ns, "create", "rolebinding", "u", "--clusterrole=konductor-user", f"--serviceaccount={ns}:default")
-        with holder(world, ns, Kubeconfig(world).with_token(token), ttl="9s") as process:
-            wait_for("it waits for longer than its TTL", lambda: process.poll() is not None or any(
-                phase(one) == "Pending" and renewed_for(one) > timedelta(seconds=10) for one in world.api.list(ns, "permits")))
-            assert process.poll() is None, process.communicate()
-            world.api.delete(ns, "permits", "first")
-            out, err = process.communicate(timeout=60)
-        assert process.returncode == 0 and "piece 14, token " in out, f"{out}{err}"
-        assert world.api.list(ns, "permits") == [], "it releases its permit"
+def test_the_python_example_waits_for_longer_than_its_ttl_and_then_works(world: World, operator: Operator, ns: str) -> None:
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    world.api.create(ns, "permits", permit("first", "q"))
+    wait_for("the first holds", lambda: phase(world.api.get(ns, "permits", "first")) == "Granted")
+    token = default_token(world, ns)
+    world.kubectl("-n", ns, "create", "rolebinding", "u", "--clusterrole=konductor-user", f"--serviceaccount={ns}:default")
+    with holder(world, ns, Kubeconfig(world).with_token(token), ttl="9s") as process:
+        wait_for("it waits for longer than its TTL", lambda: process.poll() is not None or any(
+            phase(one) == "Pending" and renewed_for(one) > timedelta(seconds=10) for one in world.api.list(ns, "permits")))
+        assert process.poll() is None, process.communicate()
+        world.api.delete(ns, "permits", "first")
+        out, err = process.communicate(timeout=60)
+    assert process.returncode == 0 and "piece 14, token " in out, f"{out}{err}"
+    assert world.api.list(ns, "permits") == [], "it releases its permit"
 
 
-def test_the_python_example_stops_its_work_when_it_cannot_renew(world: World) -> None:
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy:
+def test_the_python_example_stops_its_work_when_it_cannot_renew(world: World, operator: Operator, ns: str) -> None:
+    with proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         with holder(world, ns, Kubeconfig(world).to(proxy.url), ttl="6s") as process:
             assert process.stdout and process.stdout.readline().startswith("piece 0")

@@ -55,14 +55,13 @@ def test_a_primitive_that_says_ttl_allows_nothing_longer_and_the_pod_hears_of_it
         assert told()[0]["involvedObject"]["name"] == "worker" and "mine" in told()[0]["message"], told()
 
 
-def test_the_api_server_refuses_it_without_a_pod(world):
-    with world.namespace() as ns:
-        try:
-            world.api.create(ns, "permits", permit("nobody", "q", lifetime="Pod"))
-        except ApiError as refusal:
-            assert refusal.status == 422 and "must name its Pod in spec.pod" in str(refusal), refusal
-        else:
-            raise AssertionError("it was accepted")
+def test_the_api_server_refuses_it_without_a_pod(world, ns):
+    try:
+        world.api.create(ns, "permits", permit("nobody", "q", lifetime="Pod"))
+    except ApiError as refusal:
+        assert refusal.status == 422 and "must name its Pod in spec.pod" in str(refusal), refusal
+    else:
+        raise AssertionError("it was accepted")
 
 
 def test_a_lost_node_is_named_with_its_cure(world):
@@ -81,57 +80,54 @@ def test_a_lost_node_is_named_with_its_cure(world):
         world.api.request("DELETE", "/api/v1/nodes/lost")
 
 
-def test_asked_back_it_is_held_until_the_pod_has_ended_and_a_condition_names_the_pod(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "leases", LEASE)
-        pod_exists(world, ns)
+def test_asked_back_it_is_held_until_the_pod_has_ended_and_a_condition_names_the_pod(world, operator, ns):
+    world.api.create(ns, "leases", LEASE)
+    pod_exists(world, ns)
 
-        def ask(name, priority):
-            meta = world.api.create(ns, "pods", pod(name))["metadata"]
-            spec = {"lease": "l", "holder": name, "priority": priority, "pod": {"name": name, "uid": meta["uid"]}}
-            world.api.create(ns, "leaserequests", {"apiVersion": "sync.konductor.io/v1", "kind": "LeaseRequest", "metadata": {"name": name}, "spec": spec})
-            return lambda: phase(world.api.get(ns, "leaserequests", name))
-        low = ask("low", 0)
-        wait_for("it holds", lambda: low() == "Granted")
-        high = ask("high", 5)
-        said = wait_for("the condition", lambda: condition(world, ns, "leases", "l", "HolderAskedBack"))
-        assert said["status"] == "True" and "pod low" in said["message"], said
-        several_ttls_pass(world, ns)
-        assert (low(), high()) == ("Revoking", "Pending")
-        world.api.request("DELETE", world.api.path(ns, "pods", "low"), {"gracePeriodSeconds": 0})
-        wait_for("the next has it", lambda: high() == "Granted")
-
-
-def test_run_and_hold_ask_for_ttl_because_they_renew(world):
-    with world.operator(), world.namespace() as ns:
-        pod_exists(world, ns)
-        world.api.create(ns, "semaphores", semaphore("q", 1, lifetime="Pod"))
-        meta = world.api.create(ns, "pods", pod("worker"))["metadata"]
-        env = {"POD_NAME": "worker", "POD_NAMESPACE": ns, "POD_UID": meta["uid"]}
-        look = ("kubectl", "--kubeconfig", str(world.kubeconfig), "get", "permits", "-n", ns, "-o", "json")
-        seen = json.loads(world.kondctl("semaphore", "run", "q", "-n", ns, "--", *look, env=env, check=True).stdout)["items"]
-        with Hold(world, ns, "q", env=env) as hold:
-            wait_for("it holds", hold.is_held)
-            seen += world.api.list(ns, "permits")
-        for claim in seen:
-            assert (phase(claim), claim["spec"]["lifetime"], claim["status"].get("lifetime")) == ("Granted", "TTL", None), claim
-        assert len(seen) == 2, seen
+    def ask(name, priority):
+        meta = world.api.create(ns, "pods", pod(name))["metadata"]
+        spec = {"lease": "l", "holder": name, "priority": priority, "pod": {"name": name, "uid": meta["uid"]}}
+        world.api.create(ns, "leaserequests", {"apiVersion": "sync.konductor.io/v1", "kind": "LeaseRequest", "metadata": {"name": name}, "spec": spec})
+        return lambda: phase(world.api.get(ns, "leaserequests", name))
+    low = ask("low", 0)
+    wait_for("it holds", lambda: low() == "Granted")
+    high = ask("high", 5)
+    said = wait_for("the condition", lambda: condition(world, ns, "leases", "l", "HolderAskedBack"))
+    assert said["status"] == "True" and "pod low" in said["message"], said
+    several_ttls_pass(world, ns)
+    assert (low(), high()) == ("Revoking", "Pending")
+    world.api.request("DELETE", world.api.path(ns, "pods", "low"), {"gracePeriodSeconds": 0})
+    wait_for("the next has it", lambda: high() == "Granted")
 
 
-def test_kondctl_says_when_a_claim_ends_before_its_pod(world):
-    with world.operator(), world.namespace() as ns:
-        pod_exists(world, ns)
-        world.api.create(ns, "semaphores", semaphore("q", 9, ttl="1m"))
-        world.api.create(ns, "semaphores", semaphore("short", 9, ttl="1m", lifetime="TTL"))
+def test_run_and_hold_ask_for_ttl_because_they_renew(world, operator, ns):
+    pod_exists(world, ns)
+    world.api.create(ns, "semaphores", semaphore("q", 1, lifetime="Pod"))
+    meta = world.api.create(ns, "pods", pod("worker"))["metadata"]
+    env = {"POD_NAME": "worker", "POD_NAMESPACE": ns, "POD_UID": meta["uid"]}
+    look = ("kubectl", "--kubeconfig", str(world.kubeconfig), "get", "permits", "-n", ns, "-o", "json")
+    seen = json.loads(world.kondctl("semaphore", "run", "q", "-n", ns, "--", *look, env=env, check=True).stdout)["items"]
+    with Hold(world, ns, "q", env=env) as hold:
+        wait_for("it holds", hold.is_held)
+        seen += world.api.list(ns, "permits")
+    for claim in seen:
+        assert (phase(claim), claim["spec"]["lifetime"], claim["status"].get("lifetime")) == ("Granted", "TTL", None), claim
+    assert len(seen) == 2, seen
 
-        def acquire(name, *flags):
-            uid = world.api.create(ns, "pods", pod(name))["metadata"]["uid"]
-            return world.kondctl("semaphore", "acquire", *flags, "-n", ns, env={"POD_NAME": name, "POD_NAMESPACE": ns, "POD_UID": uid}, check=True)
-        plain = acquire("a", "q")
-        assert "the claim ends at" in plain.stderr and "--lifetime pod" in plain.stderr and "`kondctl semaphore run`" in plain.stderr, plain
-        lasting = acquire("b", "q", "--lifetime", "Pod")
-        assert lasting.stderr == "" and "until its Pod has ended" in lasting.stdout, lasting
-        less = acquire("c", "short", "--lifetime=pod")
-        assert "spec.lifetime of semaphore short says so" in less.stderr, less
-        outside = world.kondctl("semaphore", "acquire", "q", "--lifetime", "pod", "-n", ns)
-        assert outside.returncode == 2 and "runs in no Pod" in outside.stderr, outside
+
+def test_kondctl_says_when_a_claim_ends_before_its_pod(world, operator, ns):
+    pod_exists(world, ns)
+    world.api.create(ns, "semaphores", semaphore("q", 9, ttl="1m"))
+    world.api.create(ns, "semaphores", semaphore("short", 9, ttl="1m", lifetime="TTL"))
+
+    def acquire(name, *flags):
+        uid = world.api.create(ns, "pods", pod(name))["metadata"]["uid"]
+        return world.kondctl("semaphore", "acquire", *flags, "-n", ns, env={"POD_NAME": name, "POD_NAMESPACE": ns, "POD_UID": uid}, check=True)
+    plain = acquire("a", "q")
+    assert "the claim ends at" in plain.stderr and "--lifetime pod" in plain.stderr and "`kondctl semaphore run`" in plain.stderr, plain
+    lasting = acquire("b", "q", "--lifetime", "Pod")
+    assert lasting.stderr == "" and "until its Pod has ended" in lasting.stdout, lasting
+    less = acquire("c", "short", "--lifetime=pod")
+    assert "spec.lifetime of semaphore short says so" in less.stderr, less
+    outside = world.kondctl("semaphore", "acquire", "q", "--lifetime", "pod", "-n", ns)
+    assert outside.returncode == 2 and "runs in no Pod" in outside.stderr, outside

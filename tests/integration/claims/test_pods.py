@@ -60,16 +60,15 @@ def test_a_pod_on_a_lost_node_holds_until_somebody_says_that_it_is_dead(world):
         world.api.request("DELETE", "/api/v1/nodes/lost")
 
 
-def test_a_claim_of_a_pod_of_another_uid_is_not_served(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        pod_exists(world, ns)
-        former = world.api.create(ns, "pods", pod("again"))
-        world.api.request("DELETE", world.api.path(ns, "pods", "again"), {"gracePeriodSeconds": 0})
-        world.api.create(ns, "pods", pod("again"))
-        world.api.create(ns, "permits", permit_of("ghost", former))
-        ended = wait_for("it ends", lambda: phase(c := world.api.get(ns, "permits", "ghost")) == "Expired" and c)
-        assert reason(ended) == "PodEnded"
+def test_a_claim_of_a_pod_of_another_uid_is_not_served(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    pod_exists(world, ns)
+    former = world.api.create(ns, "pods", pod("again"))
+    world.api.request("DELETE", world.api.path(ns, "pods", "again"), {"gracePeriodSeconds": 0})
+    world.api.create(ns, "pods", pod("again"))
+    world.api.create(ns, "permits", permit_of("ghost", former))
+    ended = wait_for("it ends", lambda: phase(c := world.api.get(ns, "permits", "ghost")) == "Expired" and c)
+    assert reason(ended) == "PodEnded"
 
 
 @pytest.mark.alone

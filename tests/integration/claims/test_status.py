@@ -9,7 +9,7 @@ from go_program import go_program
 from harness.jobs import STOP, job, starting_jobs
 from harness.kinds import arrival, barrier, permit, semaphore
 from harness.pipelines import fail, follower, plain, reason
-from harness.world import ROOT, World, wait_for
+from harness.world import ROOT, Operator, World, wait_for
 
 HEALTH = ROOT / "tests/integration/health"
 
@@ -47,16 +47,15 @@ def test_phase_is_not_ready_where_nothing_is_granted(world: World) -> None:
             assert re.match(r"nothing is granted before \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ, ", ready["message"]), ready
 
 
-def test_a_column_shows_why_a_claim_ended(world: World) -> None:
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 2))
-        world.api.create(ns, "permits", permit("holds", "q"))
-        world.api.create(ns, "permits", permit("silent", "q", ttl="1s"))
-        wait_for("one has ended", lambda: rows(world, ns, "permits")["silent"]["PHASE"] == "Expired")
-        shown = rows(world, ns, "permits")
-        assert shown["silent"]["REASON"] == "TTLExpired" and shown["holds"]["REASON"] == "", shown
-        said = world.kondctl("semaphore", "status", "q", "-n", ns, check=True).stdout
-        assert re.search(r"\nENDED +CLAIM +PHASE +REASON +SINCE\nsilent +silent +Expired +TTLExpired ", said), said
+def test_a_column_shows_why_a_claim_ended(world: World, operator: Operator, ns: str) -> None:
+    world.api.create(ns, "semaphores", semaphore("q", 2))
+    world.api.create(ns, "permits", permit("holds", "q"))
+    world.api.create(ns, "permits", permit("silent", "q", ttl="1s"))
+    wait_for("one has ended", lambda: rows(world, ns, "permits")["silent"]["PHASE"] == "Expired")
+    shown = rows(world, ns, "permits")
+    assert shown["silent"]["REASON"] == "TTLExpired" and shown["holds"]["REASON"] == "", shown
+    said = world.kondctl("semaphore", "status", "q", "-n", ns, check=True).stdout
+    assert re.search(r"\nENDED +CLAIM +PHASE +REASON +SINCE\nsilent +silent +Expired +TTLExpired ", said), said
 
 
 def object_of(kind: str, name: str, **spec: Any) -> dict[str, Any]:

@@ -30,108 +30,100 @@ status:
 """
 
 
-def test_the_example_of_the_specification_waits(world):
-    with world.operator(), world.namespace() as ns:
-        for flags in ((), (), ("--server-side", "--force-conflicts"), ("--server-side",)):
-            world.kubectl("apply", "-n", ns, *flags, "-f", "-", input=EXAMPLE)
-            seen = shown(world, ns, "processing-gate", phase="Waiting", met="0/2")
-        assert [r["condition"] for r in seen["results"]] == ["job/data-loader=Complete", "semaphore/api-quota=2"], seen
-        assert seen["message"] == "there is no Job data-loader", seen
+def test_the_example_of_the_specification_waits(world, operator, ns):
+    for flags in ((), (), ("--server-side", "--force-conflicts"), ("--server-side",)):
+        world.kubectl("apply", "-n", ns, *flags, "-f", "-", input=EXAMPLE)
+        seen = shown(world, ns, "processing-gate", phase="Waiting", met="0/2")
+    assert [r["condition"] for r in seen["results"]] == ["job/data-loader=Complete", "semaphore/api-quota=2"], seen
+    assert seen["message"] == "there is no Job data-loader", seen
 
 
-def test_it_opens_when_its_job_is_complete_and_permits_are_free(world):
-    with world.operator(), world.namespace() as ns:
-        world.kubectl("apply", "-n", ns, "-f", "-", input=EXAMPLE)
-        a_job(world, ns, "data-loader", completions=2, parallelism=2)
-        world.api.create(ns, "semaphores", semaphore("api-quota", 5))
-        seen = shown(world, ns, "processing-gate", phase="Waiting", met="1/2", message="Job data-loader: 0 of 2 completions")
-        assert conditions(seen)["Open"]["status"] == "False", seen
-        end_pods(world, ns, "data-loader", 2)
-        seen = shown(world, ns, "processing-gate", phase="Open", met="2/2")
-        assert conditions(seen)["Open"]["message"] == "2 of 2 conditions are met", seen
-        assert "message" not in seen and seen["results"][0]["since"].endswith("Z"), seen
-        row = world.kubectl("get", "gate", "processing-gate", "-n", ns).stdout.splitlines()
-        assert row[0].split() == ["NAME", "MET", "PHASE", "MESSAGE", "AGE"] and row[1].split()[1:3] == ["2/2", "Open"], row
-        assert world.kondctl("gate", "wait", "processing-gate", "-n", ns).returncode == 0
+def test_it_opens_when_its_job_is_complete_and_permits_are_free(world, operator, ns):
+    world.kubectl("apply", "-n", ns, "-f", "-", input=EXAMPLE)
+    a_job(world, ns, "data-loader", completions=2, parallelism=2)
+    world.api.create(ns, "semaphores", semaphore("api-quota", 5))
+    seen = shown(world, ns, "processing-gate", phase="Waiting", met="1/2", message="Job data-loader: 0 of 2 completions")
+    assert conditions(seen)["Open"]["status"] == "False", seen
+    end_pods(world, ns, "data-loader", 2)
+    seen = shown(world, ns, "processing-gate", phase="Open", met="2/2")
+    assert conditions(seen)["Open"]["message"] == "2 of 2 conditions are met", seen
+    assert "message" not in seen and seen["results"][0]["since"].endswith("Z"), seen
+    row = world.kubectl("get", "gate", "processing-gate", "-n", ns).stdout.splitlines()
+    assert row[0].split() == ["NAME", "MET", "PHASE", "MESSAGE", "AGE"] and row[1].split()[1:3] == ["2/2", "Open"], row
+    assert world.kondctl("gate", "wait", "processing-gate", "-n", ns).returncode == 0
 
 
-def test_a_failed_job_fails_it_with_its_reason(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "gates", gate("g", {"job": "load"}, {"job": "other"}))
-        world.api.create(ns, "gates", gate("end", {"job": "load", "state": "Finished"}))
-        a_job(world, ns, "load", backoffLimit=0)
-        end_pods(world, ns, "load", phase="Failed")
-        seen = shown(world, ns, phase="Failed")
-        assert "Job load failed: BackoffLimitExceeded" in conditions(seen)["Failed"]["message"], seen
-        shown(world, ns, "end", phase="Open")
-        waited = world.kondctl("gate", "wait", "g", "-n", ns)
-        assert waited.returncode == 7 and "BackoffLimitExceeded" in waited.stderr, waited
+def test_a_failed_job_fails_it_with_its_reason(world, operator, ns):
+    world.api.create(ns, "gates", gate("g", {"job": "load"}, {"job": "other"}))
+    world.api.create(ns, "gates", gate("end", {"job": "load", "state": "Finished"}))
+    a_job(world, ns, "load", backoffLimit=0)
+    end_pods(world, ns, "load", phase="Failed")
+    seen = shown(world, ns, phase="Failed")
+    assert "Job load failed: BackoffLimitExceeded" in conditions(seen)["Failed"]["message"], seen
+    shown(world, ns, "end", phase="Open")
+    waited = world.kondctl("gate", "wait", "g", "-n", ns)
+    assert waited.returncode == 7 and "BackoffLimitExceeded" in waited.stderr, waited
 
 
-def test_kondctl_says_how_to_wait_for_a_job_itself(world):
-    with world.namespace() as ns:
-        nothing = world.kondctl("gate", "wait", "--policy", "Any", "-n", ns)
-        assert nothing.returncode == 2 and "--for" in nothing.stderr, nothing
-        as_kubectl_has_it = world.kondctl("gate", "wait", "job/load", "--timeout", "2s", "-n", ns)
-        assert as_kubectl_has_it.returncode == 124 and "write --for job/load" in as_kubectl_has_it.stderr, as_kubectl_has_it
+def test_kondctl_says_how_to_wait_for_a_job_itself(world, ns):
+    nothing = world.kondctl("gate", "wait", "--policy", "Any", "-n", ns)
+    assert nothing.returncode == 2 and "--for" in nothing.stderr, nothing
+    as_kubectl_has_it = world.kondctl("gate", "wait", "job/load", "--timeout", "2s", "-n", ns)
+    assert as_kubectl_has_it.returncode == 124 and "write --for job/load" in as_kubectl_has_it.stderr, as_kubectl_has_it
 
 
-def test_a_job_counts_that_its_ttl_deletes_before_the_next_is_done_also_after_a_restart(world):
-    with world.namespace() as ns:
-        operator = Operator(world).start()
-        try:
-            world.api.create(ns, "gates", gate("g", {"job": "first"}, {"job": "second"}))
-            a_job(world, ns, "first", ttlSecondsAfterFinished=0)
-            end_pods(world, ns, "first")
-            wait_for("its TTL has deleted it", lambda: not world.api.list(ns, "jobs"))
-            shown(world, ns, phase="Waiting", met="1/2", message="there is no Job second")
-            operator.kill()
-            a_job(world, ns, "first", backoffLimit=0)  # made again under that name; it fails
-            end_pods(world, ns, "first", phase="Failed")
-            a_job(world, ns, "second")
-            operator.start()
-            seen = shown(world, ns, phase="Waiting", met="1/2", message="Job second: 0 of 1 completions")
-            assert seen["results"][0]["message"] == "Job first is complete", seen
-            end_pods(world, ns, "second")
-            opened = shown(world, ns, phase="Open", met="2/2")
-            operator.kill()
-            world.api.delete(ns, "jobs", "second")
-            version = world.api.get(ns, "gates", "g")["metadata"]["resourceVersion"]
-            operator.start()
-            world.api.create(ns, "gates", gate("later", {"gate": "g"}))
-            shown(world, ns, "later", phase="Open")
-            after = world.api.get(ns, "gates", "g")
-            assert (after["metadata"]["resourceVersion"], after["status"]) == (version, opened), "nothing was written again"
-        finally:
-            operator.kill()
+def test_a_job_counts_that_its_ttl_deletes_before_the_next_is_done_also_after_a_restart(world, ns):
+    operator = Operator(world).start()
+    try:
+        world.api.create(ns, "gates", gate("g", {"job": "first"}, {"job": "second"}))
+        a_job(world, ns, "first", ttlSecondsAfterFinished=0)
+        end_pods(world, ns, "first")
+        wait_for("its TTL has deleted it", lambda: not world.api.list(ns, "jobs"))
+        shown(world, ns, phase="Waiting", met="1/2", message="there is no Job second")
+        operator.kill()
+        a_job(world, ns, "first", backoffLimit=0)  # made again under that name; it fails
+        end_pods(world, ns, "first", phase="Failed")
+        a_job(world, ns, "second")
+        operator.start()
+        seen = shown(world, ns, phase="Waiting", met="1/2", message="Job second: 0 of 1 completions")
+        assert seen["results"][0]["message"] == "Job first is complete", seen
+        end_pods(world, ns, "second")
+        opened = shown(world, ns, phase="Open", met="2/2")
+        operator.kill()
+        world.api.delete(ns, "jobs", "second")
+        version = world.api.get(ns, "gates", "g")["metadata"]["resourceVersion"]
+        operator.start()
+        world.api.create(ns, "gates", gate("later", {"gate": "g"}))
+        shown(world, ns, "later", phase="Open")
+        after = world.api.get(ns, "gates", "g")
+        assert (after["metadata"]["resourceVersion"], after["status"]) == (version, opened), "nothing was written again"
+    finally:
+        operator.kill()
 
 
-def test_a_job_that_completed_and_was_deleted_at_once_counts(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "gates", gate("g", {"job": "load"}))
-        shown(world, ns, phase="Waiting")
-        a_job(world, ns, "load", ttlSecondsAfterFinished=0)
-        end_pods(world, ns, "load")
-        shown(world, ns, phase="Open")
+def test_a_job_that_completed_and_was_deleted_at_once_counts(world, operator, ns):
+    world.api.create(ns, "gates", gate("g", {"job": "load"}))
+    shown(world, ns, phase="Waiting")
+    a_job(world, ns, "load", ttlSecondsAfterFinished=0)
+    end_pods(world, ns, "load")
+    shown(world, ns, phase="Open")
 
 
-def test_a_timeout_counts_again_after_a_change_of_the_spec(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "gates", gate("g", {"job": "load"}, timeout="1s"))
-        seen = shown(world, ns, phase="Failed")
-        assert conditions(seen)["Failed"]["reason"] == "TimedOut" and "timeout of 1s was over" in seen["message"], seen
-        world.api.patch(ns, "gates", "g", {"spec": {"timeout": "1h"}})
-        shown(world, ns, phase="Waiting", message="there is no Job load")
+def test_a_timeout_counts_again_after_a_change_of_the_spec(world, operator, ns):
+    world.api.create(ns, "gates", gate("g", {"job": "load"}, timeout="1s"))
+    seen = shown(world, ns, phase="Failed")
+    assert conditions(seen)["Failed"]["reason"] == "TimedOut" and "timeout of 1s was over" in seen["message"], seen
+    world.api.patch(ns, "gates", "g", {"spec": {"timeout": "1h"}})
+    shown(world, ns, phase="Waiting", message="there is no Job load")
 
 
-def test_gates_that_wait_for_each_other_are_named(world):
-    with world.operator(), world.namespace() as ns:
-        for name, other in (("a", "b"), ("b", "c"), ("c", "a")):
-            world.api.create(ns, "gates", gate(name, {"gate": other}))
-        shown(world, ns, "a", phase="Failed", message="Gate b waits for this Gate: a > b > c > a")
-        world.api.patch(ns, "gates", "c", {"spec": {"conditions": [{"job": "load", "missing": "Pass"}]}})
-        for name in ("a", "b", "c"):
-            shown(world, ns, name, phase="Open")
+def test_gates_that_wait_for_each_other_are_named(world, operator, ns):
+    for name, other in (("a", "b"), ("b", "c"), ("c", "a")):
+        world.api.create(ns, "gates", gate(name, {"gate": other}))
+    shown(world, ns, "a", phase="Failed", message="Gate b waits for this Gate: a > b > c > a")
+    world.api.patch(ns, "gates", "c", {"spec": {"conditions": [{"job": "load", "missing": "Pass"}]}})
+    for name in ("a", "b", "c"):
+        shown(world, ns, name, phase="Open")
 
 
 def test_what_cannot_be_is_refused_with_a_sentence(world):
@@ -161,18 +153,17 @@ def test_what_cannot_be_is_refused_with_a_sentence(world):
             world.kubectl("apply", "-n", ns, "--dry-run=server", "--validate=strict", "-f", str(sample))
 
 
-def test_other_types_by_condition_and_field_once_the_operator_may_read_them(world):
-    with world.operator(), world.namespace() as ns:
-        db = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "db"}
-        world.api.create(ns, "gates", gate("g", {"for": "deployment/db:Available"}, {"object": db, "field": {"path": "status.readyReplicas", "op": ">=", "value": 2}},
-                                           {"for": "configmap/flags=Exists"}))
-        shown(world, ns, phase="Waiting", met="0/3")
-        labels = {"app": "db"}
-        world.api.create(ns, "deployments", {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "db"}, "spec": {
-            "replicas": 0, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "c", "image": "none"}]}}}})
-        world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "flags"}})
-        seen = shown(world, ns, phase="Waiting", met="2/3")
-        assert seen["message"] == "Deployment db: {.status.readyReplicas} >= 2 does not hold", seen
+def test_other_types_by_condition_and_field_once_the_operator_may_read_them(world, operator, ns):
+    db = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "db"}
+    world.api.create(ns, "gates", gate("g", {"for": "deployment/db:Available"}, {"object": db, "field": {"path": "status.readyReplicas", "op": ">=", "value": 2}},
+                                       {"for": "configmap/flags=Exists"}))
+    shown(world, ns, phase="Waiting", met="0/3")
+    labels = {"app": "db"}
+    world.api.create(ns, "deployments", {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "db"}, "spec": {
+        "replicas": 0, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "c", "image": "none"}]}}}})
+    world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "flags"}})
+    seen = shown(world, ns, phase="Waiting", met="2/3")
+    assert seen["message"] == "Deployment db: {.status.readyReplicas} >= 2 does not hold", seen
 
 
 def test_what_is_wrong_with_a_condition_is_said_and_stops_no_other_gate(world):
@@ -200,8 +191,8 @@ def watch_of(world, ns, name, version):
     return connection.getresponse()
 
 
-def test_a_thousand_who_wait_go_on_after_one_write(world):
-    with world.operator(), world.namespace() as ns, contextlib.ExitStack() as closing:
+def test_a_thousand_who_wait_go_on_after_one_write(world, operator, ns):
+    with contextlib.ExitStack() as closing:
         world.api.create(ns, "gates", gate("g", {"for": "configmap/flag=Exists"}))
         shown(world, ns, phase="Waiting", message="there is no configmap flag")
         version = world.api.get(ns, "gates", "g")["metadata"]["resourceVersion"]

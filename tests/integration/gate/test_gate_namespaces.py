@@ -3,7 +3,7 @@ from harness.barriers import conditions
 from harness.checks import refused
 from harness.gates import gate, shown, status
 from harness.kinds import LEASE, semaphore
-from harness.world import World, wait_for
+from harness.world import Operator, World, wait_for
 
 ALL = {"from": "All"}
 
@@ -13,8 +13,8 @@ def hidden(what: str, ns: str) -> str:
     return f"{what}: it does not exist, or its spec.allowedNamespaces does not include namespace {ns}"
 
 
-def test_a_gate_sees_the_permits_of_another_namespace_while_that_allows_it(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_a_gate_sees_the_permits_of_another_namespace_while_that_allows_it(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         world.api.create(home, "semaphores", semaphore("quota", 2))
         two = {"semaphore": "quota", "namespace": home, "permits": 2}
         world.api.create(near, "gates", gate("follows", two, latch=False))
@@ -30,8 +30,8 @@ def test_a_gate_sees_the_permits_of_another_namespace_while_that_allows_it(world
         assert status(world, near, "stays")["phase"] == "Open", "an open Gate stays open"
 
 
-def test_an_object_that_is_not_allowed_looks_like_one_that_does_not_exist(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_an_object_that_is_not_allowed_looks_like_one_that_does_not_exist(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         world.api.create(home, "semaphores", semaphore("there", 2))
         places = {"there": home, "guessed": home, "nowhere": f"{home}-no"}
         found = []
@@ -46,8 +46,8 @@ def test_an_object_that_is_not_allowed_looks_like_one_that_does_not_exist(world:
         assert len(set(found)) == 3, found
 
 
-def test_a_selector_chooses_by_labels_which_gates_see_an_object(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_a_selector_chooses_by_labels_which_gates_see_an_object(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         lease = LEASE.primitive("migration")
         lease["spec"]["allowedNamespaces"] = {"from": "Selector", "selector": {"matchLabels": {"example.com/quota": "shared"}}}
         world.api.create(home, "leases", lease)
@@ -59,8 +59,8 @@ def test_a_selector_chooses_by_labels_which_gates_see_an_object(world: World) ->
         shown(world, near, phase="Waiting", message=hidden(f"Lease {home}/migration", near))
 
 
-def test_other_types_of_another_namespace_are_refused_and_a_gate_there_can_stand_for_them(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_other_types_of_another_namespace_are_refused_and_a_gate_there_can_stand_for_them(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         flags = {"object": {"kind": "ConfigMap", "name": "flags"}, "namespace": home}
         for name, condition in (("job", {"for": f"job/{home}/load"}), ("flags", flags)):
             world.api.create(near, "gates", gate(name, condition))
@@ -72,16 +72,16 @@ def test_other_types_of_another_namespace_are_refused_and_a_gate_there_can_stand
         shown(world, near, phase="Open")
 
 
-def test_gates_of_two_namespaces_that_wait_for_each_other_are_named(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_gates_of_two_namespaces_that_wait_for_each_other_are_named(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         world.api.create(home, "gates", gate("a", {"gate": "b", "namespace": near}, allowedNamespaces=ALL))
         world.api.create(near, "gates", gate("b", {"gate": "a", "namespace": home}, allowedNamespaces=ALL))
         shown(world, home, "a", phase="Failed", message=f"Gate {near}/b waits for this Gate: a > {near}/b > a")
         shown(world, near, "b", phase="Failed", message=f"Gate {home}/a waits for this Gate: b > {home}/a > b")
 
 
-def test_kondctl_looks_at_other_namespaces_with_the_rights_of_its_user(world: World) -> None:
-    with world.operator(), world.namespace() as home, world.namespace() as near:
+def test_kondctl_looks_at_other_namespaces_with_the_rights_of_its_user(world: World, operator: Operator) -> None:
+    with world.namespace() as home, world.namespace() as near:
         world.api.create(home, "semaphores", semaphore("quota", 2))
         waited = world.kondctl("gate", "wait", "--for", f"semaphore/{home}/quota=2", "-n", near, "--timeout", "30s")
         assert waited.returncode == 0, waited

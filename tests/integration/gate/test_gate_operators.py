@@ -10,7 +10,7 @@ from harness.barriers import conditions, events_since
 from harness.gates import a_job, end_pods, gate, shown
 from harness.replicas import holder, replicas
 from harness.toys import observers
-from harness.world import POOL, World, create_all, wait_for
+from harness.world import POOL, Operator, World, create_all, wait_for
 
 TIMEOUT = 10  # seconds
 
@@ -49,21 +49,20 @@ def verdicts_depend_on_the_deadline_alone(world: World, ns: str, away: Callable[
 
 
 @pytest.mark.waits
-def test_a_restart_around_the_deadline_changes_no_verdict(world: World) -> None:
-    with world.operator() as operator, world.namespace() as ns:
-        @contextlib.contextmanager
-        def killed() -> Iterator[None]:
-            operator.kill()
-            yield
-            operator.start()
+def test_a_restart_around_the_deadline_changes_no_verdict(world: World, operator: Operator, ns: str) -> None:
+    @contextlib.contextmanager
+    def killed() -> Iterator[None]:
+        operator.kill()
+        yield
+        operator.start()
 
-        verdicts_depend_on_the_deadline_alone(world, ns, killed)
+    verdicts_depend_on_the_deadline_alone(world, ns, killed)
 
 
 @pytest.mark.long
 @pytest.mark.waits
-def test_a_change_of_the_leader_around_the_deadline_changes_no_verdict(world: World) -> None:
-    with world.namespace() as ns, replicas(world, ns, 2) as made:
+def test_a_change_of_the_leader_around_the_deadline_changes_no_verdict(world: World, ns: str) -> None:
+    with replicas(world, ns, 2) as made:
         @contextlib.contextmanager
         def replaced() -> Iterator[None]:
             leader = made[wait_for("one of them leads", lambda: holder(world, ns))]

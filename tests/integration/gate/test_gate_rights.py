@@ -6,7 +6,7 @@ import subprocess
 
 from harness.client import end_of, kondctl, until_said
 from harness.credentials import allow, until_access, user
-from harness.world import BUILD, World, wait_for
+from harness.world import BUILD, Operator, World, wait_for
 
 
 def config_map(world: World, ns: str, name: str, **data: str) -> None:
@@ -21,21 +21,20 @@ def verdict_of(world: World, ns: str, name: str, reason: str) -> str:
     return wait_for(f"gate {name} says {reason}", said)
 
 
-def test_a_refusal_prints_the_commands_that_end_it(world: World) -> None:
-    with world.namespace() as ns:
-        name = f"waiter-{ns}"
-        file = user(world, name)
-        world.kubectl("create", "rolebinding", "user", "-n", ns, "--clusterrole=konductor-user", f"--user={name}")
-        world.kubectl("create", "secret", "generic", "tls", "-n", ns)
-        for conditions, commands in ((["job/load=Deleted", "sts/db=Deleted"], 1), (["configmap/flags=Deleted"], 2), (["secret/tls=Exists"], 2)):
-            wait = ["gate", "wait", *(f"--for={one}" for one in conditions), "--timeout=20s"]
-            said = kondctl(world, ns, *wait, expect=5, kubeconfig=file).stderr
-            cures = [line.partition("to allow this: ")[2] for line in said.splitlines() if "to allow this: " in line]
-            assert len(cures) == commands and (commands == 2 or "--clusterrole=konductor-wait" in cures[0]), said
-            for cure in cures:
-                world.kubectl(*shlex.split(cure)[1:])
-            wait_for(f"{cures} allow it", lambda wait=wait: world.kondctl(*wait, "-n", ns, kubeconfig=file).returncode == 0)
-        kondctl(world, ns, "gate", "wait", "--for=secret/other=Exists", expect=5, kubeconfig=file)
+def test_a_refusal_prints_the_commands_that_end_it(world: World, ns: str) -> None:
+    name = f"waiter-{ns}"
+    file = user(world, name)
+    world.kubectl("create", "rolebinding", "user", "-n", ns, "--clusterrole=konductor-user", f"--user={name}")
+    world.kubectl("create", "secret", "generic", "tls", "-n", ns)
+    for conditions, commands in ((["job/load=Deleted", "sts/db=Deleted"], 1), (["configmap/flags=Deleted"], 2), (["secret/tls=Exists"], 2)):
+        wait = ["gate", "wait", *(f"--for={one}" for one in conditions), "--timeout=20s"]
+        said = kondctl(world, ns, *wait, expect=5, kubeconfig=file).stderr
+        cures = [line.partition("to allow this: ")[2] for line in said.splitlines() if "to allow this: " in line]
+        assert len(cures) == commands and (commands == 2 or "--clusterrole=konductor-wait" in cures[0]), said
+        for cure in cures:
+            world.kubectl(*shlex.split(cure)[1:])
+        wait_for(f"{cures} allow it", lambda wait=wait: world.kondctl(*wait, "-n", ns, kubeconfig=file).returncode == 0)
+    kondctl(world, ns, "gate", "wait", "--for=secret/other=Exists", expect=5, kubeconfig=file)
 
 
 def test_it_polls_with_a_role_that_may_not_watch(world: World) -> None:
@@ -51,56 +50,52 @@ def test_it_polls_with_a_role_that_may_not_watch(world: World) -> None:
                 assert "polls" not in process.stderr.read() and end_of(process)[0] == 0
 
 
-def test_only_kondctl_sees_a_secret_and_only_its_metadata(world: World) -> None:
-    with world.operator(), world.namespace() as ns:
-        world.kubectl("create", "secret", "generic", "tls", "--from-literal=key=value", "-n", ns)
-        kondctl(world, ns, "gate", "wait", "--for=secret/tls", "--for=secret/tls:{.metadata.creationTimestamp}")
-        assert "only the metadata" in kondctl(world, ns, "gate", "wait", "--for=secret/tls:{.data.key}", expect=5).stderr
-        kondctl(world, ns, "gate", "create", "g", "--for=secret/tls=Exists")
-        assert "never reads Secrets" in verdict_of(world, ns, "g", "Forbidden")
+def test_only_kondctl_sees_a_secret_and_only_its_metadata(world: World, operator: Operator, ns: str) -> None:
+    world.kubectl("create", "secret", "generic", "tls", "--from-literal=key=value", "-n", ns)
+    kondctl(world, ns, "gate", "wait", "--for=secret/tls", "--for=secret/tls:{.metadata.creationTimestamp}")
+    assert "only the metadata" in kondctl(world, ns, "gate", "wait", "--for=secret/tls:{.data.key}", expect=5).stderr
+    kondctl(world, ns, "gate", "create", "g", "--for=secret/tls=Exists")
+    assert "never reads Secrets" in verdict_of(world, ns, "g", "Forbidden")
 
 
-def test_a_stored_gate_sees_a_type_without_a_namespace_only_if_it_is_named(world: World) -> None:
-    with world.namespace() as ns:
-        kondctl(world, ns, "gate", "create", "g", f"--for=namespace/{ns}=Active")
-        with world.operator("--observe-cluster-types=nodes"):
-            assert "--observe-cluster-types=namespaces" in verdict_of(world, ns, "g", "Forbidden")
-        with world.operator("--observe-cluster-types=nodes,namespaces"):
+def test_a_stored_gate_sees_a_type_without_a_namespace_only_if_it_is_named(world: World, ns: str) -> None:
+    kondctl(world, ns, "gate", "create", "g", f"--for=namespace/{ns}=Active")
+    with world.operator("--observe-cluster-types=nodes"):
+        assert "--observe-cluster-types=namespaces" in verdict_of(world, ns, "g", "Forbidden")
+    with world.operator("--observe-cluster-types=nodes,namespaces"):
+        kondctl(world, ns, "gate", "wait", "g", "--timeout=30s")
+
+
+def test_the_role_for_waiting_lets_the_operator_read_workloads(world: World, ns: str) -> None:
+    name = f"operator-{ns}"
+    try:
+        for role in ("konductor-operator", "konductor-wait"):
+            world.kubectl("create", "clusterrolebinding", f"{name}-{role}", f"--clusterrole={role}", f"--user={name}")
+        until_access(world, ns, name, "list", "deployments.apps")
+        types = ("cronjob", "deployment", "statefulset", "daemonset", "replicaset", "pod", "service", "endpointslice", "pvc")
+        kondctl(world, ns, "gate", "create", "g", *(f"--for={one}/none=Deleted" for one in types))
+        with world.operator(kubeconfig=user(world, name)):
             kondctl(world, ns, "gate", "wait", "g", "--timeout=30s")
+    finally:
+        world.kubectl("delete", "clusterrolebinding", f"{name}-konductor-operator", f"{name}-konductor-wait", check=False)
 
 
-def test_the_role_for_waiting_lets_the_operator_read_workloads(world: World) -> None:
-    with world.namespace() as ns:
-        name = f"operator-{ns}"
-        try:
-            for role in ("konductor-operator", "konductor-wait"):
-                world.kubectl("create", "clusterrolebinding", f"{name}-{role}", f"--clusterrole={role}", f"--user={name}")
-            until_access(world, ns, name, "list", "deployments.apps")
-            types = ("cronjob", "deployment", "statefulset", "daemonset", "replicaset", "pod", "service", "endpointslice", "pvc")
-            kondctl(world, ns, "gate", "create", "g", *(f"--for={one}/none=Deleted" for one in types))
-            with world.operator(kubeconfig=user(world, name)):
-                kondctl(world, ns, "gate", "wait", "g", "--timeout=30s")
-        finally:
-            world.kubectl("delete", "clusterrolebinding", f"{name}-konductor-operator", f"{name}-konductor-wait", check=False)
-
-
-def test_nobody_goes_on_by_the_verdict_of_a_former_spec(world: World) -> None:
-    with world.namespace() as ns:
-        with world.operator():
-            kondctl(world, ns, "gate", "create", "open", "--for=job/none=Deleted")
-            kondctl(world, ns, "gate", "create", "first", "--for=cm/flag=Exists", "--timeout=1s")
-            kondctl(world, ns, "gate", "create", "second", "--for=gate/first")
-            kondctl(world, ns, "gate", "wait", "open")
-            kondctl(world, ns, "gate", "wait", "second", expect=7)
-        kondctl(world, ns, "gate", "set", "open", "--for=cm/flag=Exists")
-        for name in ("second", "first"):
-            kondctl(world, ns, "gate", "set", name, "--timeout=1h")
-        waiters = [world.start_kondctl("gate", "wait", *what, "-n", ns, "--timeout=2m") for what in (["open"], ["second"], ["--for=gate/first"])]
-        for process in waiters:
-            until_said(process, "waiting", "last change")
-        with world.operator():
-            config_map(world, ns, "flag")
-            assert [end_of(process)[0] for process in waiters] == [0, 0, 0]
+def test_nobody_goes_on_by_the_verdict_of_a_former_spec(world: World, ns: str) -> None:
+    with world.operator():
+        kondctl(world, ns, "gate", "create", "open", "--for=job/none=Deleted")
+        kondctl(world, ns, "gate", "create", "first", "--for=cm/flag=Exists", "--timeout=1s")
+        kondctl(world, ns, "gate", "create", "second", "--for=gate/first")
+        kondctl(world, ns, "gate", "wait", "open")
+        kondctl(world, ns, "gate", "wait", "second", expect=7)
+    kondctl(world, ns, "gate", "set", "open", "--for=cm/flag=Exists")
+    for name in ("second", "first"):
+        kondctl(world, ns, "gate", "set", name, "--timeout=1h")
+    waiters = [world.start_kondctl("gate", "wait", *what, "-n", ns, "--timeout=2m") for what in (["open"], ["second"], ["--for=gate/first"])]
+    for process in waiters:
+        until_said(process, "waiting", "last change")
+    with world.operator():
+        config_map(world, ns, "flag")
+        assert [end_of(process)[0] for process in waiters] == [0, 0, 0]
 
 
 def test_bad_input_gets_a_sentence_that_names_the_cause(world: World) -> None:

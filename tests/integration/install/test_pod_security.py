@@ -66,6 +66,5 @@ def test_an_operator_that_is_not_ready_blocks_no_drain(world: World) -> None:
             world.api.request("DELETE", f"{budgets}/{budget['metadata']['name']}")
 
 
-def test_the_api_server_accepts_all_examples_and_samples(world: World) -> None:
-    with world.namespace() as ns:
-        world.kubectl("apply", "-n", ns, "--dry-run=server", "--validate=strict", "-f", str(EXAMPLES), "-f", str(SAMPLES))
+def test_the_api_server_accepts_all_examples_and_samples(world: World, ns: str) -> None:
+    world.kubectl("apply", "-n", ns, "--dry-run=server", "--validate=strict", "-f", str(EXAMPLES), "-f", str(SAMPLES))

@@ -17,7 +17,7 @@ from harness.jobs import (
 )
 from harness.kinds import barrier, permit, phase, semaphore
 from harness.pods import pod_exists
-from harness.world import World, wait_for
+from harness.world import Operator, World, wait_for
 
 pytestmark = pytest.mark.main
 
@@ -98,8 +98,8 @@ def test_a_running_job_keeps_its_permit_while_nobody_takes_care_of_it(world: Wor
             wait_for("the permit is free", jobs.free)
 
 
-def test_a_permit_is_given_back_after_its_label_and_annotation_were_restored(world: World) -> None:
-    with world.operator(), world.namespace() as ns, world.operator("jobs", log_name="jobs.log") as program:
+def test_a_permit_is_given_back_after_its_label_and_annotation_were_restored(world: World, operator: Operator, ns: str) -> None:
+    with world.operator("jobs", log_name="jobs.log") as program:
         pod_exists(world, ns)
         world.api.create(ns, "semaphores", semaphore("q", 1))
         jobs = Jobs(world, ns)
@@ -177,8 +177,8 @@ EXPLAINED = {
 }
 
 
-def test_events_on_the_job_say_what_is_wrong(world: World) -> None:
-    with world.operator(), world.operator("jobs", log_name="jobs.log"), world.namespace() as ns:
+def test_events_on_the_job_say_what_is_wrong(world: World, operator: Operator) -> None:
+    with world.operator("jobs", log_name="jobs.log"), world.namespace() as ns:
         jobs = Jobs(world, ns)
         for name, limit in (("q", 1), ("paused", 0)):
             world.api.create(ns, "semaphores", semaphore(name, limit))
@@ -192,8 +192,8 @@ def test_events_on_the_job_say_what_is_wrong(world: World) -> None:
             wait_for(f"{name} is started", lambda name=name: not world.api.get(ns, "jobs", name)["spec"]["suspend"])
 
 
-def test_jobs_start_together_at_a_barrier_and_after_a_gate(world: World) -> None:
-    with world.operator(), world.operator("jobs", log_name="jobs.log"), world.namespace() as ns:
+def test_jobs_start_together_at_a_barrier_and_after_a_gate(world: World, operator: Operator) -> None:
+    with world.operator("jobs", log_name="jobs.log"), world.namespace() as ns:
         pod_exists(world, ns)
         jobs = Jobs(world, ns)
         world.api.create(ns, "barriers", barrier("all", 3))
@@ -230,23 +230,22 @@ def test_jobs_of_two_namespaces_share_a_limit(world: World) -> None:
 KEPT = {"ci": 403, "wide": 403, "pod-a": 403, "trusted": 201, "developer": 201, "administrator": 201}
 
 
-def test_only_controllers_make_change_and_delete_kept_claims(world: World) -> None:
-    with world.namespace() as ns:
-        cast = Cast(world, ns)
-        path = world.api.path(ns, "permits")
-        for who, wanted in KEPT.items():
-            kept = permit(f"made-by-{who}", "q", lifetime="UntilReleased")
-            assert cast.apis[who].request("POST", path, kept, expect_ok=False)[0] == wanted, who
-            world.api.create(ns, "permits", permit(f"for-{who}", "q", lifetime="UntilReleased"))
-            renewed = {"spec": {"renewTime": "2030-01-01T00:00:00.000000Z"}}
-            later = 200 if wanted == 201 else 403
-            assert cast.apis[who].patch(ns, "permits", f"for-{who}", renewed, expect_ok=False)[0] == later, who
-            assert cast.apis[who].delete(ns, "permits", f"for-{who}", expect_ok=False)[0] == later, who
-        world.api.create(ns, "permits", permit("plain", "q"))
-        longer = {"spec": {"lifetime": "UntilReleased"}}
-        assert cast.apis["ci"].patch(ns, "permits", "plain", longer, expect_ok=False)[0] == 403
-        with world.namespace() as other:
-            world.api.create(other, "permits", permit("left", "q", lifetime="UntilReleased"))
-            world.api.delete("", "namespaces", other)
-            gone = lambda: world.api.request("GET", f"/api/v1/namespaces/{other}", expect_ok=False)[0] == 404
-            wait_for("Kubernetes can delete the namespace", gone, 90)
+def test_only_controllers_make_change_and_delete_kept_claims(world: World, ns: str) -> None:
+    cast = Cast(world, ns)
+    path = world.api.path(ns, "permits")
+    for who, wanted in KEPT.items():
+        kept = permit(f"made-by-{who}", "q", lifetime="UntilReleased")
+        assert cast.apis[who].request("POST", path, kept, expect_ok=False)[0] == wanted, who
+        world.api.create(ns, "permits", permit(f"for-{who}", "q", lifetime="UntilReleased"))
+        renewed = {"spec": {"renewTime": "2030-01-01T00:00:00.000000Z"}}
+        later = 200 if wanted == 201 else 403
+        assert cast.apis[who].patch(ns, "permits", f"for-{who}", renewed, expect_ok=False)[0] == later, who
+        assert cast.apis[who].delete(ns, "permits", f"for-{who}", expect_ok=False)[0] == later, who
+    world.api.create(ns, "permits", permit("plain", "q"))
+    longer = {"spec": {"lifetime": "UntilReleased"}}
+    assert cast.apis["ci"].patch(ns, "permits", "plain", longer, expect_ok=False)[0] == 403
+    with world.namespace() as other:
+        world.api.create(other, "permits", permit("left", "q", lifetime="UntilReleased"))
+        world.api.delete("", "namespaces", other)
+        gone = lambda: world.api.request("GET", f"/api/v1/namespaces/{other}", expect_ok=False)[0] == 404
+        wait_for("Kubernetes can delete the namespace", gone, 90)

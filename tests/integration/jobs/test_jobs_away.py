@@ -24,8 +24,8 @@ def test_a_job_asks_with_the_exact_time_so_that_jobs_of_one_second_keep_their_or
 
 @pytest.mark.waits
 @pytest.mark.long
-def test_waiting_jobs_keep_their_order_while_konductor_jobs_is_away_for_a_minute(world):
-    with world.operator(), world.namespace() as ns, world.operator("jobs", log_name="jobs.log") as program:
+def test_waiting_jobs_keep_their_order_while_konductor_jobs_is_away_for_a_minute(world, operator, ns):
+    with world.operator("jobs", log_name="jobs.log") as program:
         pod_exists(world, ns)
         world.api.create(ns, "semaphores", semaphore("q", 1, ttl="5s"))
         jobs = Jobs(world, ns)

@@ -132,8 +132,8 @@ def warnings(world: World, ns: str, body: Object) -> str:
     return world.kubectl("-n", ns, "apply", "--dry-run=server", "-f", "-", input=json.dumps(body)).stderr
 
 
-def test_kubectl_warns_of_a_job_that_would_not_wait_as_meant(world: World) -> None:
-    with world.namespace() as ns, contextlib.ExitStack() as installed:
+def test_kubectl_warns_of_a_job_that_would_not_wait_as_meant(world: World, ns: str) -> None:
+    with contextlib.ExitStack() as installed:
         wait_for("it warns", lambda: "konductor jobs is not installed" in warnings(world, ns, job("a", suspend=False)))
         assert warnings(world, ns, job("a", {})) == ""
         installed.enter_context(policies(world))

@@ -73,47 +73,45 @@ def test_a_pod_without_a_usable_service_account_is_told_what_is_missing(world):
 
 @pytest.mark.root
 @needs_unshare
-def test_in_a_pod_a_container_that_is_told_to_end_before_its_turn_keeps_its_place(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        kondctl(world, ns, "semaphore", "acquire", "q", "--holder", "first")
-        pod_exists(world, ns)
-        uid = world.api.create(ns, "pods", pod("worker"))["metadata"]["uid"]
-        binding(world, ns)
-        until_access(world, ns, f"system:serviceaccount:{ns}:default", "create", "permits.sync.konductor.io")
-        token = world.kubectl("create", "token", "default", "-n", ns, "--bound-object-kind=Pod", "--bound-object-name=worker").stdout
-        folder = PodFolder(world, token=token, ca_crt=ca_of(world), namespace=ns)
-        own = lambda: [c for c in permits(world, ns) if c["spec"].get("pod") == {"name": "worker", "uid": uid}]
-        uids = set()
-        for line in (("acquire", "q", "--wait"), ("run", "q", "--wait", "--", "true"), ("hold", "q", "--wait")):
-            process = folder.start("semaphore", *line)
-            until_said(process, "waiting for")
-            process.send_signal(signal.SIGTERM)
-            code, out, err = end_of(process)
-            assert code == 143 and out == "" and "stays until its Pod ends" in err, f"{line}: {code}: {out}{err}"
-            claim, = own()
-            assert phase(claim) == "Pending" and claim["metadata"]["ownerReferences"][0]["uid"] == uid
-            uids.add(claim["metadata"]["uid"])
-        assert len(uids) == 1, "each life of it found the same claim"
-        kondctl(world, ns, "semaphore", "release", "q", "--holder", "first")
-        done = json.loads(folder.kondctl("semaphore", "acquire", "q", "--wait", "-o", "json").stdout)
-        assert done["uid"] in uids and done["adopted"] and done["holder"] == "worker", done
-        process = folder.start("semaphore", "acquire", "q", "--wait", "--as", "b")
+def test_in_a_pod_a_container_that_is_told_to_end_before_its_turn_keeps_its_place(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    kondctl(world, ns, "semaphore", "acquire", "q", "--holder", "first")
+    pod_exists(world, ns)
+    uid = world.api.create(ns, "pods", pod("worker"))["metadata"]["uid"]
+    binding(world, ns)
+    until_access(world, ns, f"system:serviceaccount:{ns}:default", "create", "permits.sync.konductor.io")
+    token = world.kubectl("create", "token", "default", "-n", ns, "--bound-object-kind=Pod", "--bound-object-name=worker").stdout
+    folder = PodFolder(world, token=token, ca_crt=ca_of(world), namespace=ns)
+    own = lambda: [c for c in permits(world, ns) if c["spec"].get("pod") == {"name": "worker", "uid": uid}]
+    uids = set()
+    for line in (("acquire", "q", "--wait"), ("run", "q", "--wait", "--", "true"), ("hold", "q", "--wait")):
+        process = folder.start("semaphore", *line)
         until_said(process, "waiting for")
-        process.send_signal(signal.SIGINT)
-        assert end_of(process)[0] == 130 and len(own()) == 1, "an interrupt withdraws, in a Pod too"
+        process.send_signal(signal.SIGTERM)
+        code, out, err = end_of(process)
+        assert code == 143 and out == "" and "stays until its Pod ends" in err, f"{line}: {code}: {out}{err}"
+        claim, = own()
+        assert phase(claim) == "Pending" and claim["metadata"]["ownerReferences"][0]["uid"] == uid
+        uids.add(claim["metadata"]["uid"])
+    assert len(uids) == 1, "each life of it found the same claim"
+    kondctl(world, ns, "semaphore", "release", "q", "--holder", "first")
+    done = json.loads(folder.kondctl("semaphore", "acquire", "q", "--wait", "-o", "json").stdout)
+    assert done["uid"] in uids and done["adopted"] and done["holder"] == "worker", done
+    process = folder.start("semaphore", "acquire", "q", "--wait", "--as", "b")
+    until_said(process, "waiting for")
+    process.send_signal(signal.SIGINT)
+    assert end_of(process)[0] == 130 and len(own()) == 1, "an interrupt withdraws, in a Pod too"
 
 
-def test_outside_of_pods_hold_withdraws_when_it_is_told_to_end_before_its_turn(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        kondctl(world, ns, "semaphore", "acquire", "q")
-        for number, code in ((signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 143)):
-            with Command(world, ns, "q", "--wait", verb="hold", words=None) as hold:
-                hold.says("waiting for")
-                hold.signal(number)
-                assert "the claim is withdrawn" in hold.end(code)
-            assert len(permits(world, ns)) == 1
+def test_outside_of_pods_hold_withdraws_when_it_is_told_to_end_before_its_turn(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    kondctl(world, ns, "semaphore", "acquire", "q")
+    for number, code in ((signal.SIGTERM, 143), (signal.SIGINT, 130), (signal.SIGHUP, 143)):
+        with Command(world, ns, "q", "--wait", verb="hold", words=None) as hold:
+            hold.says("waiting for")
+            hold.signal(number)
+            assert "the claim is withdrawn" in hold.end(code)
+        assert len(permits(world, ns)) == 1
 
 
 # ---- rights
@@ -146,29 +144,28 @@ def granted_run(world, ns, config, *flags):
     return Command(world, ns, "q", *flags, script=LOGGING, kubeconfig=config)
 
 
-def test_a_service_account_without_rights_hears_which_it_needs(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        config = account(world, ns, "poor")
-        for verb, right, *words in (("run", "get on semaphores", "--", "true"), ("run", "get on semaphores", "--wait", "--", "true"),
-                                    ("hold", "get on semaphores"), ("acquire", "get on semaphores", "--wait"), ("renew", "get on permits", "--holder", "me")):
-            said = refused(world, ns, config, verb, *words)
-            assert f"system:serviceaccount:{ns}:poor" in said, said
-            assert f"Role that allows {right} of API group sync.konductor.io in namespace {ns}" in said, said
-        assert permits(world, ns) == []
-        world.kubectl("apply", "-f", "-", input=said[said.index("---\n"):])
+def test_a_service_account_without_rights_hears_which_it_needs(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    config = account(world, ns, "poor")
+    for verb, right, *words in (("run", "get on semaphores", "--", "true"), ("run", "get on semaphores", "--wait", "--", "true"),
+                                ("hold", "get on semaphores"), ("acquire", "get on semaphores", "--wait"), ("renew", "get on permits", "--holder", "me")):
+        said = refused(world, ns, config, verb, *words)
+        assert f"system:serviceaccount:{ns}:poor" in said, said
+        assert f"Role that allows {right} of API group sync.konductor.io in namespace {ns}" in said, said
+    assert permits(world, ns) == []
+    world.kubectl("apply", "-f", "-", input=said[said.index("---\n"):])
 
-        def works():
-            done = world.kondctl("semaphore", "run", "q", "-n", ns, "--wait", "--", "true", kubeconfig=config)
-            assert done.returncode in (0, 5), done.stderr
-            return done.returncode == 0
-        wait_for("what it printed is all that it needs", works)
-        for verb, *words in (("acquire", "--holder", "me"), ("renew", "--holder", "me"), ("release", "--holder", "me"), ("list",)):
-            target = [] if verb == "list" else ["q"]
-            done = world.kondctl("semaphore", verb, *target, "-n", ns, *words, kubeconfig=config)
-            assert done.returncode == 0, done.stderr
-        done = world.kondctl("semaphore", "run", "q", "-q", "-n", f"{ns}-other", "--", "true", kubeconfig=config)
-        assert done.returncode == 5 and "---" not in done.stderr, done.stderr
+    def works():
+        done = world.kondctl("semaphore", "run", "q", "-n", ns, "--wait", "--", "true", kubeconfig=config)
+        assert done.returncode in (0, 5), done.stderr
+        return done.returncode == 0
+    wait_for("what it printed is all that it needs", works)
+    for verb, *words in (("acquire", "--holder", "me"), ("renew", "--holder", "me"), ("release", "--holder", "me"), ("list",)):
+        target = [] if verb == "list" else ["q"]
+        done = world.kondctl("semaphore", verb, *target, "-n", ns, *words, kubeconfig=config)
+        assert done.returncode == 0, done.stderr
+    done = world.kondctl("semaphore", "run", "q", "-q", "-n", f"{ns}-other", "--", "true", kubeconfig=config)
+    assert done.returncode == 5 and "---" not in done.stderr, done.stderr
 
 
 def refused(world, ns, config, verb, *words):
@@ -177,41 +174,39 @@ def refused(world, ns, config, verb, *words):
     return done.stderr
 
 
-def test_rights_that_are_taken_away_for_a_while_are_not_noticed_by_the_command(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        config = account(world, ns, "worker")
+def test_rights_that_are_taken_away_for_a_while_are_not_noticed_by_the_command(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    config = account(world, ns, "worker")
+    binding(world, ns, account="worker")
+    with granted_run(world, ns, config, "--ttl", "20s", "--stop-grace", "5s") as command:
+        command.wait_for("times")
+        unbind(world, ns)
+        command.says("could not be renewed; trying again")
+        before = permits(world, ns)[0]["spec"].get("renewTime")
         binding(world, ns, account="worker")
-        with granted_run(world, ns, config, "--ttl", "20s", "--stop-grace", "5s") as command:
-            command.wait_for("times")
-            unbind(world, ns)
-            command.says("could not be renewed; trying again")
-            before = permits(world, ns)[0]["spec"].get("renewTime")
-            binding(world, ns, account="worker")
-            command.says("renewed again")
-            assert permits(world, ns)[0]["spec"]["renewTime"] != before and command.process.poll() is None
-            unbind(world, ns)
-            said = command.end(125, 40)
-            assert "forbidden" in said and "allows patch on permits" in said and "stopping the command" in said, said
-            assert "could not be released" in said and "allows delete on permits" in said, "no right to do that either: " + said
-            assert "name: konductor-semaphores-user\n" in said, "what to apply: " + said
-            assert [phase(c) for c in permits(world, ns)] == ["Granted"], "stopped before the operator gives its place away"
-            wait_for("it ends by its time", lambda: [phase(c) for c in permits(world, ns)] == ["Expired"])
+        command.says("renewed again")
+        assert permits(world, ns)[0]["spec"]["renewTime"] != before and command.process.poll() is None
+        unbind(world, ns)
+        said = command.end(125, 40)
+        assert "forbidden" in said and "allows patch on permits" in said and "stopping the command" in said, said
+        assert "could not be released" in said and "allows delete on permits" in said, "no right to do that either: " + said
+        assert "name: konductor-semaphores-user\n" in said, "what to apply: " + said
+        assert [phase(c) for c in permits(world, ns)] == ["Granted"], "stopped before the operator gives its place away"
+        wait_for("it ends by its time", lambda: [phase(c) for c in permits(world, ns)] == ["Expired"])
 
 
-def test_a_token_that_ends_stops_the_command_in_time(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        config = account(world, ns, "worker")
-        binding(world, ns, account="worker")
-        with granted_run(world, ns, config, "--ttl", "9s") as command:
-            command.wait_for("times")
-            world.api.delete(ns, "serviceaccounts", "worker")
-            said = command.end(125, 60)  # the server remembers a good token for ten seconds
-            assert "nauthorized" in said and "stopping the command" in said, said
-            assert [phase(c) for c in permits(world, ns)] == ["Granted"], "stopped before the operator gives its place away"
-            wait_for("it ends by its time", lambda: [phase(c) for c in permits(world, ns)] == ["Expired"])
-        assert "nauthorized" in refused(world, ns, config, "run", "--", "true")
+def test_a_token_that_ends_stops_the_command_in_time(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    config = account(world, ns, "worker")
+    binding(world, ns, account="worker")
+    with granted_run(world, ns, config, "--ttl", "9s") as command:
+        command.wait_for("times")
+        world.api.delete(ns, "serviceaccounts", "worker")
+        said = command.end(125, 60)  # the server remembers a good token for ten seconds
+        assert "nauthorized" in said and "stopping the command" in said, said
+        assert [phase(c) for c in permits(world, ns)] == ["Granted"], "stopped before the operator gives its place away"
+        wait_for("it ends by its time", lambda: [phase(c) for c in permits(world, ns)] == ["Expired"])
+    assert "nauthorized" in refused(world, ns, config, "run", "--", "true")
 
 
 # ---- clocks
@@ -269,18 +264,17 @@ def shell(world, line, **env):
     return world.run("bash", "-o", "pipefail", "-c", line, check=False, env={"K": words, **env})
 
 
-def test_closed_inputs_and_outputs_do_no_harm(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        for closed in ("<&-", ">&-", "2>&-", "<&- >&- 2>&-"):
-            for line in ("run q -- true", "list", "status q", "acquire q --holder me", "release q --holder me"):
-                verb, _, rest = line.partition(" ")
-                flags, dashes, command = rest.partition("-- ")
-                done = shell(world, f"$K semaphore {verb} {flags} -n {ns} {dashes}{command} {closed}")
-                assert done.returncode == 0, f"{line} {closed}: {done}"
-            assert permits(world, ns) == [], closed
-        done = shell(world, f"$K semaphore run q -n {ns} -- sh -c 'exit 9' <&- >&- 2>&-")
-        assert done.returncode == 9 and permits(world, ns) == [], done
+def test_closed_inputs_and_outputs_do_no_harm(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    for closed in ("<&-", ">&-", "2>&-", "<&- >&- 2>&-"):
+        for line in ("run q -- true", "list", "status q", "acquire q --holder me", "release q --holder me"):
+            verb, _, rest = line.partition(" ")
+            flags, dashes, command = rest.partition("-- ")
+            done = shell(world, f"$K semaphore {verb} {flags} -n {ns} {dashes}{command} {closed}")
+            assert done.returncode == 0, f"{line} {closed}: {done}"
+        assert permits(world, ns) == [], closed
+    done = shell(world, f"$K semaphore run q -n {ns} -- sh -c 'exit 9' <&- >&- 2>&-")
+    assert done.returncode == 9 and permits(world, ns) == [], done
 
 
 def into_a_broken_pipe(world, *words, ignored):
@@ -292,32 +286,30 @@ def into_a_broken_pipe(world, *words, ignored):
                               restore_signals=not ignored)
 
 
-def test_a_grant_that_cannot_be_told_is_given_back(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        for ignored in (False, True):
-            done = into_a_broken_pipe(world, "semaphore", "acquire", "q", "-n", ns, ignored=ignored)
-            assert done.returncode == 1 and "standard output" in done.stderr and "is released" in done.stderr, done
-            assert permits(world, ns) == [], "nobody knows of it"
-            done = into_a_broken_pipe(world, "semaphore", "run", "q", "-n", ns, "--", "sh", "-c", "exit 6", ignored=ignored)
-            assert done.returncode == 6 and permits(world, ns) == [], done
-            done = into_a_broken_pipe(world, "semaphore", "list", "-n", ns, ignored=ignored)
-            said = "could not be written" in done.stderr
-            assert (done.returncode, said) == ((1, True) if ignored else (-signal.SIGPIPE, False)), f"as any other program: {done}"
-        done = shell(world, f"$K semaphore acquire q -n {ns} > /dev/full")
-        assert done.returncode == 1 and "is released" in done.stderr and permits(world, ns) == [], done
-        kondctl(world, ns, "semaphore", "acquire", "q", "--holder", "me")
-        done = shell(world, f"$K semaphore acquire q -n {ns} --holder me > /dev/full")
-        assert done.returncode == 1 and "existed before and stays" in done.stderr and len(permits(world, ns)) == 1, done
+def test_a_grant_that_cannot_be_told_is_given_back(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    for ignored in (False, True):
+        done = into_a_broken_pipe(world, "semaphore", "acquire", "q", "-n", ns, ignored=ignored)
+        assert done.returncode == 1 and "standard output" in done.stderr and "is released" in done.stderr, done
+        assert permits(world, ns) == [], "nobody knows of it"
+        done = into_a_broken_pipe(world, "semaphore", "run", "q", "-n", ns, "--", "sh", "-c", "exit 6", ignored=ignored)
+        assert done.returncode == 6 and permits(world, ns) == [], done
+        done = into_a_broken_pipe(world, "semaphore", "list", "-n", ns, ignored=ignored)
+        said = "could not be written" in done.stderr
+        assert (done.returncode, said) == ((1, True) if ignored else (-signal.SIGPIPE, False)), f"as any other program: {done}"
+    done = shell(world, f"$K semaphore acquire q -n {ns} > /dev/full")
+    assert done.returncode == 1 and "is released" in done.stderr and permits(world, ns) == [], done
+    kondctl(world, ns, "semaphore", "acquire", "q", "--holder", "me")
+    done = shell(world, f"$K semaphore acquire q -n {ns} --holder me > /dev/full")
+    assert done.returncode == 1 and "existed before and stays" in done.stderr and len(permits(world, ns)) == 1, done
 
 
-def test_a_command_that_writes_into_a_broken_pipe_ends_as_it_would_alone(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        done = shell(world, f"$K semaphore run q -n {ns} -- sh -c 'yes; exit 3' | head -1")
-        assert done.stdout == "y\n" and done.returncode == 3, f"yes is ended by SIGPIPE, as it was not ignored: {done}"
-        done = shell(world, f"$K semaphore run q -n {ns} -- yes | head -1")
-        assert done.returncode == 141 and permits(world, ns) == [], done
+def test_a_command_that_writes_into_a_broken_pipe_ends_as_it_would_alone(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    done = shell(world, f"$K semaphore run q -n {ns} -- sh -c 'yes; exit 3' | head -1")
+    assert done.stdout == "y\n" and done.returncode == 3, f"yes is ended by SIGPIPE, as it was not ignored: {done}"
+    done = shell(world, f"$K semaphore run q -n {ns} -- yes | head -1")
+    assert done.returncode == 141 and permits(world, ns) == [], done
 
 
 # ---- arguments
@@ -372,8 +364,8 @@ def test_arguments_as_long_as_can_be_reach_the_command(world):
 
 
 @pytest.mark.waits
-def test_a_ttl_that_is_shorter_than_the_way_starts_no_command(world):
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy:
+def test_a_ttl_that_is_shorter_than_the_way_starts_no_command(world, operator, ns):
+    with proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         config = Kubeconfig(world).to(proxy.url)
         proxy.delay = 0.6  # 1.2 s there and back
@@ -410,18 +402,17 @@ def test_a_timeout_of_run_is_never_early_and_not_late(world):
 # ---- one user
 
 
-def test_two_shells_of_one_user_have_two_permits(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 3))
-        with Command(world, ns, "q", script=UNTIL_TOLD) as first, Command(world, ns, "q", script=UNTIL_TOLD) as second:
-            first.wait_for("pid")
-            second.wait_for("pid")
-            kondctl(world, ns, "semaphore", "acquire", "q")
-            claims = permits(world, ns)
-            assert len(claims) == 3 and len({c["spec"]["holder"] for c in claims}) == 1, "one user"
-            assert len({c["status"]["token"] for c in claims}) == 3 and {phase(c) for c in claims} == {"Granted"}
-            assert world.kondctl("semaphore", "run", "q", "-n", ns, "--", "true").returncode == 3
-            for command in (first, second):
-                command.touch("go")
-                command.end(0)
-        assert [phase(c) for c in permits(world, ns) if phase(c) != "Denied"] == ["Granted"], "the acquired one stays"
+def test_two_shells_of_one_user_have_two_permits(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 3))
+    with Command(world, ns, "q", script=UNTIL_TOLD) as first, Command(world, ns, "q", script=UNTIL_TOLD) as second:
+        first.wait_for("pid")
+        second.wait_for("pid")
+        kondctl(world, ns, "semaphore", "acquire", "q")
+        claims = permits(world, ns)
+        assert len(claims) == 3 and len({c["spec"]["holder"] for c in claims}) == 1, "one user"
+        assert len({c["status"]["token"] for c in claims}) == 3 and {phase(c) for c in claims} == {"Granted"}
+        assert world.kondctl("semaphore", "run", "q", "-n", ns, "--", "true").returncode == 3
+        for command in (first, second):
+            command.touch("go")
+            command.end(0)
+    assert [phase(c) for c in permits(world, ns) if phase(c) != "Denied"] == ["Granted"], "the acquired one stays"

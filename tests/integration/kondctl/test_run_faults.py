@@ -52,24 +52,23 @@ def replaced_guard(command, guard):
     return new
 
 
-def test_a_frozen_guard_is_replaced_and_the_new_one_does_the_same(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        for end in (signal.SIGKILL, signal.SIGSTOP):
-            with Command(world, ns, "q", "--wait", *SHORT, script="trap '' TERM; " + LOGGING) as command:
-                command.wait_for("times")
-                pid, guard = int(command.text("pid")), command.guard()
-                for _ in range(3):
-                    guard = replaced_guard(command, guard)
-                renewed = lambda: next(c["spec"].get("renewTime") for c in permits(world, ns) if phase(c) == "Granted")
-                before = renewed()
-                wait_for("it goes on to renew", lambda: renewed() != before)
-                assert not is_gone(pid) and command.process.poll() is None, "the command goes on"
+def test_a_frozen_guard_is_replaced_and_the_new_one_does_the_same(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    for end in (signal.SIGKILL, signal.SIGSTOP):
+        with Command(world, ns, "q", "--wait", *SHORT, script="trap '' TERM; " + LOGGING) as command:
+            command.wait_for("times")
+            pid, guard = int(command.text("pid")), command.guard()
+            for _ in range(3):
+                guard = replaced_guard(command, guard)
+            renewed = lambda: next(c["spec"].get("renewTime") for c in permits(world, ns) if phase(c) == "Granted")
+            before = renewed()
+            wait_for("it goes on to renew", lambda: renewed() != before)
+            assert not is_gone(pid) and command.process.poll() is None, "the command goes on"
 
-                def lose():
-                    command.signal(end)
-                    wait_for(f"{end.name} of kondctl: the guard has killed the command", lambda: is_gone(pid))
-                loses_it_in_time(world, ns, command, lose)
+            def lose():
+                command.signal(end)
+                wait_for(f"{end.name} of kondctl: the guard has killed the command", lambda: is_gone(pid))
+            loses_it_in_time(world, ns, command, lose)
 
 
 # ---- nobody reads what it says
@@ -92,8 +91,8 @@ def full_pipe():
         os.close(write)
 
 
-def test_words_that_nobody_reads_hold_nothing_up(world):
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy, full_pipe() as full:
+def test_words_that_nobody_reads_hold_nothing_up(world, operator, ns):
+    with proxy_to(world.api.host.port) as proxy, full_pipe() as full:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         config = Kubeconfig(world).to(proxy.url)
         script = "exec 2> $D/errors; trap 'echo TERM > $D/heard; exit 0' TERM; " + LOGGING  # the shell's own words find room
@@ -112,8 +111,8 @@ def test_words_that_nobody_reads_hold_nothing_up(world):
             assert command.text("heard") == "TERM\n", "it was asked to end, not only killed by the guard"
 
 
-def test_hold_goes_on_where_nobody_reads_its_words(world):
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy, full_pipe() as full:
+def test_hold_goes_on_where_nobody_reads_its_words(world, operator, ns):
+    with proxy_to(world.api.host.port) as proxy, full_pipe() as full:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         ready = world.dir / f"ready-{ns}"
         flags = ("--ttl", "9s", "--ready-file", str(ready))
@@ -145,8 +144,8 @@ def sleeper(command):
     return wait_for("it sleeps", lambda: next((int(p) for p in children.read_text().split() if name_of(p) == "sleep"), None))
 
 
-def test_signals_that_were_blocked_are_heard_and_the_command_gets_the_mask_that_kondctl_got(world):
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy:
+def test_signals_that_were_blocked_are_heard_and_the_command_gets_the_mask_that_kondctl_got(world, operator, ns):
+    with proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))
         for numbers in ((), (signal.SIGTERM, signal.SIGINT), CATCHABLE):
             options = {"preexec_fn": lambda: signal.pthread_sigmask(signal.SIG_SETMASK, numbers)}
@@ -164,38 +163,37 @@ def test_signals_that_were_blocked_are_heard_and_the_command_gets_the_mask_that_
                 loses_it_in_time(world, ns, command, cuts(proxy, command))
 
 
-def test_hold_and_acquire_hear_what_was_blocked_and_not_what_was_ignored(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        blocked = {"words": None, "preexec_fn": lambda: signal.pthread_sigmask(signal.SIG_SETMASK, CATCHABLE)}
-        ignored = {"words": None, "preexec_fn": lambda: [signal.signal(one, signal.SIG_IGN) for one in (signal.SIGHUP, signal.SIGINT)]}
-        ready = world.dir / f"ready-{ns}"
-        held = ("--wait", "--ready-file", str(ready))
-        for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
-            with Command(world, ns, "q", *held, verb="hold", **blocked) as hold:
-                wait_for("it holds", ready.exists)
-                hold.signal(number)
-                hold.end(0)
-        with Command(world, ns, "q", *held, verb="hold", **ignored) as hold:
+def test_hold_and_acquire_hear_what_was_blocked_and_not_what_was_ignored(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    blocked = {"words": None, "preexec_fn": lambda: signal.pthread_sigmask(signal.SIG_SETMASK, CATCHABLE)}
+    ignored = {"words": None, "preexec_fn": lambda: [signal.signal(one, signal.SIG_IGN) for one in (signal.SIGHUP, signal.SIGINT)]}
+    ready = world.dir / f"ready-{ns}"
+    held = ("--wait", "--ready-file", str(ready))
+    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+        with Command(world, ns, "q", *held, verb="hold", **blocked) as hold:
             wait_for("it holds", ready.exists)
-            assert {signal.SIGHUP, signal.SIGINT} <= signals_of(hold.pid, "SigIgn"), "as under nohup, or in the background of a script"
-            for number, code in ((signal.SIGINT, 130), (signal.SIGTERM, 143)):
-                with Command(world, ns, "q", "--wait", verb="acquire", **blocked) as acquire:
-                    acquire.says("waiting for")
-                    acquire.signal(number)
-                    acquire.end(code)
-            with Command(world, ns, "q", "--wait", verb="acquire", **ignored) as acquire:
-                acquire.says("waiting for")
-                assert signal.SIGINT in signals_of(acquire.pid, "SigIgn")
-                acquire.signal(signal.SIGTERM)
-                acquire.end(143)
-            hold.signal(signal.SIGTERM)
+            hold.signal(number)
             hold.end(0)
-        assert permits(world, ns) == []
+    with Command(world, ns, "q", *held, verb="hold", **ignored) as hold:
+        wait_for("it holds", ready.exists)
+        assert {signal.SIGHUP, signal.SIGINT} <= signals_of(hold.pid, "SigIgn"), "as under nohup, or in the background of a script"
+        for number, code in ((signal.SIGINT, 130), (signal.SIGTERM, 143)):
+            with Command(world, ns, "q", "--wait", verb="acquire", **blocked) as acquire:
+                acquire.says("waiting for")
+                acquire.signal(number)
+                acquire.end(code)
+        with Command(world, ns, "q", "--wait", verb="acquire", **ignored) as acquire:
+            acquire.says("waiting for")
+            assert signal.SIGINT in signals_of(acquire.pid, "SigIgn")
+            acquire.signal(signal.SIGTERM)
+            acquire.end(143)
+        hold.signal(signal.SIGTERM)
+        hold.end(0)
+    assert permits(world, ns) == []
 
 
-def test_signals_that_were_ignored_stay_so_and_stop_nothing(world):
-    with world.operator(), world.namespace() as ns, proxy_to(world.api.host.port) as proxy:
+def test_signals_that_were_ignored_stay_so_and_stop_nothing(world, operator, ns):
+    with proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))
 
         def ignore():

@@ -69,104 +69,98 @@ def parent_of(pid):
     return int(pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
 
 
-def test_the_command_has_the_terminal(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        with shell_for(world, ns, "keys") as shell:
-            script = "trap 'echo INT >> $D/heard' INT; read line; echo \"$line\" > $D/line; " + UNTIL_TOLD
-            shell.types(run_line(world, ns, script))
-            wait_for("the permit is held", lambda: world.api.list(ns, "permits"))
-            shell.types("typed for it\n")
-            assert shell.file("line") == "typed for it\n"
-            shell.file("pid")
-            shell.types("\x03")
-            assert shell.file("heard") == "INT\n", "once: kondctl itself is not in the foreground"
-            (shell.folder / "go").touch()
-            shell.types("echo code=$?; echo again=$((40 + 2))\n")
-            shell.shows(r"code=0\r?\n")
-            shell.shows(r"again=42")
-            assert world.api.list(ns, "permits") == []
+def test_the_command_has_the_terminal(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "keys") as shell:
+        script = "trap 'echo INT >> $D/heard' INT; read line; echo \"$line\" > $D/line; " + UNTIL_TOLD
+        shell.types(run_line(world, ns, script))
+        wait_for("the permit is held", lambda: world.api.list(ns, "permits"))
+        shell.types("typed for it\n")
+        assert shell.file("line") == "typed for it\n"
+        shell.file("pid")
+        shell.types("\x03")
+        assert shell.file("heard") == "INT\n", "once: kondctl itself is not in the foreground"
+        (shell.folder / "go").touch()
+        shell.types("echo code=$?; echo again=$((40 + 2))\n")
+        shell.shows(r"code=0\r?\n")
+        shell.shows(r"again=42")
+        assert world.api.list(ns, "permits") == []
 
 
-def test_a_suspended_command_suspends_kondctl_and_both_go_on(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        with shell_for(world, ns, "jobs") as shell:
-            # No loop of commands: a shell that is suspended while it starts one stays between the two, and is not "T".
-            shell.types(run_line(world, ns, "mkfifo $D/go; echo $$ > $D/pid; read line < $D/go"))
-            pid = int(shell.file("pid"))
-            kondctl = parent_of(pid)
-            assert name_of(kondctl) == "kondctl"
-            for turn in ("fg", "bg"):
-                shell.types("\x1a")
-                wait_for("both are suspended", lambda: state_of(pid) == "T" and state_of(kondctl) == "T")
-                shell.types(f"echo {turn}-shell=$((20 + 3))\n")
-                shell.shows(f"{turn}-shell=23")
-                shell.types(f"{turn}\n")
-                wait_for("both go on", lambda: state_of(pid) != "T" and state_of(kondctl) != "T")
-            # A job that ends before the next prompt is forgotten there: on this line the shell knows it.
-            shell.types("echo waits=$((20 + 4)); wait %1; echo code=$?\n")
-            shell.shows("waits=24")
-            (shell.folder / "go").write_text("\n")
-            shell.shows(r"code=0\r?\n")
-            assert world.api.list(ns, "permits") == []
+def test_a_suspended_command_suspends_kondctl_and_both_go_on(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "jobs") as shell:
+        # No loop of commands: a shell that is suspended while it starts one stays between the two, and is not "T".
+        shell.types(run_line(world, ns, "mkfifo $D/go; echo $$ > $D/pid; read line < $D/go"))
+        pid = int(shell.file("pid"))
+        kondctl = parent_of(pid)
+        assert name_of(kondctl) == "kondctl"
+        for turn in ("fg", "bg"):
+            shell.types("\x1a")
+            wait_for("both are suspended", lambda: state_of(pid) == "T" and state_of(kondctl) == "T")
+            shell.types(f"echo {turn}-shell=$((20 + 3))\n")
+            shell.shows(f"{turn}-shell=23")
+            shell.types(f"{turn}\n")
+            wait_for("both go on", lambda: state_of(pid) != "T" and state_of(kondctl) != "T")
+        # A job that ends before the next prompt is forgotten there: on this line the shell knows it.
+        shell.types("echo waits=$((20 + 4)); wait %1; echo code=$?\n")
+        shell.shows("waits=24")
+        (shell.folder / "go").write_text("\n")
+        shell.shows(r"code=0\r?\n")
+        assert world.api.list(ns, "permits") == []
 
 
-def test_where_nobody_could_continue_it_the_command_is_not_suspended(world):
+def test_where_nobody_could_continue_it_the_command_is_not_suspended(world, operator, ns):
     """As the only program of a terminal, which is how `kubectl exec -it` starts it."""
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        script = "echo $$ > $D/pid; read line; echo \"$line\" > $D/line; read line; echo \"$line\" > $D/more"
-        with shell_for(world, ns, "alone", words=run_words(world, ns, script)) as shell:
-            shell.file("pid")
-            shell.types("\x1afirst\n")
-            assert shell.file("line") == "first\n"
-            shell.types("\x1asecond\n")
-            assert shell.file("more") == "second\n", "it still has the terminal"
-            assert shell.process.wait(20) == 0
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    script = "echo $$ > $D/pid; read line; echo \"$line\" > $D/line; read line; echo \"$line\" > $D/more"
+    with shell_for(world, ns, "alone", words=run_words(world, ns, script)) as shell:
+        shell.file("pid")
+        shell.types("\x1afirst\n")
+        assert shell.file("line") == "first\n"
+        shell.types("\x1asecond\n")
+        assert shell.file("more") == "second\n", "it still has the terminal"
+        assert shell.process.wait(20) == 0
 
 
-def test_a_command_whose_output_is_no_terminal_can_read_from_it(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        with shell_for(world, ns, "redirected") as shell:
-            shell.types(run_line(world, ns, "echo $$ > $D/pid; read line; echo \"heard $line\"", behind=" | cat > $D/log; echo over=$((40 + 2))"))
-            shell.file("pid")
-            shell.types("words\n")
-            shell.shows("over=42")
-            assert shell.file("log") == "heard words\n"
+def test_a_command_whose_output_is_no_terminal_can_read_from_it(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "redirected") as shell:
+        shell.types(run_line(world, ns, "echo $$ > $D/pid; read line; echo \"heard $line\"", behind=" | cat > $D/log; echo over=$((40 + 2))"))
+        shell.file("pid")
+        shell.types("words\n")
+        shell.shows("over=42")
+        assert shell.file("log") == "heard words\n"
 
 
-def test_an_interrupt_ends_the_script_that_runs_it(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        with shell_for(world, ns, "loop") as shell:
-            for number, behind in enumerate(("", " > $D/log")):
-                loop = shell.folder / f"loop{number}"
-                # Without exec, an interrupt that comes while dash starts `sleep` has no effect until `sleep` ends.
-                line = run_line(world, ns, f"echo $$ > $D/pid{number}; exec sleep 1000", behind)
-                loop.write_text(f"for i in 1 2 3; do echo $i >> $D/rounds{number}; {line}done\n")
-                shell.types(f"bash {loop}\n")
-                shell.file(f"pid{number}")
-                shell.types("\x03")
-                shell.types(f"echo code{number}=$?\n")
-                shell.shows(rf"code{number}=130\r?\n")
-                assert (shell.folder / f"rounds{number}").read_text() == "1\n", "the loop has ended with it"
-                assert world.api.list(ns, "permits") == []
+def test_an_interrupt_ends_the_script_that_runs_it(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "loop") as shell:
+        for number, behind in enumerate(("", " > $D/log")):
+            loop = shell.folder / f"loop{number}"
+            # Without exec, an interrupt that comes while dash starts `sleep` has no effect until `sleep` ends.
+            line = run_line(world, ns, f"echo $$ > $D/pid{number}; exec sleep 1000", behind)
+            loop.write_text(f"for i in 1 2 3; do echo $i >> $D/rounds{number}; {line}done\n")
+            shell.types(f"bash {loop}\n")
+            shell.file(f"pid{number}")
+            shell.types("\x03")
+            shell.types(f"echo code{number}=$?\n")
+            shell.shows(rf"code{number}=130\r?\n")
+            assert (shell.folder / f"rounds{number}").read_text() == "1\n", "the loop has ended with it"
+            assert world.api.list(ns, "permits") == []
 
 
 @pytest.mark.root
-def test_as_process_1_it_collects_zombies(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
-        orphan = "(setsid sh -c 'while [ ! -e $D/go ]; do sleep 0.02; done; : > $D/orphan' &) ; : > $D/started; while [ ! -e $D/orphan ]; do sleep 0.02; done; "
-        clean = "while grep -q '^State:.Z' /proc/[0-9]*/status 2> /dev/null; do sleep 0.02; done; echo $PPID > $D/clean; exit 9"
-        with Command(world, ns, "q", script=orphan + clean, prefix=("unshare", "--pid", "--fork", "--mount-proc")) as command:
-            wait_for("it has started", lambda: (command.folder / "started").exists())
-            command.touch("go")
-            command.end(9)
-            assert command.text("clean") == "1\n", "kondctl is process 1"
-            assert world.api.list(ns, "permits") == []
+def test_as_process_1_it_collects_zombies(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    orphan = "(setsid sh -c 'while [ ! -e $D/go ]; do sleep 0.02; done; : > $D/orphan' &) ; : > $D/started; while [ ! -e $D/orphan ]; do sleep 0.02; done; "
+    clean = "while grep -q '^State:.Z' /proc/[0-9]*/status 2> /dev/null; do sleep 0.02; done; echo $PPID > $D/clean; exit 9"
+    with Command(world, ns, "q", script=orphan + clean, prefix=("unshare", "--pid", "--fork", "--mount-proc")) as command:
+        wait_for("it has started", lambda: (command.folder / "started").exists())
+        command.touch("go")
+        command.end(9)
+        assert command.text("clean") == "1\n", "kondctl is process 1"
+        assert world.api.list(ns, "permits") == []
 
 
 AS_PROCESS_1 = {"prefix": ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")}
@@ -190,23 +184,22 @@ def test_as_process_1_it_returns_the_commands_code_when_orphans_end_with_it(worl
 
 
 @pytest.mark.root
-def test_as_process_1_it_passes_signals_on_and_withdraws_before_it_holds(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "semaphores", semaphore("q", 1))
+def test_as_process_1_it_passes_signals_on_and_withdraws_before_it_holds(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
 
-        def terminate(command):
-            children = pathlib.Path(f"/proc/{command.pid}/task/{command.pid}/children").read_text().split()
-            first, = (int(pid) for pid in children)
-            assert name_of(first) == "kondctl"
-            os.kill(first, signal.SIGTERM)
+    def terminate(command):
+        children = pathlib.Path(f"/proc/{command.pid}/task/{command.pid}/children").read_text().split()
+        first, = (int(pid) for pid in children)
+        assert name_of(first) == "kondctl"
+        os.kill(first, signal.SIGTERM)
 
-        with Command(world, ns, "q", script="trap 'exit 5' TERM; " + UNTIL_TOLD, **AS_PROCESS_1) as command:
-            command.wait_for("pid")
-            with Command(world, ns, "q", "--wait", script=": > $D/in", **AS_PROCESS_1) as waiter:
-                waiter.says("waiting for")
-                terminate(waiter)
-                waiter.end(143)
-                assert len(world.api.list(ns, "permits")) == 1 and not (waiter.folder / "in").exists()
-            terminate(command)
-            command.end(5)
-            assert world.api.list(ns, "permits") == []
+    with Command(world, ns, "q", script="trap 'exit 5' TERM; " + UNTIL_TOLD, **AS_PROCESS_1) as command:
+        command.wait_for("pid")
+        with Command(world, ns, "q", "--wait", script=": > $D/in", **AS_PROCESS_1) as waiter:
+            waiter.says("waiting for")
+            terminate(waiter)
+            waiter.end(143)
+            assert len(world.api.list(ns, "permits")) == 1 and not (waiter.folder / "in").exists()
+        terminate(command)
+        command.end(5)
+        assert world.api.list(ns, "permits") == []

@@ -33,10 +33,9 @@ def test_version_tells_that_of_the_operator(world: World) -> None:
             assert json.loads(world.kondctl("version", "-n", ns, "-o", "json").stdout) == {"version": own, "operatorVersion": own}
 
 
-def test_version_warns_of_an_operator_that_is_far_apart(world: World) -> None:
-    with world.namespace() as ns:
-        lock = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "spec": {"holderIdentity": "op"},
-                "metadata": {"name": "konductor", "annotations": {"sync.konductor.io/leader": "op/99.0.0"}}}
-        world.api.request("POST", f"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases", lock)
-        done = world.kondctl("version", "-n", ns, check=True)
-        assert done.stdout.endswith("operator 99.0.0\n") and "upgrade the older one" in done.stderr, done
+def test_version_warns_of_an_operator_that_is_far_apart(world: World, ns: str) -> None:
+    lock = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "spec": {"holderIdentity": "op"},
+            "metadata": {"name": "konductor", "annotations": {"sync.konductor.io/leader": "op/99.0.0"}}}
+    world.api.request("POST", f"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases", lock)
+    done = world.kondctl("version", "-n", ns, check=True)
+    assert done.stdout.endswith("operator 99.0.0\n") and "upgrade the older one" in done.stderr, done

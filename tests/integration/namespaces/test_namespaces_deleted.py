@@ -77,9 +77,9 @@ def a_place_is_free_when_the_pod_has_ended(world, home, near, far, _):
     wait_for("the next has it", lambda: following() == "Granted")
 
 
-def test_nothing_is_lost_or_left_if_a_namespace_is_deleted_while_the_operator_is_away(world):
+def test_nothing_is_lost_or_left_if_a_namespace_is_deleted_while_the_operator_is_away(world, operator):
     """Each story stops twice: when the operator is killed, and when it starts again."""
-    with world.operator() as operator, contextlib.ExitStack() as stack:
+    with contextlib.ExitStack() as stack:
         stories = [story(world, *(stack.enter_context(world.namespace()) for _ in range(4)))
                    for story in (arrivals_go_with_either_namespace_and_all_others_still_count, a_place_is_free_when_the_pod_has_ended)]
         for change in (operator.kill, operator.start):

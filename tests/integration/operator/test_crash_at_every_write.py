@@ -114,9 +114,9 @@ def test_a_standby_takes_over_wherever_the_leader_dies(world):
 
 
 @pytest.mark.waits
-def test_a_standby_takes_over_wherever_a_write_of_the_election_is_lost(world):
+def test_a_standby_takes_over_wherever_a_write_of_the_election_is_lost(world, ns):
     """The leader's renewal; and besides the write by which the next one takes the lock."""
-    with world.namespace() as ns, contextlib.closing(ElectionLane(world, ns, SEMAPHORE, "semaphore.so", "election", True)) as lane:
+    with contextlib.closing(ElectionLane(world, ns, SEMAPHORE, "semaphore.so", "election", True)) as lane:
         for way, kill in STANDBY_WAYS:
             for writes in ((1,), (1, 2)):
                 lane.arm(way, writes, kill)

@@ -38,7 +38,7 @@ def test_after_a_kill_the_first_grant_comes_within_ten_seconds(world):
     measure(world, signal.SIGKILL, 2, 10.0)
 
 
-def test_exactly_one_leads(world):
-    with world.namespace() as ns, replicas(world, ns, 3) as made:
+def test_exactly_one_leads(world, ns):
+    with replicas(world, ns, 3) as made:
         leading = lambda: [name for name, replica in made.items() if replica.metrics()["konductor_leading"] == 1]
         wait_for("who says that it leads has the lock", lambda: leading() == [holder(world, ns)])

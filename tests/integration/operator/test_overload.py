@@ -27,8 +27,8 @@ def crowd(world, ns, number, limit=0, name="crowd"):
 
 
 @pytest.mark.alone
-def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world):
-    with world.operator(), world.namespace() as ns, world.namespace() as other:
+def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world, operator, ns):
+    with world.namespace() as other:
         crowd(world, ns, CROWD)
         world.api.create(other, "semaphores", semaphore("calm", 1))
         world.api.patch(ns, "semaphores", "crowd", {"spec": {"permits": CROWD}})

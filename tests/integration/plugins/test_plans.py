@@ -34,63 +34,59 @@ def test_a_kind_that_counts_needs_no_grant_and_remembers(world):
         shown(world, ns, "meetings", "m", phase="Begun")
 
 
-def test_what_has_begun_stays_so_over_a_restart_of_the_operator(world):
-    with world.namespace() as ns:
-        with world.operator():
-            world.api.create(ns, "meetings", meeting("m", 1))
-            world.api.create(ns, "attendees", attendee("only", "m"))
-            shown(world, ns, "meetings", "m", phase="Begun", present=1)
-        world.api.delete(ns, "attendees", "only")
-        with world.operator():
-            shown(world, ns, "meetings", "m", phase="Begun", present=0)
+def test_what_has_begun_stays_so_over_a_restart_of_the_operator(world, ns):
+    with world.operator():
+        world.api.create(ns, "meetings", meeting("m", 1))
+        world.api.create(ns, "attendees", attendee("only", "m"))
+        shown(world, ns, "meetings", "m", phase="Begun", present=1)
+    world.api.delete(ns, "attendees", "only")
+    with world.operator():
+        shown(world, ns, "meetings", "m", phase="Begun", present=0)
 
 
-def test_a_kind_without_claims_follows_what_it_observes(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "beacons", beacon("b", "switch"))
-        shown(world, ns, "beacons", "b", phase="Dark", why="there is no such source")
-        config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "no"}}
-        world.api.create(ns, "configmaps", config)
-        shown(world, ns, "beacons", "b", phase="Dark", why="its source does not say so")
-        world.api.patch(ns, "configmaps", "switch", {"data": {"lit": "yes"}})
-        shown(world, ns, "beacons", "b", phase="Lit")
-        world.api.patch(ns, "beacons", "b", {"spec": {"source": "other"}})
-        shown(world, ns, "beacons", "b", phase="Dark", why="there is no such source")
-        world.api.create(ns, "configmaps", {**config, "metadata": {"name": "other"}, "data": {"lit": "yes"}})
-        shown(world, ns, "beacons", "b", phase="Lit")
-        world.api.delete(ns, "configmaps", "other")
-        shown(world, ns, "beacons", "b", phase="Dark")
+def test_a_kind_without_claims_follows_what_it_observes(world, operator, ns):
+    world.api.create(ns, "beacons", beacon("b", "switch"))
+    shown(world, ns, "beacons", "b", phase="Dark", why="there is no such source")
+    config = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "no"}}
+    world.api.create(ns, "configmaps", config)
+    shown(world, ns, "beacons", "b", phase="Dark", why="its source does not say so")
+    world.api.patch(ns, "configmaps", "switch", {"data": {"lit": "yes"}})
+    shown(world, ns, "beacons", "b", phase="Lit")
+    world.api.patch(ns, "beacons", "b", {"spec": {"source": "other"}})
+    shown(world, ns, "beacons", "b", phase="Dark", why="there is no such source")
+    world.api.create(ns, "configmaps", {**config, "metadata": {"name": "other"}, "data": {"lit": "yes"}})
+    shown(world, ns, "beacons", "b", phase="Lit")
+    world.api.delete(ns, "configmaps", "other")
+    shown(world, ns, "beacons", "b", phase="Dark")
 
 
-def test_a_name_that_no_object_can_have_is_answered_and_stops_no_other(world):
-    with world.operator() as operator, world.namespace() as ns:
-        world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
-        world.api.create(ns, "beacons", beacon("wrong", "My_Map"))
-        status = shown(world, ns, "beacons", "wrong", phase="Dark")
-        assert status["why"].startswith('"My_Map" cannot be the name of an object'), status
-        world.api.create(ns, "beacons", beacon("right", "switch"))
-        shown(world, ns, "beacons", "right", phase="Lit")
-        assert not [line for line in operator.lines if "quarantined" in line], operator.lines
+def test_a_name_that_no_object_can_have_is_answered_and_stops_no_other(world, operator, ns):
+    world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
+    world.api.create(ns, "beacons", beacon("wrong", "My_Map"))
+    status = shown(world, ns, "beacons", "wrong", phase="Dark")
+    assert status["why"].startswith('"My_Map" cannot be the name of an object'), status
+    world.api.create(ns, "beacons", beacon("right", "switch"))
+    shown(world, ns, "beacons", "right", phase="Lit")
+    assert not [line for line in operator.lines if "quarantined" in line], operator.lines
 
 
-def test_types_are_found_by_what_people_call_them(world):
-    with world.operator(), world.namespace() as ns:
-        labelled = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "db", "annotations": {"a.b/is-lit": "yes"}},
-                    "spec": {"replicas": 0, "selector": {"matchLabels": {"app": "db"}}, "template": {
-                        "metadata": {"labels": {"app": "db"}}, "spec": {"containers": [{"name": "db", "image": "db"}]}}}}
-        world.api.create(ns, "deployments", labelled)
-        world.api.create(ns, "semaphores", semaphore("yes", 1))
-        field = "{.metadata.annotations['a.b/is-lit']}"
-        for name, kind in (("kind", "Deployment"), ("short", "deploy"), ("group", "deployments.apps")):
-            world.api.create(ns, "beacons", beacon(name, "db", kind=kind, field=field))
-            shown(world, ns, "beacons", name, phase="Lit")
-        world.api.create(ns, "beacons", beacon("ours", "yes", kind="semaphore", field="metadata.name"))
-        shown(world, ns, "beacons", "ours", phase="Lit")
-        for kind, why in (("Jobb", 'the API server knows no kind "Jobb"'), ("node", "a Node is cluster-scoped"), ("secret", "never reads Secrets")):
-            name = f"no-{kind.lower()}"
-            world.api.create(ns, "beacons", beacon(name, "db", kind=kind))
-            said = shown(world, ns, "beacons", name, phase="Dark")["why"]
-            assert why in said, said
+def test_types_are_found_by_what_people_call_them(world, operator, ns):
+    labelled = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "db", "annotations": {"a.b/is-lit": "yes"}},
+                "spec": {"replicas": 0, "selector": {"matchLabels": {"app": "db"}}, "template": {
+                    "metadata": {"labels": {"app": "db"}}, "spec": {"containers": [{"name": "db", "image": "db"}]}}}}
+    world.api.create(ns, "deployments", labelled)
+    world.api.create(ns, "semaphores", semaphore("yes", 1))
+    field = "{.metadata.annotations['a.b/is-lit']}"
+    for name, kind in (("kind", "Deployment"), ("short", "deploy"), ("group", "deployments.apps")):
+        world.api.create(ns, "beacons", beacon(name, "db", kind=kind, field=field))
+        shown(world, ns, "beacons", name, phase="Lit")
+    world.api.create(ns, "beacons", beacon("ours", "yes", kind="semaphore", field="metadata.name"))
+    shown(world, ns, "beacons", "ours", phase="Lit")
+    for kind, why in (("Jobb", 'the API server knows no kind "Jobb"'), ("node", "a Node is cluster-scoped"), ("secret", "never reads Secrets")):
+        name = f"no-{kind.lower()}"
+        world.api.create(ns, "beacons", beacon(name, "db", kind=kind))
+        said = shown(world, ns, "beacons", name, phase="Dark")["why"]
+        assert why in said, said
 
 
 def test_a_kind_that_is_installed_later_is_found(world):
@@ -111,15 +107,14 @@ def test_a_kind_that_is_installed_later_is_found(world):
         shown(world, ns, "beacons", "b", phase="Lit")
 
 
-def test_the_last_state_of_what_is_deleted_at_once_is_not_missed(world):
-    with world.operator(), world.namespace() as ns:
-        world.api.create(ns, "beacons", beacon("b", "switch"))
-        shown(world, ns, "beacons", "b", phase="Dark")
-        for count in range(1, 11):
-            world.api.create(ns, "configmaps", switch("switch", "no"))
-            world.api.patch(ns, "configmaps", "switch", {"data": {"lit": "yes"}})
-            world.api.delete(ns, "configmaps", "switch")
-        shown(world, ns, "beacons", "b", phase="Dark", burntOut=count, why="there is no such source")
+def test_the_last_state_of_what_is_deleted_at_once_is_not_missed(world, operator, ns):
+    world.api.create(ns, "beacons", beacon("b", "switch"))
+    shown(world, ns, "beacons", "b", phase="Dark")
+    for count in range(1, 11):
+        world.api.create(ns, "configmaps", switch("switch", "no"))
+        world.api.patch(ns, "configmaps", "switch", {"data": {"lit": "yes"}})
+        world.api.delete(ns, "configmaps", "switch")
+    shown(world, ns, "beacons", "b", phase="Dark", burntOut=count, why="there is no such source")
 
 
 def test_one_watch_serves_many_and_ends_with_the_last(world):
@@ -269,8 +264,8 @@ def test_a_short_outage_is_over_for_readyz_when_it_is_over(world):
         wait_for("it is ready, without waiting for the next bookmark", operator.is_ready, 30)
 
 
-def test_deleted_crds_are_said_and_new_ones_are_served(world):
-    with world.operator() as operator, contextlib.ExitStack() as finally_:
+def test_deleted_crds_are_said_and_new_ones_are_served(world, operator):
+    with contextlib.ExitStack() as finally_:
         finally_.callback(world.apply_manifests)
         world.kubectl("delete", "crd", "beacons.sync.konductor.io")
         said = wait_for("it is not ready", lambda: (a := operator.probe("/readyz"))[0] == 503 and "not installed" in a[1] and a[1])
