@@ -4,8 +4,8 @@ import json
 import subprocess
 import time
 
-from harness.world import POOL, create_all, wait_for
 from figures import RATIO, Figure
+from harness.world import POOL, create_all, wait_for
 from rig import scenario
 from usage import cpu_seconds
 

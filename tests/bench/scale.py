@@ -7,8 +7,8 @@ import statistics
 import time
 from collections.abc import Iterator
 
-from harness.world import Operator, wait_for
 from figures import Figure, latency, ratio
+from harness.world import Operator, wait_for
 from latency import SETTLE_SECONDS
 from rig import Rig, scenario
 from usage import peak_rss_mb

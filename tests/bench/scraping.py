@@ -4,8 +4,8 @@ import threading
 import time
 from collections.abc import Iterator
 
-from harness.world import Operator
 from figures import Figure, latency, ratio
+from harness.world import Operator
 from rig import Rig, scenario
 from usage import cpu_seconds
 

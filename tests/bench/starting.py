@@ -9,10 +9,10 @@ from collections.abc import Callable
 from typing import Any
 
 from figures import latency, ratio
+from harness.transitions import History, watched
 from latency import free_semaphore
 from observing import POD
 from rig import Rig, scenario
-from harness.transitions import History, watched
 
 PATIENCE = 60  # seconds
 # The Job controller looks at a Job up to a second after a change of its Pods. After this time it has nothing left to do.

@@ -132,7 +132,7 @@ class Lane:
 
     def until_phase(self, primitive, names, wanted):
         for name in names:
-            self.until(f"{name} is {wanted}", lambda: any(
+            self.until(f"{name} is {wanted}", lambda name=name: any(
                 phase(claim) == wanted for _, kind, claim in self.history.of(primitive, name) if kind != "DELETED"))
 
     def until_gone(self, primitive, count):
