@@ -1,85 +1,85 @@
-# kondctl_claim (machines/) is the pure part, which simulation links too; kondctl_terminal (commands/, tables/) is what
-# people type and see, also pure; kondctl (client/, holding/, verbs/) adds the network.
+# kondctl_claim (dialogue/, claim/, acquire/, wait/) is the pure part, which simulation links too; kondctl_terminal
+# (commands/, tables/) is what people type and see, also pure; kondctl (client/, holding/, verbs/) adds the network.
 konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
   SOURCES
-    machines/absence.cpp
-    machines/advice.cpp
-    machines/awaited_primitive.cpp
-    machines/claim_codec.cpp
-    machines/claim_context.cpp
-    machines/claim_machine.cpp
-    machines/claim_name.cpp
-    machines/claim_owner.cpp
-    machines/claim_search.cpp
-    machines/claim_words.cpp
-    machines/establishing.cpp
-    machines/evaluation_machine.cpp
-    machines/exit_codes.cpp
-    machines/grant_wait.cpp
-    machines/held_claim.cpp
-    machines/hold_machine.cpp
-    machines/holder_names.cpp
-    machines/jitter.cpp
-    machines/joined_claim.cpp
-    machines/json_path.cpp
-    machines/lifetime_words.cpp
-    machines/outage.cpp
-    machines/place_in_line.cpp
-    machines/primitive_watch.cpp
-    machines/progress.cpp
-    machines/remote_join_machine.cpp
-    machines/renewals.cpp
-    machines/request_slot.cpp
-    machines/retry_delay.cpp
-    machines/run_machine.cpp
-    machines/same_holder.cpp
-    machines/succession.cpp
-    machines/wait_machine.cpp
-    machines/wait_words.cpp
-    machines/watch_turn.cpp
-    machines/withdrawal.cpp
+    dialogue/absence.cpp
+    dialogue/advice.cpp
+    dialogue/exit_codes.cpp
+    dialogue/jitter.cpp
+    dialogue/outage.cpp
+    dialogue/progress.cpp
+    dialogue/request_slot.cpp
+    dialogue/retry_delay.cpp
+    dialogue/watch_turn.cpp
+    claim/claim_codec.cpp
+    claim/claim_name.cpp
+    claim/claim_owner.cpp
+    claim/claim_search.cpp
+    claim/establishing.cpp
+    claim/holder_names.cpp
+    claim/json_path.cpp
+    claim/same_holder.cpp
+    claim/succession.cpp
+    acquire/claim_context.cpp
+    acquire/claim_machine.cpp
+    acquire/claim_words.cpp
+    acquire/grant_wait.cpp
+    acquire/held_claim.cpp
+    acquire/hold_machine.cpp
+    acquire/lifetime_words.cpp
+    acquire/place_in_line.cpp
+    acquire/renewals.cpp
+    acquire/run_machine.cpp
+    acquire/withdrawal.cpp
+    wait/awaited_primitive.cpp
+    wait/evaluation_machine.cpp
+    wait/joined_claim.cpp
+    wait/primitive_watch.cpp
+    wait/remote_join_machine.cpp
+    wait/wait_machine.cpp
+    wait/wait_words.cpp
   HEADERS
-    machines/absence.hpp
-    machines/advice.hpp
-    machines/awaited_primitive.hpp
-    machines/claim_codec.hpp
-    machines/claim_context.hpp
-    machines/claim_machine.hpp
-    machines/claim_name.hpp
-    machines/claim_owner.hpp
-    machines/claim_search.hpp
-    machines/claim_snapshot.hpp
-    machines/claim_words.hpp
-    machines/deadlines.hpp
-    machines/dialogue.hpp
-    machines/dialogue_state.hpp
-    machines/establishing.hpp
-    machines/evaluation_machine.hpp
-    machines/exit_codes.hpp
-    machines/grant_wait.hpp
-    machines/held_claim.hpp
-    machines/hold_machine.hpp
-    machines/holder_names.hpp
-    machines/jitter.hpp
-    machines/joined_claim.hpp
-    machines/json_path.hpp
-    machines/lifetime_words.hpp
-    machines/outage.hpp
-    machines/place_in_line.hpp
-    machines/primitive_watch.hpp
-    machines/progress.hpp
-    machines/remote_join_machine.hpp
-    machines/renewals.hpp
-    machines/request_slot.hpp
-    machines/retry_delay.hpp
-    machines/run_machine.hpp
-    machines/same_holder.hpp
-    machines/succession.hpp
-    machines/wait_machine.hpp
-    machines/wait_words.hpp
-    machines/watch_turn.hpp
-    machines/withdrawal.hpp
-  LINK konductor::base konductor::kube konductor::engine
+    dialogue/absence.hpp
+    dialogue/advice.hpp
+    dialogue/deadlines.hpp
+    dialogue/dialogue.hpp
+    dialogue/dialogue_state.hpp
+    dialogue/exit_codes.hpp
+    dialogue/jitter.hpp
+    dialogue/outage.hpp
+    dialogue/progress.hpp
+    dialogue/request_slot.hpp
+    dialogue/retry_delay.hpp
+    dialogue/watch_turn.hpp
+    claim/claim_codec.hpp
+    claim/claim_name.hpp
+    claim/claim_owner.hpp
+    claim/claim_search.hpp
+    claim/claim_snapshot.hpp
+    claim/establishing.hpp
+    claim/holder_names.hpp
+    claim/json_path.hpp
+    claim/same_holder.hpp
+    claim/succession.hpp
+    acquire/claim_context.hpp
+    acquire/claim_machine.hpp
+    acquire/claim_words.hpp
+    acquire/grant_wait.hpp
+    acquire/held_claim.hpp
+    acquire/hold_machine.hpp
+    acquire/lifetime_words.hpp
+    acquire/place_in_line.hpp
+    acquire/renewals.hpp
+    acquire/run_machine.hpp
+    acquire/withdrawal.hpp
+    wait/awaited_primitive.hpp
+    wait/evaluation_machine.hpp
+    wait/joined_claim.hpp
+    wait/primitive_watch.hpp
+    wait/remote_join_machine.hpp
+    wait/wait_machine.hpp
+    wait/wait_words.hpp
+  LINK konductor::claims konductor::observe
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube)
 
@@ -192,9 +192,9 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     verbs/version.hpp
     verbs/waiting.hpp
     app.hpp
-  LINK konductor::kondctl_terminal konductor::host konductor::io
+  LINK konductor::kondctl_terminal konductor::host konductor::http
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY io)
+  PRECOMPILED_BY os)
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")
 
 add_executable(kondctl main.cpp)

@@ -2,10 +2,6 @@
 
 #include "host/kind_plugin.hpp"
 #include "host/plugin_call.hpp"
-#include "io/clock.hpp"
-#include "io/environment.hpp"
-#include "io/process.hpp"
-#include "io/standard_file.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
@@ -13,8 +9,12 @@
 #include "kondctl/commands/explanation.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/pasted_content.hpp"
 #include "kube/text.hpp"
+#include "kubeconfig/pasted_content.hpp"
+#include "os/clock.hpp"
+#include "os/environment.hpp"
+#include "os/process.hpp"
+#include "os/standard_file.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
-#include "io/clock.hpp"
-#include "io/process.hpp"
 #include "kondctl/app.hpp"
+#include "os/clock.hpp"
+#include "os/process.hpp"
 
 #include <algorithm>
 #include <cstdio>

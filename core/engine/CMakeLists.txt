@@ -4,56 +4,35 @@ konductor_library(engine
     announcer.cpp
     binding.cpp
     breaches.cpp
-    claim_index.cpp
     claim_keeper.cpp
-    claim_list.cpp
-    claim_view.cpp
     counted_policy.cpp
-    decision.cpp
     due_queue.cpp
     entry.cpp
     granted_policy.cpp
-    holder_lines.cpp
-    holder_reach.cpp
     kind_context.cpp
     kind_machine.cpp
     kind_machine_answers.cpp
     kind_machine_decision.cpp
     namespace_keeper.cpp
     next_step.cpp
-    object_watch.cpp
-    observed_view.cpp
     outbox.cpp
     participant_finder.cpp
-    pod_tracker.cpp
     primitive_view.cpp
     refusals.cpp
-    resolved_need.cpp
     serving_policy.cpp
-    shared_objects.cpp
-    statistics.cpp
     status_writer.cpp
-    turns.cpp
-    watch_group.cpp
     write_outcome.cpp
   HEADERS
     access_keeper.hpp
     announcer.hpp
     binding.hpp
     breaches.hpp
-    claim_index.hpp
     claim_keeper.hpp
-    claim_list.hpp
-    claim_notes.hpp
-    claim_view.hpp
     counted_policy.hpp
-    decision.hpp
     due_queue.hpp
     endless_changes.hpp
     entry.hpp
     granted_policy.hpp
-    holder_lines.hpp
-    holder_reach.hpp
     in_flight.hpp
     journal.hpp
     kind_context.hpp
@@ -61,26 +40,17 @@ konductor_library(engine
     kind_machine_impl.hpp
     namespace_keeper.hpp
     next_step.hpp
-    object_watch.hpp
-    observed_view.hpp
     outbox.hpp
     participant_finder.hpp
-    pending_needs.hpp
-    pod_tracker.hpp
     primitive_view.hpp
     refusals.hpp
-    resolved_need.hpp
     serving_policy.hpp
-    shared_objects.hpp
-    statistics.hpp
     status_writer.hpp
-    turns.hpp
-    watch_group.hpp
-    watch_target.hpp
     withholding.hpp
     write_outcome.hpp
   LINK
-    konductor::model
+    konductor::claims
+    konductor::observe
   LINK_PRIVATE
     nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube)

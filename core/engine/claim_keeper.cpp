@@ -1,6 +1,6 @@
 #include "engine/claim_keeper.hpp"
 
-#include "engine/holder_reach.hpp"
+#include "claims/holder_reach.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/resource_version.hpp"
 #include "model/claim_writes.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "claims/claim_notes.hpp"
 #include "client/clock.hpp"
-#include "engine/claim_notes.hpp"
 #include "engine/outbox.hpp"
 #include "kube/resource.hpp"
 

@@ -1,14 +1,14 @@
 #pragma once
 
+#include "claims/claim_notes.hpp"
 #include "client/pacer.hpp"
 #include "engine/announcer.hpp"
-#include "engine/claim_notes.hpp"
 #include "engine/due_queue.hpp"
 #include "engine/endless_changes.hpp"
 #include "engine/outbox.hpp"
-#include "engine/pending_needs.hpp"
 #include "model/primitive.hpp"
 #include "model/primitive_status.hpp"
+#include "observe/pending_needs.hpp"
 
 #include <cstddef>
 #include <cstdint>

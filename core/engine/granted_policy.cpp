@@ -1,8 +1,8 @@
 #include "engine/granted_policy.hpp"
 
+#include "claims/holder_lines.hpp"
+#include "claims/holder_reach.hpp"
 #include "engine/binding.hpp"
-#include "engine/holder_lines.hpp"
-#include "engine/holder_reach.hpp"
 #include "engine/namespace_keeper.hpp"
 #include "model/claim_writes.hpp"
 #include "model/readiness.hpp"

@@ -1,18 +1,18 @@
 #pragma once
 
+#include "claims/claim_view.hpp"
+#include "claims/pod_tracker.hpp"
+#include "claims/statistics.hpp"
 #include "engine/announcer.hpp"
-#include "engine/claim_view.hpp"
 #include "engine/entry.hpp"
 #include "engine/journal.hpp"
 #include "engine/kind_machine.hpp"
-#include "engine/observed_view.hpp"
 #include "engine/outbox.hpp"
-#include "engine/pod_tracker.hpp"
-#include "engine/shared_objects.hpp"
-#include "engine/statistics.hpp"
 #include "engine/withholding.hpp"
 #include "model/claim_lifetime.hpp"
 #include "model/namespace_view.hpp"
+#include "observe/observed_view.hpp"
+#include "observe/shared_objects.hpp"
 
 namespace konductor::runtime {
 

@@ -3,11 +3,11 @@
 #include "base/error.hpp"
 #include "client/clock.hpp"
 #include "client/view_event.hpp"
-#include "engine/observed_view.hpp"
 #include "kube/request.hpp"
 #include "kube/response.hpp"
 #include "model/claim_lifetime.hpp"
 #include "model/kind.hpp"
+#include "observe/observed_view.hpp"
 
 #include <cstdint>
 #include <memory>

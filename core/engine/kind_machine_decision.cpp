@@ -1,5 +1,5 @@
+#include "claims/turns.hpp"
 #include "engine/kind_machine_impl.hpp"
-#include "engine/turns.hpp"
 #include "model/readiness.hpp"
 
 #include <algorithm>

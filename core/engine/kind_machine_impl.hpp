@@ -1,9 +1,9 @@
 #pragma once
 
+#include "claims/claim_list.hpp"
 #include "engine/access_keeper.hpp"
 #include "engine/breaches.hpp"
 #include "engine/claim_keeper.hpp"
-#include "engine/claim_list.hpp"
 #include "engine/kind_context.hpp"
 #include "engine/kind_machine.hpp"
 #include "engine/namespace_keeper.hpp"

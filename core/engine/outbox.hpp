@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/claim_notes.hpp"
+#include "claims/claim_notes.hpp"
 #include "engine/in_flight.hpp"
 #include "engine/kind_machine.hpp"
 #include "engine/refusals.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/decision.hpp"
+#include "claims/decision.hpp"
 #include "engine/kind_context.hpp"
 #include "engine/next_step.hpp"
 

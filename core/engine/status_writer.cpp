@@ -1,6 +1,6 @@
 #include "engine/status_writer.hpp"
 
-#include "engine/turns.hpp"
+#include "claims/turns.hpp"
 #include "engine/write_outcome.hpp"
 #include "kube/json_fields.hpp"
 #include "model/apply_manifests.hpp"

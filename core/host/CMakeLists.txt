@@ -1,21 +1,10 @@
 konductor_library(host
   SOURCES
     abi_adapter.cpp
-    admission.cpp
-    claim_rules.cpp
-    crd.cpp
     declaration_check.cpp
     declarations.cpp
     elf_note.cpp
-    guards.cpp
-    host_fields.cpp
-    job_guards.cpp
-    job_hints.cpp
-    json_text.cpp
     kind_plugin.cpp
-    ledger_schema.cpp
-    manifests.cpp
-    namespace_fields.cpp
     need_check.cpp
     path_walk.cpp
     plugin_call.cpp
@@ -23,32 +12,16 @@ konductor_library(host
     plugin_library.cpp
     plugin_registry.cpp
     private_group.cpp
-    rbac.cpp
     schema_check.cpp
-    schema_parts.cpp
-    served_schema.cpp
     sink.cpp
     trial_open.cpp
-    words.cpp
-    yaml_printer.cpp
   HEADERS
     abi_adapter.hpp
-    admission.hpp
-    claim_rules.hpp
-    crd.hpp
     declaration_check.hpp
     declarations.hpp
     elf_note.hpp
     growing.hpp
-    guards.hpp
-    host_fields.hpp
-    job_guards.hpp
-    job_hints.hpp
-    json_text.hpp
     kind_plugin.hpp
-    ledger_schema.hpp
-    manifests.hpp
-    namespace_fields.hpp
     need_check.hpp
     path_walk.hpp
     plugin_call.hpp
@@ -56,16 +29,11 @@ konductor_library(host
     plugin_library.hpp
     plugin_registry.hpp
     private_group.hpp
-    rbac.hpp
     schema_check.hpp
-    schema_parts.hpp
     sink.hpp
     trial_open.hpp
-    words.hpp
-    yaml_printer.hpp
   LINK
-    konductor::engine
-    konductor::jobs
+    konductor::manifests
     konductor::plugin_api
   LINK_PRIVATE
     nlohmann_json::nlohmann_json

@@ -1,9 +1,9 @@
 #include "host/declaration_check.hpp"
 
-#include "host/json_text.hpp"
 #include "host/schema_check.hpp"
-#include "host/words.hpp"
 #include "jobs/keys.hpp"
+#include "kube/json_text.hpp"
+#include "kube/words.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,9 +2,9 @@
 
 #include "host/declaration_check.hpp"
 #include "host/growing.hpp"
-#include "host/host_fields.hpp"
-#include "host/json_text.hpp"
-#include "host/words.hpp"
+#include "kube/json_text.hpp"
+#include "kube/words.hpp"
+#include "manifests/host_fields.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "host/elf_note.hpp"
 
-#include "host/words.hpp"
+#include "kube/words.hpp"
 
 #include <konductor/plugin.h>
 

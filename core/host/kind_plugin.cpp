@@ -1,6 +1,6 @@
 #include "host/kind_plugin.hpp"
 
-#include "host/words.hpp"
+#include "kube/words.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 #include "host/need_check.hpp"
 
-#include "host/words.hpp"
 #include "kube/json_path.hpp"
 #include "kube/resource.hpp"
 #include "kube/text.hpp"
+#include "kube/words.hpp"
 
 namespace konductor::host {
 namespace {

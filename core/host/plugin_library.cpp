@@ -31,7 +31,7 @@ constexpr const char* symbol_name = "konductor_plugin_v1";
 constexpr std::size_t max_file = std::size_t{256} << 20U;
 constexpr std::chrono::milliseconds constructor_limit{5000};
 
-Error refused(const fs::path& file, const std::string& reason) {
+Error refused_file(const fs::path& file, const std::string& reason) {
   return Error{Errc::plugin_incompatible, file.string() + " " + reason};
 }
 
@@ -45,12 +45,12 @@ std::string why_user_does_not_trust(std::span<const PathFacts> way) {
 Result<std::vector<char>> read_file(const fs::path& path) {
   std::error_code failed;
   const auto size = fs::file_size(path, failed);
-  if (failed) return refused(path, "cannot be read: " + failed.message());
+  if (failed) return refused_file(path, "cannot be read: " + failed.message());
   if (size > max_file)
-    return refused(path, "has " + std::to_string(size) + " bytes, more than " + std::to_string(max_file));
+    return refused_file(path, "has " + std::to_string(size) + " bytes, more than " + std::to_string(max_file));
   std::vector<char> bytes(size);
   std::ifstream in(path, std::ios::binary);
-  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return refused(path, "cannot be read");
+  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return refused_file(path, "cannot be read");
   return bytes;
 }
 
@@ -109,26 +109,26 @@ Result<const konductor_plugin*> open(const fs::path& file) {
     library.load(file, boost::dll::load_mode::rtld_now | boost::dll::load_mode::rtld_local, failed);
     if (failed) {
       const char* why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): plugins are loaded on one thread
-      return refused(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message()));
+      return refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message()));
     }
     const auto native = library.native();
     keep_open(std::move(library));
     void* const symbol = ::dlsym(native, symbol_name);
     if (symbol == nullptr) {
-      return refused(file, std::string("does not export ") + symbol_name +
-                               ": in C++, KONDUCTOR_PLUGIN must be outside of every namespace");
+      return refused_file(file, std::string("does not export ") + symbol_name +
+                                    ": in C++, KONDUCTOR_PLUGIN must be outside of every namespace");
     }
     Dl_info origin{};
     std::error_code unknown;
     if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown)) {
-      return refused(file, std::string("does not export ") + symbol_name + " itself: it comes from " +
-                               (origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere"));
+      return refused_file(file, std::string("does not export ") + symbol_name + " itself: it comes from " +
+                                    (origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere"));
     }
     return static_cast<const konductor_plugin*>(symbol);
   } catch (const std::exception& e) {
-    return refused(file, std::string("cannot be opened: ") + e.what());
+    return refused_file(file, std::string("cannot be opened: ") + e.what());
   } catch (...) {
-    return refused(file, "has a static constructor that throws");
+    return refused_file(file, "has a static constructor that throws");
   }
 }
 
@@ -136,14 +136,15 @@ Result<const konductor_plugin*> open(const fs::path& file) {
 Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& directory) {
   std::error_code failed;
   const auto resolved = fs::canonical(directory.path, failed);
-  if (failed) return refused(directory.path, "cannot be resolved: " + failed.message());
+  if (failed) return refused_file(directory.path, "cannot be resolved: " + failed.message());
   const auto way = walk(resolved / file.filename());
   if (!way) return way.error();
   const auto& found = way->back();
-  if (auto why = why_not_regular(found); !why.empty()) return refused(found.path, why);
+  if (auto why = why_not_regular(found); !why.empty()) return refused_file(found.path, why);
   if (directory.trusted) return fs::path(found.path);
   if (auto why = why_user_does_not_trust(*way); !why.empty()) {
-    return refused(file, "is not trusted: " + why + ", or start with --trust-plugin-dir " + directory.path.string());
+    return refused_file(file,
+                        "is not trusted: " + why + ", or start with --trust-plugin-dir " + directory.path.string());
   }
   return fs::path(found.path);
 }
@@ -152,10 +153,10 @@ Result<PluginNote> check_before_opening(const fs::path& file) {
   const auto bytes = read_file(file);
   if (!bytes) return bytes.error();
   auto note = read_note(std::as_bytes(std::span(*bytes)));
-  if (!note) return refused(file, note.error().detail);
-  if (auto why = why_note_does_not_fit(*note, file); !why.empty()) return refused(file, why);
+  if (!note) return refused_file(file, note.error().detail);
+  if (auto why = why_note_does_not_fit(*note, file); !why.empty()) return refused_file(file, why);
   if (note->has_constructors) {
-    if (auto why = open_in_child(file.string(), constructor_limit); !why.empty()) return refused(file, why);
+    if (auto why = open_in_child(file.string(), constructor_limit); !why.empty()) return refused_file(file, why);
   }
   return note;
 }
@@ -169,9 +170,9 @@ Result<LoadedPlugin> load_plugin(const fs::path& file, const PluginDirectory& di
   if (!note) return note.error();
   const auto plugin = open(*resolved);
   if (!plugin) return plugin.error();
-  if (auto why = why_symbol_differs(**plugin, *note); !why.empty()) return refused(*resolved, why);
+  if (auto why = why_symbol_differs(**plugin, *note); !why.empty()) return refused_file(*resolved, why);
   auto declaration = declare_plugin(**plugin, clock);
-  if (!declaration) return refused(*resolved, "is refused: " + declaration.error().detail);
+  if (!declaration) return refused_file(*resolved, "is refused: " + declaration.error().detail);
   return LoadedPlugin{resolved->string(), std::move(*declaration)};
 }
 

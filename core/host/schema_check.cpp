@@ -1,8 +1,8 @@
 #include "host/schema_check.hpp"
 
-#include "host/host_fields.hpp"
-#include "host/json_text.hpp"
-#include "host/words.hpp"
+#include "kube/json_text.hpp"
+#include "kube/words.hpp"
+#include "manifests/host_fields.hpp"
 
 #include <nlohmann/json.hpp>
 

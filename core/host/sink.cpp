@@ -1,10 +1,10 @@
 #include "host/sink.hpp"
 
 #include "host/growing.hpp"
-#include "host/json_text.hpp"
 #include "host/need_check.hpp"
-#include "host/words.hpp"
+#include "kube/json_text.hpp"
 #include "kube/text.hpp"
+#include "kube/words.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,57 +2,42 @@ konductor_library(kube
   SOURCES
     api_catalogue.cpp
     base64.cpp
-    exec_credential.cpp
     json_fields.cpp
     json_path.cpp
     json_path_parser.cpp
-    jwt.cpp
-    kubeconfig.cpp
-    kubeconfig_resolve.cpp
+    json_text.cpp
     label_selector.cpp
     line_splitter.cpp
     missing_right.cpp
     object_meta.cpp
-    pasted_content.cpp
-    proxy.cpp
-    proxy_handshake.cpp
     request.cpp
     resource.cpp
     response.cpp
-    server_url.cpp
     text.cpp
     time.cpp
     warning.cpp
     watch_event.cpp
-    yaml_json.cpp
+    words.cpp
   HEADERS
     api_catalogue.hpp
     base64.hpp
-    exec_credential.hpp
     json_fields.hpp
     json_path.hpp
-    jwt.hpp
-    kubeconfig.hpp
+    json_text.hpp
     label_selector.hpp
     line_splitter.hpp
     missing_right.hpp
     object_meta.hpp
-    pasted_content.hpp
-    proxy.hpp
-    proxy_handshake.hpp
     request.hpp
     resource.hpp
     resource_version.hpp
     response.hpp
-    server_url.hpp
     text.hpp
     time.hpp
     warning.hpp
     watch_event.hpp
-    yaml_json.hpp
+    words.hpp
   LINK
     konductor::base
     nlohmann_json::nlohmann_json
-  LINK_PRIVATE
-    konductor_yaml_cpp
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)

@@ -23,6 +23,11 @@ std::string quoted(std::string_view text);
 /// Returns the text without the blanks, tabs and line breaks at its ends.
 std::string_view trimmed(std::string_view text);
 
+/// Returns whether this is a printable character of ASCII other than the space.
+constexpr bool is_visible_ascii(char c) noexcept {
+  return c > 0x20 && c < 0x7f;
+}
+
 /// Changes only the letters of ASCII.
 std::string in_lower_case(std::string_view text);
 

@@ -37,14 +37,15 @@ konductor_library(operator
     pacing.hpp
     watch_trouble.hpp
   LINK
+    konductor::engine
     konductor::host
-    konductor::io
+    konductor::http
     konductor::jobs
   LINK_PRIVATE
     nlohmann_json::nlohmann_json
     konductor_spdlog
     CLI11::CLI11
-  PRECOMPILED_BY io)
+  PRECOMPILED_BY os)
 target_compile_definitions(konductor_operator PUBLIC KONDUCTOR_VERSION="${PROJECT_VERSION}")
 
 add_executable(konductor main.cpp)

@@ -1,14 +1,10 @@
 #include "operator/app.hpp"
 
-#include "host/manifests.hpp"
 #include "host/plugin_call.hpp"
 #include "host/plugin_registry.hpp"
-#include "host/rbac.hpp"
-#include "io/background.hpp"
-#include "io/clock.hpp"
-#include "io/environment.hpp"
-#include "io/process.hpp"
-#include "io/watch_driver.hpp"
+#include "http/watch_driver.hpp"
+#include "manifests/manifests.hpp"
+#include "manifests/rbac.hpp"
 #include "model/running_pods.hpp"
 #include "operator/controller_process.hpp"
 #include "operator/hang_watch.hpp"
@@ -19,6 +15,10 @@
 #include "operator/missing_plugin_runner.hpp"
 #include "operator/namespace_watch.hpp"
 #include "operator/watch_trouble.hpp"
+#include "os/background.hpp"
+#include "os/clock.hpp"
+#include "os/environment.hpp"
+#include "os/process.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,9 +1,9 @@
 #include "operator/controller_process.hpp"
 
-#include "host/rbac.hpp"
-#include "io/background.hpp"
-#include "io/config_loader.hpp"
-#include "io/process.hpp"
+#include "http/config_loader.hpp"
+#include "manifests/rbac.hpp"
+#include "os/background.hpp"
+#include "os/process.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/signal_set.hpp>

@@ -2,12 +2,12 @@
 
 #include "base/error.hpp"
 #include "client/pacer.hpp"
-#include "io/elector_driver.hpp"
-#include "io/environment.hpp"
-#include "io/kube_client.hpp"
-#include "io/probe_server.hpp"
-#include "kube/kubeconfig.hpp"
+#include "http/elector_driver.hpp"
+#include "http/kube_client.hpp"
+#include "http/probe_server.hpp"
+#include "kubeconfig/kubeconfig.hpp"
 #include "operator/options.hpp"
+#include "os/environment.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/io_context.hpp>

@@ -1,7 +1,7 @@
 #include "operator/crd_check.hpp"
 
-#include "host/crd.hpp"
 #include "kube/response.hpp"
+#include "manifests/crd.hpp"
 #include "model/apply_manifests.hpp"
 
 #include <nlohmann/json.hpp>

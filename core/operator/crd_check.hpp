@@ -1,6 +1,6 @@
 #pragma once
 
-#include "io/kube_client.hpp"
+#include "http/kube_client.hpp"
 #include "model/kind.hpp"
 
 #include <boost/asio/awaitable.hpp>

@@ -1,9 +1,9 @@
 #include "operator/job_runner.hpp"
 
-#include "io/background.hpp"
-#include "io/clock.hpp"
 #include "operator/namespace_watch.hpp"
 #include "operator/pacing.hpp"
+#include "os/background.hpp"
+#include "os/clock.hpp"
 
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "client/pacer.hpp"
-#include "io/clock.hpp"
-#include "io/kube_client.hpp"
-#include "io/watch_driver.hpp"
+#include "http/kube_client.hpp"
+#include "http/watch_driver.hpp"
 #include "jobs/job_machine.hpp"
 #include "operator/watch_trouble.hpp"
+#include "os/clock.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

@@ -1,6 +1,6 @@
 #include "operator/jobs_app.hpp"
 
-#include "host/rbac.hpp"
+#include "manifests/rbac.hpp"
 #include "operator/controller_process.hpp"
 #include "operator/job_metrics.hpp"
 #include "operator/job_runner.hpp"

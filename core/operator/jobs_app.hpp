@@ -1,9 +1,9 @@
 #pragma once
 
 #include "base/error.hpp"
-#include "io/environment.hpp"
 #include "model/kind.hpp"
 #include "operator/options.hpp"
+#include "os/environment.hpp"
 
 #include <vector>
 

@@ -1,8 +1,8 @@
 #include "operator/kind_runner.hpp"
 
-#include "io/background.hpp"
 #include "kube/response.hpp"
 #include "operator/pacing.hpp"
+#include "os/background.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/post.hpp>

@@ -2,12 +2,12 @@
 
 #include "client/pacer.hpp"
 #include "engine/kind_machine.hpp"
-#include "io/clock.hpp"
-#include "io/kube_client.hpp"
-#include "io/observed_watches.hpp"
-#include "io/watch_driver.hpp"
+#include "http/kube_client.hpp"
+#include "http/observed_watches.hpp"
+#include "http/watch_driver.hpp"
 #include "operator/crd_check.hpp"
 #include "operator/watch_trouble.hpp"
+#include "os/clock.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "claims/statistics.hpp"
 #include "engine/kind_machine.hpp"
-#include "engine/statistics.hpp"
 
 #include <string>
 #include <vector>

@@ -2,9 +2,9 @@
 
 #include "base/error.hpp"
 #include "client/pacer.hpp"
-#include "io/clock.hpp"
-#include "io/kube_client.hpp"
+#include "http/kube_client.hpp"
 #include "operator/missing_plugin.hpp"
+#include "os/clock.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>

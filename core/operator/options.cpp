@@ -1,9 +1,9 @@
 #include "operator/options.hpp"
 
 #include "client/elector.hpp"
-#include "engine/resolved_need.hpp"
-#include "kube/pasted_content.hpp"
 #include "kube/time.hpp"
+#include "kubeconfig/pasted_content.hpp"
+#include "observe/resolved_need.hpp"
 
 #include <CLI/CLI.hpp>
 

@@ -2,8 +2,8 @@
 
 #include "base/error.hpp"
 #include "client/clock.hpp"
-#include "host/guards.hpp"
-#include "host/manifests.hpp"
+#include "manifests/guards.hpp"
+#include "manifests/manifests.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "operator/pacing.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/this_coro.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "io/standard_file.hpp"
 #include "kondctl/commands/options.hpp"
+#include "os/standard_file.hpp"
 
 #include <iosfwd>
 #include <set>

@@ -1,9 +1,9 @@
 #include "kondctl/client/dialogue_driver.hpp"
 
-#include "io/clock.hpp"
-#include "io/signals.hpp"
 #include "kube/line_splitter.hpp"
 #include "kube/watch_event.hpp"
+#include "os/clock.hpp"
+#include "os/signals.hpp"
 
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/machines/dialogue.hpp"
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 
 #include <functional>
 #include <memory>

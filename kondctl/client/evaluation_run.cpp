@@ -1,6 +1,6 @@
 #include "kondctl/client/evaluation_run.hpp"
 
-#include "io/signals.hpp"
+#include "os/signals.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>

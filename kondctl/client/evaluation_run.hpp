@@ -1,9 +1,9 @@
 #pragma once
 
-#include "io/clock.hpp"
-#include "io/observed_watches.hpp"
+#include "http/observed_watches.hpp"
 #include "kondctl/client/session.hpp"
-#include "kondctl/machines/evaluation_machine.hpp"
+#include "kondctl/wait/evaluation_machine.hpp"
+#include "os/clock.hpp"
 
 #include <optional>
 

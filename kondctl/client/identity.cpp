@@ -1,9 +1,9 @@
 #include "kondctl/client/identity.hpp"
 
-#include "io/pem.hpp"
-#include "kondctl/machines/claim_name.hpp"
-#include "kube/jwt.hpp"
+#include "http/pem.hpp"
+#include "kondctl/claim/claim_name.hpp"
 #include "kube/resource.hpp"
+#include "kubeconfig/jwt.hpp"
 
 #include <cstddef>
 #include <sstream>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/error.hpp"
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 #include "kondctl/client/missing_role.hpp"
 
-#include "engine/watch_target.hpp"
-#include "host/rbac.hpp"
-#include "host/yaml_printer.hpp"
+#include "manifests/rbac.hpp"
+#include "manifests/yaml_printer.hpp"
+#include "observe/watch_target.hpp"
 
 #include <nlohmann/json.hpp>
 

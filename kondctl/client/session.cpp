@@ -1,15 +1,15 @@
 #include "kondctl/client/session.hpp"
 
 #include "client/paged_list.hpp"
-#include "io/clock.hpp"
-#include "io/config_loader.hpp"
-#include "io/environment.hpp"
-#include "io/signals.hpp"
-#include "io/standard_file.hpp"
-#include "io/user_and_host.hpp"
+#include "http/config_loader.hpp"
 #include "kondctl/client/missing_role.hpp"
-#include "kondctl/machines/retry_delay.hpp"
+#include "kondctl/dialogue/retry_delay.hpp"
 #include "kube/text.hpp"
+#include "os/clock.hpp"
+#include "os/environment.hpp"
+#include "os/signals.hpp"
+#include "os/standard_file.hpp"
+#include "os/user_and_host.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/error.hpp"
-#include "io/kube_client.hpp"
+#include "http/kube_client.hpp"
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/identity.hpp"
 #include "kondctl/commands/options.hpp"

@@ -1,9 +1,9 @@
 #include "kondctl/commands/explanation.hpp"
 
-#include "host/crd.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/text.hpp"
+#include "manifests/crd.hpp"
 
 #include <nlohmann/json.hpp>
 

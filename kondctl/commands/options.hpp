@@ -1,7 +1,7 @@
 #pragma once
 
 #include "client/clock.hpp"
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 #include "model/claim_lifetime.hpp"
 #include "model/kind.hpp"
 

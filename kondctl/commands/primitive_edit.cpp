@@ -1,6 +1,6 @@
 #include "kondctl/commands/primitive_edit.hpp"
 
-#include "kondctl/machines/json_path.hpp"
+#include "kondctl/claim/json_path.hpp"
 #include "kube/text.hpp"
 #include "model/wait_verdict.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "io/name_lock.hpp"
-#include "kondctl/machines/claim_machine.hpp"
+#include "kondctl/acquire/claim_machine.hpp"
 #include "kube/object_meta.hpp"
+#include "os/name_lock.hpp"
 
 namespace konductor::kondctl {
 

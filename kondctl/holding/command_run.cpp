@@ -1,7 +1,7 @@
 #include "kondctl/holding/command_run.hpp"
 
-#include "io/signals.hpp"
 #include "kube/text.hpp"
+#include "os/signals.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "io/clock.hpp"
-#include "io/command_group.hpp"
-#include "io/group_guard.hpp"
+#include "kondctl/acquire/run_machine.hpp"
 #include "kondctl/holding/tenure.hpp"
-#include "kondctl/machines/run_machine.hpp"
+#include "os/clock.hpp"
+#include "os/command_group.hpp"
+#include "os/group_guard.hpp"
 
 #include <boost/asio/signal_set.hpp>
 

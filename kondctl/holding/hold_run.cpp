@@ -1,8 +1,8 @@
 #include "kondctl/holding/hold_run.hpp"
 
-#include "io/signals.hpp"
-#include "kondctl/machines/renewals.hpp"
-#include "kondctl/machines/run_machine.hpp"
+#include "kondctl/acquire/renewals.hpp"
+#include "kondctl/acquire/run_machine.hpp"
+#include "os/signals.hpp"
 
 #include <algorithm>
 #include <csignal>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "io/clock.hpp"
-#include "io/file.hpp"
-#include "io/probe_server.hpp"
+#include "http/probe_server.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
 #include "kondctl/holding/tenure.hpp"
-#include "kondctl/machines/deadlines.hpp"
+#include "os/clock.hpp"
+#include "os/file.hpp"
 
 #include <boost/asio/signal_set.hpp>
 

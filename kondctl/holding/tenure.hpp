@@ -1,10 +1,10 @@
 #pragma once
 
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/acquire/hold_machine.hpp"
 #include "kondctl/client/dialogue_driver.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/holding/claim_lock.hpp"
-#include "kondctl/machines/claim_machine.hpp"
-#include "kondctl/machines/hold_machine.hpp"
 
 #include <functional>
 #include <optional>

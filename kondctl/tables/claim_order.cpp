@@ -1,8 +1,8 @@
 #include "kondctl/tables/claim_order.hpp"
 
-#include "engine/claim_view.hpp"
-#include "engine/decision.hpp"
-#include "kondctl/machines/holder_names.hpp"
+#include "claims/claim_view.hpp"
+#include "claims/decision.hpp"
+#include "kondctl/claim/holder_names.hpp"
 #include "kube/json_fields.hpp"
 #include "model/primitive.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 #include "kube/time.hpp"
 #include "model/kind.hpp"
 

@@ -1,11 +1,11 @@
-#include "io/clock.hpp"
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/acquire/lifetime_words.hpp"
 #include "kondctl/client/dialogue_driver.hpp"
+#include "kondctl/dialogue/advice.hpp"
 #include "kondctl/holding/claim_lock.hpp"
-#include "kondctl/machines/advice.hpp"
-#include "kondctl/machines/claim_machine.hpp"
-#include "kondctl/machines/lifetime_words.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/time.hpp"
+#include "os/clock.hpp"
 
 #include <nlohmann/json.hpp>
 

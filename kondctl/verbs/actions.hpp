@@ -1,15 +1,15 @@
 #pragma once
 
 #include "host/plugin_registry.hpp"
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/claim/claim_search.hpp"
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/commands/command_description.hpp"
 #include "kondctl/commands/options.hpp"
-#include "kondctl/machines/claim_codec.hpp"
-#include "kondctl/machines/claim_machine.hpp"
-#include "kondctl/machines/claim_search.hpp"
-#include "kondctl/machines/dialogue.hpp"
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 
 #include <span>
 #include <string>

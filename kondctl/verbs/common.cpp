@@ -1,12 +1,12 @@
-#include "host/yaml_printer.hpp"
-#include "io/clock.hpp"
-#include "kondctl/machines/advice.hpp"
-#include "kondctl/machines/claim_name.hpp"
-#include "kondctl/machines/claim_owner.hpp"
-#include "kondctl/machines/claim_words.hpp"
+#include "kondctl/acquire/claim_words.hpp"
+#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/claim/claim_owner.hpp"
+#include "kondctl/dialogue/advice.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/text.hpp"
+#include "manifests/yaml_printer.hpp"
+#include "os/clock.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,9 @@
-#include "io/clock.hpp"
 #include "kondctl/commands/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/time.hpp"
+#include "os/clock.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,8 @@
 #include "kondctl/client/evaluation_run.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/primitive_edit.hpp"
-#include "kondctl/machines/evaluation_machine.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/wait/evaluation_machine.hpp"
 
 #include <nlohmann/json.hpp>
 

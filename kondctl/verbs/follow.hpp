@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 #include "model/kind.hpp"
 
 #include <span>

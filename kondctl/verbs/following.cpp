@@ -1,7 +1,7 @@
 #include "kondctl/verbs/following.hpp"
 
-#include "io/background.hpp"
-#include "io/signals.hpp"
+#include "os/background.hpp"
+#include "os/signals.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "io/watch_driver.hpp"
+#include "http/watch_driver.hpp"
 #include "kondctl/client/session.hpp"
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 #include "kube/resource.hpp"
 
 #include <cstddef>

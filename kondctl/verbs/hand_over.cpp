@@ -1,5 +1,5 @@
-#include "kondctl/machines/claim_codec.hpp"
-#include "kondctl/machines/succession.hpp"
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/claim/succession.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/text.hpp"
 #include "model/primitive.hpp"

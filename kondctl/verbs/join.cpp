@@ -1,8 +1,8 @@
 #include "kondctl/client/dialogue_driver.hpp"
-#include "kondctl/machines/remote_join_machine.hpp"
-#include "kondctl/machines/wait_words.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/waiting.hpp"
+#include "kondctl/wait/remote_join_machine.hpp"
+#include "kondctl/wait/wait_words.hpp"
 #include "kube/text.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,8 +1,8 @@
-#include "io/write_file.hpp"
 #include "kondctl/commands/man_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/text.hpp"
+#include "os/write_file.hpp"
 
 #include <algorithm>
 #include <system_error>

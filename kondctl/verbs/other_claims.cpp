@@ -1,6 +1,6 @@
 #include "kondctl/verbs/other_claims.hpp"
 
-#include "kondctl/machines/same_holder.hpp"
+#include "kondctl/claim/same_holder.hpp"
 
 #include <nlohmann/json.hpp>
 

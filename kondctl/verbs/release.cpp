@@ -1,8 +1,8 @@
-#include "io/clock.hpp"
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
 #include "kondctl/verbs/waiting.hpp"
+#include "os/clock.hpp"
 
 #include <nlohmann/json.hpp>
 

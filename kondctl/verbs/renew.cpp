@@ -1,4 +1,4 @@
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
 #include "kube/time.hpp"

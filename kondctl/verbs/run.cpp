@@ -1,6 +1,6 @@
-#include "io/group_guard.hpp"
 #include "kondctl/holding/command_run.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "os/group_guard.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,8 @@
 #include "kondctl/verbs/version.hpp"
 
 #include "client/election_record.hpp"
-#include "host/rbac.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "manifests/rbac.hpp"
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>

@@ -1,7 +1,7 @@
 #include "kondctl/verbs/waiting.hpp"
 
+#include "kondctl/claim/claim_name.hpp"
 #include "kondctl/commands/flag_value.hpp"
-#include "kondctl/machines/claim_name.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "kondctl/client/session.hpp"
-#include "kondctl/machines/wait_machine.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/wait/wait_machine.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -26,7 +26,7 @@ target_link_libraries(konductor_fuzz_semaphore PUBLIC konductor::host konductor:
 
 foreach(name base64 exec_credential json_path jwt kubeconfig line_splitter object_meta proxy proxy_handshake response server_url
     warning watch_event)
-  konductor_fuzzer(${name} LINK konductor::kube)
+  konductor_fuzzer(${name} LINK konductor::kubeconfig)
 endforeach()
 foreach(name elector watch_machine)
   konductor_fuzzer(${name} LINK konductor::engine)
@@ -47,5 +47,5 @@ konductor_fuzzer(barrier LINK konductor::barrier)
 konductor_fuzzer(gate LINK konductor::gate)
 konductor_fuzzer(job_needs LINK konductor::jobs)
 # Pure, in a folder that is not: compiled by itself, without Asio.
-konductor_fuzzer(pem SOURCES ${PROJECT_SOURCE_DIR}/core/io/pem.cpp LINK konductor::kube)
+konductor_fuzzer(pem SOURCES ${PROJECT_SOURCE_DIR}/core/http/pem.cpp LINK konductor::kube)
 target_link_libraries(yaml_printer_fuzz PRIVATE yaml-cpp::yaml-cpp)

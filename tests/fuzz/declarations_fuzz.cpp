@@ -1,11 +1,11 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
-#include "host/crd.hpp"
 #include "host/declaration_check.hpp"
-#include "host/json_text.hpp"
-#include "host/manifests.hpp"
-#include "host/words.hpp"
+#include "kube/json_text.hpp"
+#include "kube/words.hpp"
+#include "manifests/crd.hpp"
+#include "manifests/manifests.hpp"
 
 #include <nlohmann/json.hpp>
 

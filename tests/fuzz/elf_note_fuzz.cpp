@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
 #include "host/elf_note.hpp"
-#include "host/words.hpp"
+#include "kube/words.hpp"
 
 #include <cstddef>
 #include <span>

@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "kube/base64.hpp"
-#include "kube/jwt.hpp"
 #include "kube/time.hpp"
+#include "kubeconfig/jwt.hpp"
 
 #include <algorithm>
 #include <string>

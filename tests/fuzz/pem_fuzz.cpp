@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "io/pem.hpp"
+#include "http/pem.hpp"
 #include "kube/text.hpp"
 
 #include <string>

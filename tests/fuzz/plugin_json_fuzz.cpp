@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "host/json_text.hpp"
+#include "kube/json_text.hpp"
 
 #include <konductor/json.hpp>
 

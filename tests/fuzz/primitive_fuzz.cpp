@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/text.hpp"
 #include "model/primitive.hpp"

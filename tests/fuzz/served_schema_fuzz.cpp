@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "host/crd.hpp"
+#include "manifests/crd.hpp"
 
 #include <nlohmann/json.hpp>
 

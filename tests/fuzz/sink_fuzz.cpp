@@ -1,8 +1,8 @@
 #include "fuzz/fuzz.hpp"
-#include "host/json_text.hpp"
 #include "host/sink.hpp"
-#include "host/words.hpp"
+#include "kube/json_text.hpp"
 #include "kube/text.hpp"
+#include "kube/words.hpp"
 
 #include <nlohmann/json.hpp>
 

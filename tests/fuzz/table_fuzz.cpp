@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "kondctl/machines/json_path.hpp"
+#include "kondctl/claim/json_path.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kube/text.hpp"
 

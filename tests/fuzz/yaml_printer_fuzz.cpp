@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
-#include "host/yaml_printer.hpp"
-#include "kube/yaml_json.hpp"
+#include "kubeconfig/yaml_json.hpp"
+#include "manifests/yaml_printer.hpp"
 
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>

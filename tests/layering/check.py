@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Holds the sources against the rules that a compiler does not check; prints file:line for each breach.
 
-Which folder may include which (docs/architecture.md), which libraries only some folders know, clocks only in io/, no
+Which folder may include which (docs/architecture.md), which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
-files and terminals of kondctl and all environment variables only by core/io, file lengths, JSON only behind its forward header, TLS and HTTP in at most three files.
+files and terminals of kondctl and all environment variables only by these two, file lengths, JSON only behind its forward header, TLS and HTTP in at most three files.
 No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
 """
 import pathlib
@@ -13,28 +13,43 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# folder: the project folders that it may include
-PURE_CORE = {"base", "kube", "client", "model", "engine"}
-MAY_INCLUDE = {
-    "core/base": {"base"},
-    "core/kube": {"base", "kube"},
-    "core/client": {"base", "kube", "client"},
-    "core/model": {"base", "kube", "client", "model"},
-    "core/engine": PURE_CORE,
-    "core/jobs": {"base", "kube", "client", "model", "jobs"},
-    "core/io": {*PURE_CORE, "io"},
-    "core/host": {*PURE_CORE, "jobs", "io", "host"},
-    "core/operator": {*PURE_CORE, "jobs", "io", "host", "operator"},
-    "kondctl": {*PURE_CORE, "io", "host", "kondctl", "kondctl/*"},
-    "kondctl/machines": {*PURE_CORE, "kondctl/machines"},
-    "kondctl/commands": {*PURE_CORE, "host", "kondctl/machines", "kondctl/commands"},
-    "kondctl/tables": {*PURE_CORE, "kondctl/machines", "kondctl/tables"},
-    "kondctl/client": {*PURE_CORE, "io", "host", "kondctl/machines", "kondctl/commands", "kondctl/client"},
-    "kondctl/holding": {*PURE_CORE, "io", "host", "kondctl/machines", "kondctl/client", "kondctl/holding"},
-    "kondctl/verbs": {*PURE_CORE, "io", "host", "kondctl/*"},
-    "plugins": {"semaphore", "barrier", "lease", "gate", "order"},
+# folder: the project folders that it may include, and with them all that these may include
+USES = {
+    "core/base": [],
+    "core/kube": ["core/base"],
+    "core/kubeconfig": ["core/kube"],
+    "core/client": ["core/kube"],
+    "core/model": ["core/client"],
+    "core/observe": ["core/model"],
+    "core/claims": ["core/model"],
+    "core/engine": ["core/claims", "core/observe"],
+    "core/jobs": ["core/model"],
+    "core/manifests": ["core/jobs"],
+    "core/host": ["core/manifests"],
+    "core/os": ["core/client", "core/kubeconfig"],
+    "core/http": ["core/os", "core/observe"],
+    "core/operator": ["core/engine", "core/host", "core/http"],
+    "kondctl/dialogue": ["core/model"],
+    "kondctl/claim": ["kondctl/dialogue", "core/claims"],
+    "kondctl/acquire": ["kondctl/claim"],
+    "kondctl/wait": ["kondctl/acquire", "core/observe"],
+    "kondctl/commands": ["kondctl/wait", "core/host", "core/kubeconfig"],
+    "kondctl/tables": ["kondctl/wait"],
+    "kondctl/client": ["kondctl/commands", "core/http"],
+    "kondctl/holding": ["kondctl/client"],
+    "kondctl/verbs": ["kondctl/holding", "kondctl/tables"],
+    "kondctl": ["kondctl/verbs"],
 }
-PURE = (*(f"core/{folder}/" for folder in sorted(PURE_CORE)), "core/jobs/", "plugins/", "kondctl/machines/", "kondctl/commands/", "kondctl/tables/")
+
+
+def reach(folder):
+    return {folder.removeprefix("core/")}.union(*map(reach, USES[folder]))
+
+
+MAY_INCLUDE = {folder: reach(folder) for folder in USES} | {"plugins": {"semaphore", "barrier", "lease", "gate", "order"}}
+IO = ("core/os/", "core/http/")
+IMPURE = ("core/os", "core/http", "core/host", "core/operator", "kondctl", "kondctl/client", "kondctl/holding", "kondctl/verbs")
+PURE = tuple(f"{folder}/" for folder in MAY_INCLUDE if folder not in IMPURE)
 IMPURE_HEADERS = re.compile(r"<(boost/asio|boost/beast|boost/dll|openssl/|spdlog/|fstream|thread|mutex|filesystem|unistd\.h|sys/)")
 CLOCK = re.compile(r"_clock::now\(|clock_gettime\(|\btime\(nullptr\)|gettimeofday\(")
 SYSTEM_HEADERS = re.compile(r"<(fstream|filesystem|fcntl\.h|poll\.h|unistd\.h|sys/|netinet/|pwd\.h)")
@@ -83,18 +98,18 @@ def breaches_of(path, lines):
             parts = name.split("/")
             top = "/".join(parts[:2]) if parts[0] == "kondctl" and len(parts) > 2 else parts[0]
             allowed = MAY_INCLUDE[folder]
-            if '"' in line and "/" in name and top not in allowed and f"{parts[0]}/*" not in allowed:
+            if '"' in line and "/" in name and top not in allowed:
                 yield number, f"{folder} must not include {name}"
             if pure and IMPURE_HEADERS.search(line):
                 yield number, f"a pure folder must not include {name}"
             if path.endswith((".hpp", ".h")) and name == "nlohmann/json.hpp":
                 yield number, "headers include nlohmann/json_fwd.hpp only"
-        if (pure or (in_core and not path.startswith("core/io/"))) and CLOCK.search(code):
-            yield number, "clocks are read in core/io only"
+        if (pure or (in_core and not path.startswith(IO))) and CLOCK.search(code):
+            yield number, "clocks are read in core/os and core/http only"
         if path.startswith("kondctl/") and SYSTEM_HEADERS.search(line):
-            yield number, "kondctl reaches files and terminals through core/io only"
-        if in_core and not path.startswith("core/io/") and ENVIRONMENT.search(code):
-            yield number, "environment variables are read in core/io only"
+            yield number, "kondctl reaches files and terminals through core/os only"
+        if in_core and not path.startswith(IO) and ENVIRONMENT.search(code):
+            yield number, "environment variables are read in core/os and core/http only"
         if in_core and KINDS.search(KIND_WORDS_ALLOWED.sub("", line)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
             yield number, "a kind's name outside of plugins/"
         if "co_await" in code and CO_AWAIT_BAD.search(re.sub(r"^\s*(\}\s*)?(else\s+)?(if|while|for)\s*\(", "", code).rstrip().removesuffix("{")):

@@ -34,7 +34,7 @@ add_library(konductor_sim_world STATIC
   rounds.cpp scenario.cpp shrink.cpp sim_client.cpp sim_command.cpp sim_dialogue.cpp sim_elector.cpp sim_operator.cpp sim_tenure.cpp sim_watch.cpp simulation.cpp workers.cpp
   world.cpp)
 target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::engine
-  konductor::io PRIVATE konductor_warnings)
+  konductor::http PRIVATE konductor_warnings)
 
 add_library(konductor_sim_kinds STATIC kinds.cpp lagging_leader.cpp stage.cpp stale_leader.cpp)
 target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::host konductor::semaphore
@@ -61,7 +61,8 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
 endif()
 
 # A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
-foreach(target konductor_base konductor_kube konductor_client konductor_model konductor_engine konductor_host konductor_jobs konductor_kondctl_claim konductor_order konductor_semaphore
+foreach(target konductor_base konductor_kube konductor_kubeconfig konductor_client konductor_model konductor_observe konductor_claims
+    konductor_engine konductor_manifests konductor_host konductor_jobs konductor_kondctl_claim konductor_order konductor_semaphore
     konductor_barrier konductor_lease konductor_sim_plugin_barrier konductor_sim_plugin_lease konductor_sim_plugin_semaphore konductor_sim_plugin_rwlock konductor_sim_plugin_token_bucket
     konductor_sim_plugin_assembly
     konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_soak sim_soak)

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "io/server_clock.hpp"
+#include "http/server_clock.hpp"
 #include "tests/sim/world.hpp"
 
 #include <functional>

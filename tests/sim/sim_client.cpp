@@ -1,7 +1,7 @@
 #include "tests/sim/sim_client.hpp"
 
-#include "kondctl/machines/claim_codec.hpp"
-#include "kondctl/machines/claim_name.hpp"
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/claim/claim_name.hpp"
 #include "kube/time.hpp"
 #include "tests/sim/oracle.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/machines/hold_machine.hpp"
-#include "kondctl/machines/run_machine.hpp"
+#include "kondctl/acquire/hold_machine.hpp"
+#include "kondctl/acquire/run_machine.hpp"
 #include "tests/sim/world.hpp"
 
 #include <functional>

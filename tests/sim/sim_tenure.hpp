@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/machines/claim_machine.hpp"
-#include "kondctl/machines/hold_machine.hpp"
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/acquire/hold_machine.hpp"
 #include "tests/sim/sim_dialogue.hpp"
 
 #include <functional>

@@ -10,7 +10,7 @@
 ///   machine_bench PLUGIN_DIR [HOLDERS WAITING]
 #include "engine/kind_machine.hpp"
 #include "host/plugin_registry.hpp"
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 #include "tests/support/view_events.hpp"
 
 #include <nlohmann/json.hpp>

@@ -30,10 +30,10 @@ set_tests_properties(SimFault.none SimFault.none_in_rounds SimFault.none_in_leas
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.
-set(owner_of_core/client konductor_client)
-set(owner_of_core/model konductor_model)
-set(owner_of_core/engine konductor_engine)
-set(owner_of_kondctl/machines konductor_kondctl_claim)
+foreach(folder client model claims engine)
+  set(owner_of_core/${folder} konductor_${folder})
+endforeach()
+set(owner_of_kondctl/acquire konductor_kondctl_claim)
 set(owner_of_plugins/semaphore konductor_semaphore)
 set(owner_of_plugins/barrier konductor_barrier)
 

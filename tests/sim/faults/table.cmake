@@ -28,13 +28,13 @@ konductor_fault(NAME end_without_cas SOURCE core/model/claim_writes.cpp BOUND 20
 konductor_fault(NAME published_before_recorded SOURCE core/engine/kind_machine_decision.cpp BOUND 5
   FINDS "${over_granted}|never recorded"
   MEANS "a workload runs on a grant that no other operator knows of")
-konductor_fault(NAME denied_while_recorded SOURCE core/engine/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"
+konductor_fault(NAME denied_while_recorded SOURCE core/claims/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"
   MEANS "kondctl without --wait says that nothing is available, although a place was given to it")
 konductor_fault(NAME sent_away_from_the_last_place SOURCE plugins/semaphore/decide.cpp BOUND 60 FINDS "nobody else was there"
   MEANS "kondctl without --wait says that nothing is available, although the last place is free")
-konductor_fault(NAME units_ignored SOURCE core/engine/decision.cpp BOUND 20 FINDS ${over_granted}
+konductor_fault(NAME units_ignored SOURCE core/claims/decision.cpp BOUND 20 FINDS ${over_granted}
   MEANS "a recorded claim for three permits counts as one until it is published")
-konductor_fault(NAME pending_not_counted SOURCE core/engine/decision.cpp BOUND 5 FINDS "${over_granted}|does not grow"
+konductor_fault(NAME pending_not_counted SOURCE core/claims/decision.cpp BOUND 5 FINDS "${over_granted}|does not grow"
   MEANS "what is recorded and not published yet is given away again")
 konductor_fault(NAME priority_inversion SOURCE core/model/claim.cpp BOUND 5 FINDS "is served before|comes first"
   MEANS "the least urgent is served first")
@@ -54,20 +54,20 @@ konductor_fault(NAME cold_start_expires SOURCE core/engine/kind_machine.cpp BOUN
 konductor_fault(NAME silent_pod_holder_freed SOURCE core/engine/claim_keeper.cpp WORLD lasting BOUND 10
   FINDS "after the last sign|holder believes"
   MEANS "a Pod that works for longer than a TTL loses the place that it was given until its end")
-konductor_fault(NAME release_on_event_only SOURCE core/engine/pod_tracker.cpp WORLD lasting BOUND 150
+konductor_fault(NAME release_on_event_only SOURCE core/claims/pod_tracker.cpp WORLD lasting BOUND 150
   FINDS "Pod is gone, and it holds still|at rest"
   MEANS "the place of a Pod that died while no operator watched is never given back, or late")
 konductor_fault(NAME lease_taken_early SOURCE core/client/elector.cpp BOUND 10
   FINDS "acts as the leader that it was elected" MEANS "two operators lead at the same time, and undo each other's work")
-konductor_fault(NAME measured_from_answer SOURCE kondctl/machines/grant_wait.cpp BOUND 30
+konductor_fault(NAME measured_from_answer SOURCE kondctl/acquire/grant_wait.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a workload goes on for as long after its TTL as its last answer was under way")
-konductor_fault(NAME renewal_measured_from_answer SOURCE kondctl/machines/renewals.cpp BOUND 30
+konductor_fault(NAME renewal_measured_from_answer SOURCE kondctl/acquire/renewals.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a workload goes on for as long after its TTL as the answer to its last renewal was under way")
-konductor_fault(NAME killed_too_late SOURCE kondctl/machines/run_machine.cpp WORLD leases BOUND 30 FINDS "left to its guard"
+konductor_fault(NAME killed_too_late SOURCE kondctl/acquire/run_machine.cpp WORLD leases BOUND 30 FINDS "left to its guard"
   MEANS "a command that hears no SIGTERM ends only because the guard is there")
-konductor_fault(NAME command_stopped_late SOURCE kondctl/machines/run_machine.cpp BOUND 30
+konductor_fault(NAME command_stopped_late SOURCE kondctl/acquire/run_machine.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a command that does not stop at once works on when its claim is over")
 
@@ -75,7 +75,7 @@ konductor_fault(NAME command_stopped_late SOURCE kondctl/machines/run_machine.cp
 konductor_fault(NAME freed_after_grace SOURCE core/model/upkeep.cpp WORLD leases BOUND 10
   FINDS "after the last sign|freed while its holder believes|still works by token"
   MEANS "a holder that is cut off does not hear that it is asked back, and works beside the next")
-konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/machines/hold_machine.cpp WORLD leases BOUND 60
+konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/acquire/hold_machine.cpp WORLD leases BOUND 60
   FINDS "would believe for|freed while its holder believes|still works by token"
   MEANS "a holder takes the answer that shows it asked back for a renewal, and works on after its deadline")
 
@@ -94,7 +94,7 @@ set(early "it opens when|it counts")
 
 konductor_fault(NAME retry_counts_twice SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200 FINDS ${early}
   MEANS "a pod that is tried again opens the barrier in place of one that has not come")
-konductor_fault(NAME counted_unknown SOURCE core/engine/decision.cpp WORLD rounds BOUND 200 FINDS ${early}
+konductor_fault(NAME counted_unknown SOURCE core/claims/decision.cpp WORLD rounds BOUND 200 FINDS ${early}
   MEANS "who comes is counted before it is written down who that is, and by another name after it")
 konductor_fault(NAME latch_left_out SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200
   FINDS "is open no longer|fails no longer|a round that opened did not"

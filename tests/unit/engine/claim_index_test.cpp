@@ -1,4 +1,4 @@
-#include "engine/claim_view.hpp"
+#include "claims/claim_view.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/claim_view.hpp"
+#include "claims/claim_view.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "engine/decision.hpp"
+#include "claims/decision.hpp"
 
 #include "tests/support/objects.hpp"
 

@@ -1,6 +1,6 @@
 #include "engine/due_queue.hpp"
 
-#include "engine/claim_view.hpp"
+#include "claims/claim_view.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/holder_reach.hpp"
+#include "claims/holder_reach.hpp"
 
 #include "tests/support/kind_bench.hpp"
 

@@ -1,6 +1,6 @@
 // Whatever is wanted, made, changed and deleted, and however late each watch is: who wants to see an object sees it as
 // it is once all is quiet, and misses the end of none that it saw.
-#include "engine/observed_view.hpp"
+#include "observe/observed_view.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-#include "engine/observed_view.hpp"
+#include "observe/observed_view.hpp"
 
 #include "tests/support/objects.hpp"
 

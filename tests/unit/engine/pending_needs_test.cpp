@@ -1,4 +1,4 @@
-#include "engine/pending_needs.hpp"
+#include "observe/pending_needs.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/pod_tracker.hpp"
+#include "claims/pod_tracker.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // Which objects of other namespaces a decision sees.
-#include "engine/shared_objects.hpp"
+#include "observe/shared_objects.hpp"
 
-#include "engine/observed_view.hpp"
 #include "model/kind.hpp"
+#include "observe/observed_view.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "engine/statistics.hpp"
+#include "claims/statistics.hpp"
 
 #include "kube/time.hpp"
 #include "model/upkeep.hpp"

@@ -1,4 +1,4 @@
-#include "engine/turns.hpp"
+#include "claims/turns.hpp"
 
 #include "shared_widget.hpp"
 

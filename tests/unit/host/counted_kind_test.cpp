@@ -1,9 +1,9 @@
 // What a kind that only counts declares beyond others: participants, waits with rounds, and the schemas that follow.
-#include "host/claim_rules.hpp"
-#include "host/crd.hpp"
 #include "host/declarations.hpp"
-#include "host/rbac.hpp"
 #include "lamp.hpp"
+#include "manifests/claim_rules.hpp"
+#include "manifests/crd.hpp"
+#include "manifests/rbac.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
-#include "host/crd.hpp"
+#include "manifests/crd.hpp"
 
 #include "host/declaration_check.hpp"
 #include "host/declarations.hpp"
-#include "host/host_fields.hpp"
 #include "lamp.hpp"
+#include "manifests/host_fields.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

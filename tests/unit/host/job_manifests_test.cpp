@@ -1,8 +1,8 @@
 #include "host/declarations.hpp"
-#include "host/job_guards.hpp"
-#include "host/manifests.hpp"
-#include "host/rbac.hpp"
 #include "lamp.hpp"
+#include "manifests/job_guards.hpp"
+#include "manifests/manifests.hpp"
+#include "manifests/rbac.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,9 +1,9 @@
-#include "host/manifests.hpp"
+#include "manifests/manifests.hpp"
 
 #include "host/declarations.hpp"
-#include "host/guards.hpp"
-#include "host/rbac.hpp"
 #include "lamp.hpp"
+#include "manifests/guards.hpp"
+#include "manifests/rbac.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-#include "host/crd.hpp"
 #include "host/declarations.hpp"
 #include "lamp.hpp"
+#include "manifests/crd.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
-#include "host/words.hpp"
+#include "kube/words.hpp"
 
-#include "host/json_text.hpp"
-#include "host/yaml_printer.hpp"
+#include "kube/json_text.hpp"
+#include "manifests/yaml_printer.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

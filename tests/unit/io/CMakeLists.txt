@@ -25,9 +25,9 @@ konductor_test(NAME unit_io LABEL unit_io
     probe_server_test.cpp
     server_source_test.cpp
     token_source_test.cpp
-  LINK konductor::io)
+  LINK konductor::http)
 
 konductor_test(NAME unit_io_process LABEL unit_io
   SOURCES
     command_group_test.cpp
-  LINK konductor::io)
+  LINK konductor::http)

@@ -1,4 +1,4 @@
-#include "io/background.hpp"
+#include "os/background.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "io/command_group.hpp"
+#include "os/command_group.hpp"
 
-#include "io/clock.hpp"
-#include "io/file.hpp"
-#include "io/group_guard.hpp"
-#include "io/name_lock.hpp"
+#include "os/clock.hpp"
+#include "os/file.hpp"
+#include "os/group_guard.hpp"
+#include "os/name_lock.hpp"
 
 #include <gtest/gtest.h>
 

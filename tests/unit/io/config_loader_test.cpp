@@ -1,9 +1,9 @@
-#include "io/config_loader.hpp"
+#include "http/config_loader.hpp"
 
-#include "io/server.hpp"
-#include "io/token_source.hpp"
+#include "http/server.hpp"
+#include "http/token_source.hpp"
 #include "kube/base64.hpp"
-#include "kube/pasted_content.hpp"
+#include "kubeconfig/pasted_content.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
-#include "io/dialer.hpp"
+#include "http/dialer.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/silent_port.hpp"
 

@@ -1,4 +1,4 @@
-#include "io/elector_driver.hpp"
+#include "http/elector_driver.hpp"
 
 #include "tests/support/scripted_server.hpp"
 

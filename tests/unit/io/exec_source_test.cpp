@@ -1,6 +1,6 @@
-#include "io/exec_source.hpp"
+#include "http/exec_source.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/tls_server.hpp"
 

@@ -1,6 +1,6 @@
-#include "io/http_transport.hpp"
+#include "http/http_transport.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"
 #include "tests/support/silent_port.hpp"

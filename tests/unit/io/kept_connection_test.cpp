@@ -1,4 +1,4 @@
-#include "io/http_transport.hpp"
+#include "http/http_transport.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"
 

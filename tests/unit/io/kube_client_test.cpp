@@ -1,4 +1,4 @@
-#include "io/kube_client.hpp"
+#include "http/kube_client.hpp"
 
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"

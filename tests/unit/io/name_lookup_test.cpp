@@ -1,6 +1,6 @@
-#include "io/name_lookup.hpp"
+#include "http/name_lookup.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 #include "tests/support/run_coroutine.hpp"
 
 #include <boost/asio/io_context.hpp>

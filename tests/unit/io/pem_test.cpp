@@ -1,4 +1,4 @@
-#include "io/pem.hpp"
+#include "http/pem.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

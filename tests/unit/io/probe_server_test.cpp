@@ -1,4 +1,4 @@
-#include "io/probe_server.hpp"
+#include "http/probe_server.hpp"
 
 #include "tests/support/run_coroutine.hpp"
 

@@ -1,6 +1,6 @@
-#include "io/server_clock.hpp"
+#include "http/server_clock.hpp"
 
-#include "io/clock.hpp"
+#include "os/clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "io/server_source.hpp"
+#include "http/server_source.hpp"
 
 #include "tests/support/tls_server.hpp"
 

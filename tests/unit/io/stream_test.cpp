@@ -1,5 +1,5 @@
-#include "io/clock.hpp"
-#include "io/http_transport.hpp"
+#include "http/http_transport.hpp"
+#include "os/clock.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"
 

@@ -1,5 +1,5 @@
-#include "io/http_transport.hpp"
-#include "io/server.hpp"
+#include "http/http_transport.hpp"
+#include "http/server.hpp"
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"
 #include "tests/support/tls_server.hpp"

@@ -1,4 +1,4 @@
-#include "io/token_source.hpp"
+#include "http/token_source.hpp"
 
 #include <gtest/gtest.h>
 

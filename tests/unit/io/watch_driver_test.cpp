@@ -1,4 +1,4 @@
-#include "io/watch_driver.hpp"
+#include "http/watch_driver.hpp"
 
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/scripted_server.hpp"

@@ -1,4 +1,4 @@
-#include "kondctl/machines/absence.hpp"
+#include "kondctl/dialogue/absence.hpp"
 
 #include "claim_world.hpp"
 #include "wait_world.hpp"

@@ -1,7 +1,7 @@
 // Claims on a primitive in another namespace, where the user has no right.
 #include "claim_world.hpp"
-#include "kondctl/machines/advice.hpp"
-#include "kondctl/machines/claim_name.hpp"
+#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/dialogue/advice.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 #include "claim_world.hpp"
-#include "kondctl/machines/lifetime_words.hpp"
+#include "kondctl/acquire/lifetime_words.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

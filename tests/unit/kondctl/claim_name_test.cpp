@@ -1,4 +1,4 @@
-#include "kondctl/machines/claim_name.hpp"
+#include "kondctl/claim/claim_name.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/machines/claim_codec.hpp"
+#include "kondctl/claim/claim_codec.hpp"
 
 #include <string>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/machines/dialogue.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "kondctl/machines/evaluation_machine.hpp"
+#include "kondctl/wait/evaluation_machine.hpp"
 
 #include "widgets.hpp"
 

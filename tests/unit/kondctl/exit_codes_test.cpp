@@ -1,6 +1,6 @@
-#include "kondctl/machines/exit_codes.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
 
-#include "kondctl/machines/advice.hpp"
+#include "kondctl/dialogue/advice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "kondctl/machines/hold_machine.hpp"
+#include "kondctl/acquire/hold_machine.hpp"
 
 #include "dialogue_world.hpp"
 #include "widgets.hpp"

@@ -1,6 +1,6 @@
-#include "kondctl/machines/progress.hpp"
+#include "kondctl/dialogue/progress.hpp"
 
-#include "kondctl/machines/outage.hpp"
+#include "kondctl/dialogue/outage.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // The guards keep the names that kondctl takes: both programs must mean the same ones.
-#include "host/guards.hpp"
-#include "kondctl/machines/claim_name.hpp"
+#include "kondctl/claim/claim_name.hpp"
+#include "manifests/guards.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

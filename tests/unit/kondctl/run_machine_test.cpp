@@ -1,6 +1,6 @@
-#include "kondctl/machines/run_machine.hpp"
+#include "kondctl/acquire/run_machine.hpp"
 
-#include "kondctl/machines/renewals.hpp"
+#include "kondctl/acquire/renewals.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

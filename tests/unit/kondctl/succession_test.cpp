@@ -1,4 +1,4 @@
-#include "kondctl/machines/succession.hpp"
+#include "kondctl/claim/succession.hpp"
 
 #include "claim_of_holder.hpp"
 

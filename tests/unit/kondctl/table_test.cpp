@@ -1,6 +1,6 @@
 #include "kondctl/tables/table.hpp"
 
-#include "kondctl/machines/json_path.hpp"
+#include "kondctl/claim/json_path.hpp"
 #include "table_time.hpp"
 
 #include <gtest/gtest.h>

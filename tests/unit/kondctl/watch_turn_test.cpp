@@ -1,4 +1,4 @@
-#include "kondctl/machines/watch_turn.hpp"
+#include "kondctl/dialogue/watch_turn.hpp"
 
 #include "claim_world.hpp"
 #include "wait_world.hpp"

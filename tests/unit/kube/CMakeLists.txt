@@ -22,4 +22,4 @@ konductor_test(NAME unit_kube
   APART
     resource_test.cpp
   LINK
-    konductor::kube)
+    konductor::kubeconfig)

@@ -1,4 +1,4 @@
-#include "kube/exec_credential.hpp"
+#include "kubeconfig/exec_credential.hpp"
 
 #include "tests/unit/kube/mutations.hpp"
 

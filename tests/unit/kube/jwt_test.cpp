@@ -1,4 +1,4 @@
-#include "kube/jwt.hpp"
+#include "kubeconfig/jwt.hpp"
 
 #include "kube/base64.hpp"
 

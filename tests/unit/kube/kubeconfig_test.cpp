@@ -1,4 +1,4 @@
-#include "kube/kubeconfig.hpp"
+#include "kubeconfig/kubeconfig.hpp"
 
 #include "tests/unit/kube/mutations.hpp"
 

@@ -1,4 +1,4 @@
-#include "kube/proxy_handshake.hpp"
+#include "kubeconfig/proxy_handshake.hpp"
 
 #include "tests/unit/kube/mutations.hpp"
 

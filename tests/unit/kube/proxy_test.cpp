@@ -1,4 +1,4 @@
-#include "kube/proxy.hpp"
+#include "kubeconfig/proxy.hpp"
 
 #include "tests/unit/kube/mutations.hpp"
 

@@ -1,0 +1,32 @@
+#include "claims/claim_list.hpp"
+
+#include <cstddef>
+#include <utility>
+
+namespace konductor::runtime {
+namespace {
+
+constexpr std::size_t claims_in_block = 256;
+
+}  // namespace
+
+void ClaimList::add(Claim claim, const ClaimView& view) {
+  if (const Claim* known = view.find(claim.key); known != nullptr && known->rv >= claim.rv) {
+    unchanged_.push_back(std::move(claim.key));
+    return;
+  }
+  if (blocks_.empty() || blocks_.back().size() == claims_in_block) blocks_.emplace_back();
+  blocks_.back().push_back(std::move(claim));
+}
+
+void ClaimList::apply_to(ClaimView& view, std::uint64_t rv,
+                         const std::function<void(const ClaimView::Change&)>& changed) && {
+  changed(view.begin());
+  for (std::string& key : unchanged_) view.keep(std::move(key));
+  for (std::vector<Claim>& block : blocks_) {
+    for (Claim& claim : std::exchange(block, {})) changed(view.apply(std::move(claim)));
+  }
+  changed(view.finish_list(rv));
+}
+
+}  // namespace konductor::runtime

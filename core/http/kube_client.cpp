@@ -1,0 +1,122 @@
+#include "http/kube_client.hpp"
+
+#include "client/exact_time.hpp"
+#include "os/clock.hpp"
+
+#include <boost/asio/this_coro.hpp>
+
+#include <utility>
+
+namespace konductor::io {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr int unauthorized = 401;
+
+}  // namespace
+
+Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_executor& executor,
+                                                       const kube::ClusterAccess& access,
+                                                       const Environment& environment, TransportSettings settings) {
+  auto credentials = Credentials::load(executor, access, environment);
+  if (!credentials) return credentials.error();
+  settings.path_prefix = access.server.base_path;
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, std::move(*credentials), std::move(settings)));
+}
+
+std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor, std::size_t connections) const {
+  TransportSettings settings = settings_;
+  settings.max_connections = connections;
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
+}
+
+KubeClient::KubeClient(const asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
+                       TransportSettings settings)
+    : transport_(std::make_unique<HttpTransport>(executor, credentials->server(), settings)),
+      credentials_(std::move(credentials)),
+      origin_(credentials_->server()->origin),
+      settings_(std::move(settings)) {}
+KubeClient::~KubeClient() = default;
+
+asio::awaitable<Result<Credentials::Pass>> KubeClient::pass(runtime::MonoTime until) {
+  auto pass = co_await credentials_->pass(until, now().server);
+  if (pass) transport_->use(pass->server);
+  co_return pass;
+}
+
+/// Returns whether the error is about a certificate and there are other credentials now.
+bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
+  if (error.code == Errc::unauthorized) return credentials_->renew(used, Credentials::Refusal::of_us);
+  return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Refusal::of_server);
+}
+
+/// Takes from an answer what is not for the caller alone: the server's time and its warnings.
+void KubeClient::learn(const kube::Response& response) {
+  clock_.learn(response.date, mono_now());
+  if (!hear_warning_) return;
+  for (const std::string& warning : response.warnings) hear_warning_(warning);
+}
+
+asio::awaitable<void> KubeClient::log_in(runtime::MonoTime until) {
+  const auto given = co_await credentials_->pass(until, now().server);
+  static_cast<void>(given);
+}
+
+asio::awaitable<Result<kube::Response>> KubeClient::send(const kube::Request& request, runtime::Duration deadline) {
+  co_await asio::this_coro::throw_if_cancelled(false);
+  const auto until = mono_now() + deadline;
+  for (bool again = false;; again = true) {
+    const auto used = co_await pass(until);
+    if (!used) co_return used.error();
+    auto response = co_await transport_->send(request, used->authorization, until - mono_now());
+    if (response) learn(*response);
+    const bool accepted = response && response->status != unauthorized;
+    if (accepted || again) co_return response;
+    const bool renewed =
+        response ? credentials_->renew(*used, Credentials::Refusal::of_us) : renew(*used, response.error());
+    if (!renewed) co_return response;
+  }
+}
+
+asio::awaitable<Result<void>> KubeClient::stream(const kube::Request& request, const StreamSink& sink,
+                                                 runtime::Duration idle) {
+  co_await asio::this_coro::throw_if_cancelled(false);
+  for (bool again = false;; again = true) {
+    const auto used = co_await pass(mono_now() + idle);
+    if (!used) co_return used.error();
+    bool try_again = false;
+    bool answered = false;
+    StreamSink inner = sink;
+    inner.on_response = [&](const kube::Response& response) {
+      answered = true;
+      learn(response);
+      try_again = response.status == unauthorized && !again && credentials_->renew(*used, Credentials::Refusal::of_us);
+      if (!try_again) sink.on_response(response);
+    };
+    auto ended = co_await transport_->stream(request, used->authorization, inner, idle);
+    if (!ended && !answered && !again) try_again = renew(*used, ended.error());
+    if (!try_again) co_return ended;
+  }
+}
+
+void KubeClient::close() {
+  credentials_->close();
+  transport_->close();
+}
+
+std::string KubeClient::delay() const {
+  return credentials_->delay(mono_now());
+}
+
+runtime::Now KubeClient::now() {
+  const auto mono = mono_now();
+  return {.mono = mono, .server = clock_.now(mono, wall_now())};
+}
+
+runtime::Now KubeClient::exact_now() {
+  return runtime::with_exact_time(now(), wall_now());
+}
+
+}  // namespace konductor::io

@@ -1,0 +1,83 @@
+#pragma once
+
+#include "base/error.hpp"
+#include "client/clock.hpp"
+#include "http/credentials.hpp"
+#include "http/http_transport.hpp"
+#include "http/server_clock.hpp"
+#include "kube/request.hpp"
+#include "kube/response.hpp"
+#include "kubeconfig/kubeconfig.hpp"
+#include "os/environment.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace konductor::io {
+
+/// A client of one API server, with our credentials. Must outlive its calls. If the server does not accept the
+/// credentials (401), or if a certificate lets the TLS handshake fail, the client reads files again and runs an exec
+/// plugin again. If that gives other credentials, it sends the request once more.
+class KubeClient {
+ public:
+  /// Reads certificates and keys, but does not connect yet.
+  static Result<std::unique_ptr<KubeClient>> create(const boost::asio::any_io_executor& executor,
+                                                    const kube::ClusterAccess& access, const Environment& environment,
+                                                    TransportSettings settings = {});
+  /// Another client of the same server, with up to `connections` of its own. Both have the same credentials, so an exec
+  /// plugin runs once for both, and close() of either ends it.
+  [[nodiscard]] std::unique_ptr<KubeClient> sibling(const boost::asio::any_io_executor& executor,
+                                                    std::size_t connections) const;
+  ~KubeClient();
+  KubeClient(const KubeClient&) = delete;
+  KubeClient& operator=(const KubeClient&) = delete;
+
+  /// Runs the exec plugin, if there is one, so that its time does not count for the requests. If it fails, the next
+  /// request says so.
+  boost::asio::awaitable<void> log_in(runtime::MonoTime until);
+  /// Like send() and stream() of HttpTransport.
+  boost::asio::awaitable<Result<kube::Response>> send(const kube::Request& request, runtime::Duration deadline);
+  boost::asio::awaitable<Result<void>> stream(const kube::Request& request, const StreamSink& sink,
+                                              runtime::Duration idle);
+  /// Like prepare() of HttpTransport.
+  void prepare() { transport_->prepare(); }
+  /// Ends all calls with Errc::cancelled. Later calls fail too.
+  void close();
+
+  /// Sets who hears the warnings of the API server. It is called with the text of each, again if the same one comes
+  /// again, and before the answer is given to the caller of send() or stream().
+  void on_warning(std::function<void(const std::string& text)> hear) { hear_warning_ = std::move(hear); }
+
+  /// Reads both clocks.
+  [[nodiscard]] runtime::Now now();
+  /// Like now(), for those who create claims: see runtime::with_exact_time().
+  [[nodiscard]] runtime::Now exact_now();
+  /// Returns the API server's time, or our own before its first answer.
+  [[nodiscard]] runtime::WallTime server_now() { return now().server; }
+  /// Says, for people, why requests may have to wait: an exec plugin takes long. Otherwise empty.
+  [[nodiscard]] std::string delay() const;
+  /// "https://host:port", for people.
+  [[nodiscard]] const std::string& origin() const { return origin_; }
+
+ private:
+  KubeClient(const boost::asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
+             TransportSettings settings);
+  boost::asio::awaitable<Result<Credentials::Pass>> pass(runtime::MonoTime until);
+  bool renew(const Credentials::Pass& used, const Error& error);
+  void learn(const kube::Response& response);
+
+  std::unique_ptr<HttpTransport> transport_;
+  std::shared_ptr<Credentials> credentials_;  // shared by all siblings
+  ServerClock clock_;
+  std::function<void(const std::string& text)> hear_warning_;  // may be empty
+  std::string origin_;
+  TransportSettings settings_;
+};
+
+}  // namespace konductor::io

@@ -1,0 +1,29 @@
+#include "http/server_clock.hpp"
+
+#include "kube/time.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace konductor::io {
+
+void ServerClock::learn(std::string_view date, runtime::MonoTime now) {
+  const auto seconds = kube::parse_http_date(date);
+  if (!seconds) return;
+  // The header leaves out the fraction, which is half a second on average.
+  const auto middle = seconds->time_since_epoch() + std::chrono::milliseconds{500};
+  const runtime::Duration offset = middle - now.time_since_epoch();
+  // The header has whole seconds, so a smaller difference does not mean that the server's clock has changed.
+  if (offset_ && std::chrono::abs(offset - *offset_) <= std::chrono::seconds{1}) return;
+  offset_ = offset;
+}
+
+runtime::WallTime ServerClock::now(runtime::MonoTime now, runtime::WallTime own) {
+  if (!offset_) return own;
+  // Each call returns a later time. Two renewals with the same time would be one for the operator, because the second
+  // changes nothing. But its answer would tell the holder that it still holds.
+  last_ = std::max(last_ + std::chrono::microseconds{1}, runtime::WallTime{now.time_since_epoch() + *offset_});
+  return last_;
+}
+
+}  // namespace konductor::io

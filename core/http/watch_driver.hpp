@@ -1,0 +1,51 @@
+#pragma once
+
+#include "client/view_event.hpp"
+#include "client/watch_machine.hpp"
+#include "http/kube_client.hpp"
+#include "os/clock.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+
+#include <functional>
+#include <random>
+
+namespace konductor::io {
+
+/// Drives a runtime::WatchMachine: sends its requests and waits for its deadlines. The client must outlive it.
+class WatchDriver {
+ public:
+  using Consumer = std::function<void(const runtime::ViewEvent&)>;
+
+  WatchDriver(boost::asio::any_io_executor executor, KubeClient& client, runtime::WatchSettings settings,
+              Consumer consumer);
+
+  /// Lists and watches until stop(), or until the client is closed, which it sees at the next request. Call this once.
+  /// The driver must live until it returns.
+  boost::asio::awaitable<void> run();
+  /// Asks for a new list as soon as possible.
+  void relist();
+  /// Ends the watch. The consumer gets no event after this call.
+  void stop();
+
+ private:
+  runtime::WatchMachine::Action resume(const runtime::WatchMachine::Event& event);
+  boost::asio::awaitable<runtime::WatchMachine::Action> list(const kube::Request& request);
+  boost::asio::awaitable<runtime::WatchMachine::Action> watch(const runtime::WatchMachine::OpenWatch& open);
+  boost::asio::awaitable<runtime::WatchMachine::Action> wait(runtime::Duration duration);
+
+  boost::asio::any_io_executor executor_;
+  KubeClient& client_;
+  runtime::WatchMachine machine_;
+  Consumer consumer_;
+  BootTimer timer_;
+  StreamStop stream_;
+  boost::asio::cancellation_signal cancel_list_;
+  std::mt19937_64 random_;
+  bool stopped_ = false;
+  bool relist_ = false;  // our own relist() ended the stream or the wait
+};
+
+}  // namespace konductor::io

@@ -1,0 +1,42 @@
+#include "manifests/admission.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::host {
+
+using nlohmann::json;
+
+json admission_object(const char* kind, const std::string& name, json spec) {
+  for (const char* member : {"matchConstraints", "matchResources"}) {
+    const auto match = spec.find(member);
+    if (match == spec.end()) continue;
+    match->emplace("matchPolicy", "Equivalent");
+    match->emplace("namespaceSelector", json::object());
+    match->emplace("objectSelector", json::object());
+    if (match->contains("resourceRules"))
+      for (json& rule : match->at("resourceRules")) rule.emplace("scope", "*");
+  }
+  return {{"apiVersion", "admissionregistration.k8s.io/v1"},
+          {"kind", kind},
+          {"metadata", {{"name", name}, {"labels", {{"app.kubernetes.io/part-of", "konductor"}}}}},
+          {"spec", std::move(spec)}};
+}
+
+json named(const char* name, const std::string& expression) {
+  return {{"name", name}, {"expression", expression}};
+}
+
+json resource_rule(const kube::Resource& type, json operations) {
+  return {{"apiGroups", json::array({type.group})},
+          {"apiVersions", json::array({type.version})},
+          {"operations", std::move(operations)},
+          {"resources", json::array({type.plural})}};
+}
+
+std::string cel_text(const std::string& text) {
+  return "'" + text + "'";
+}
+
+}  // namespace konductor::host

@@ -1,0 +1,139 @@
+#include "manifests/claim_rules.hpp"
+
+#include "kube/json_text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <set>
+#include <sstream>
+#include <string>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* validations = "x-kubernetes-validations";
+constexpr const char* unchanged = "self == oldSelf";
+
+/// Returns the name of a field in CEL. Kubernetes escapes the words that are reserved there.
+std::string in_cel(const std::string& field) {
+  static const std::set<std::string> reserved = {
+      "as",  "break", "const", "continue",  "else",    "false",  "for",  "function", "if",   "import", "in",
+      "let", "loop",  "null",  "namespace", "package", "return", "true", "var",      "void", "while"};
+  return reserved.contains(field) ? "__" + field + "__" : field;
+}
+
+/// Returns a CEL rule: the field cannot be removed.
+std::string stays(const std::string& field) {
+  return "!has(oldSelf." + field + ") || has(self." + field + ")";
+}
+
+std::set<std::string> immutable_fields(const runtime::KindDeclaration& kind) {
+  std::set<std::string> fields = {kind.primitive_field, "pod", "holder", "requestedAt"};
+  if (kind.mode == runtime::Mode::granted) fields.insert("wait");
+  if (kind.offers_namespaces()) fields.insert("namespace");
+  if (!kind.units_field.empty()) fields.insert(kind.units_field);
+  if (const auto own = parse_object(kind.claim_spec_schema, kind.claim_spec_schema.size());
+      own && own->contains("properties")) {
+    for (const auto& [name, unused] : (*own)["properties"].items()) fields.insert(name);
+  }
+  return fields;
+}
+
+bool is_always_there(const json& spec, const std::string& field) {
+  const json required = spec.value("required", json::array());
+  return spec["properties"][field].contains("default") || std::ranges::find(required, json(field)) != required.end();
+}
+
+void add_rules_of_asking(std::vector<PlacedRule>& rules, const runtime::KindDeclaration& kind, const json& spec) {
+  for (const auto& field : immutable_fields(kind)) {
+    const auto message = fmt::format("spec.{} cannot be changed; delete this claim and create a new one", field);
+    rules.push_back({"spec." + field, unchanged, message});
+    if (is_always_there(spec, field)) continue;
+    const auto name = in_cel(field);
+    rules.push_back({"spec", "has(self." + name + ") == has(oldSelf." + name + ")", message});
+  }
+}
+
+void add_rules_of_waiting(std::vector<PlacedRule>& rules, bool with_lifetime) {
+  const std::string waits =
+      "!has(oldSelf.status) || !has(oldSelf.status.phase) || oldSelf.status.phase == 'Pending' || ";
+  std::vector<std::string> fields = {"spec.priority", "spec.ttl"};
+  if (with_lifetime) fields.emplace_back("spec.lifetime");
+  for (const auto& field : fields) {
+    const auto there = "has(self." + field + ")";
+    rules.push_back({"",
+                     waits + "(" + there + " == has(oldSelf." + field + ") && (!" + there + " || self." + field +
+                         " == oldSelf." + field + "))",
+                     field + " can be changed only while the claim waits"});
+  }
+}
+
+/// The rule does not use oldSelf, because Kubernetes skips rules with oldSelf when an object is created.
+void add_rule_of_holding(std::vector<PlacedRule>& rules) {
+  rules.push_back(
+      {"",
+       "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')",
+       "spec.successor can be set only while the claim is held"});
+}
+
+void add_rules_of_kept(std::vector<PlacedRule>& rules, const std::string& field, const std::string& since) {
+  const auto message = "status." + field + " cannot be changed once it is " + since;
+  rules.push_back({"status." + field, unchanged, message});
+  rules.push_back({"status", stays(field), message});
+}
+
+/// Returns where the rules of the field `path` are in a schema.
+json::json_pointer rules_at(const std::string& path) {
+  json::json_pointer at;
+  std::istringstream steps(path);
+  for (std::string step; std::getline(steps, step, '.');) at = at / "properties" / step;
+  return at / validations;
+}
+
+}  // namespace
+
+std::vector<PlacedRule> claim_rules(const runtime::KindDeclaration& kind, const json& spec) {
+  const bool granted = kind.mode == runtime::Mode::granted;
+  std::vector<PlacedRule> rules;
+  add_rules_of_asking(rules, kind, spec);
+  if (granted) add_rules_of_waiting(rules, kind.offers_lifetime());
+  if (granted && !kind.own_successor) add_rule_of_holding(rules);
+  const std::string over =
+      granted ? "the phases Denied, Expired and Revoked are final; delete this claim and create a new one"
+              : "the phases Denied and Expired are final; delete this claim and create a new one";
+  rules.push_back({"status.phase", "self == oldSelf || !(oldSelf in ['Denied', 'Expired', 'Revoked'])", over});
+  rules.push_back({"status", stays("phase"), over});
+  rules.push_back(
+      {"", stays("status"), "the status cannot be removed once it is set; delete this claim and create a new one"});
+  if (granted) {
+    for (const char* field : {"token", "units", "ttl"}) add_rules_of_kept(rules, field, "granted");
+  }
+  if (kind.offers_lifetime()) {
+    add_rules_of_kept(rules, "lifetime", "granted");
+    rules.push_back({"spec", "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)",
+                     "a claim with lifetime Pod must name its Pod in spec.pod"});
+  }
+  if (!kind.participant_field.empty()) add_rules_of_kept(rules, "participant", "known");
+  if (!granted && kind.offers_namespaces()) add_rules_of_kept(rules, "primitiveUID", "recorded");
+  return rules;
+}
+
+void lay_on(json& schema, const std::vector<PlacedRule>& rules) {
+  for (const auto& [path, rule, message] : rules)
+    schema[rules_at(path)].push_back({{"rule", rule}, {"message", message}});
+}
+
+std::string first_missing(const json& served, const std::vector<PlacedRule>& rules) {
+  for (const auto& [path, rule, message] : rules) {
+    const auto is_it = [&text = rule](const json& other) { return other.value("rule", "") == text; };
+    const json there = served.value(rules_at(path), json::array());
+    if (std::none_of(there.begin(), there.end(), is_it)) return message;
+  }
+  return {};
+}
+
+}  // namespace konductor::host

@@ -1,0 +1,204 @@
+#include "manifests/crd.hpp"
+
+#include "kube/json_text.hpp"
+#include "manifests/claim_rules.hpp"
+#include "manifests/host_fields.hpp"
+#include "model/readiness.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+using runtime::KindDeclaration;
+using runtime::Mode;
+using runtime::Names;
+using runtime::Place;
+
+/// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
+json part(const std::string& description, json properties, const std::string& fragment_text,
+          json required = json::array()) {
+  if (const auto fragment = parse_object(fragment_text.empty() ? "{}" : fragment_text, fragment_text.size() + 2)) {
+    if (fragment->contains("properties")) properties.update((*fragment)["properties"]);
+    for (const auto& name : fragment->value("required", json::array())) required.push_back(name);
+  }
+  json schema = {{"type", "object"}, {"description", description}, {"properties", std::move(properties)}};
+  if (!required.empty()) schema["required"] = std::move(required);
+  return schema;
+}
+
+json plugin_rules(const KindDeclaration& kind, Place place) {
+  json rules = json::array();
+  for (const auto& rule : kind.rules) {
+    if (rule.place == place) rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
+  }
+  return rules;
+}
+
+constexpr const char* phase_path = ".status.phase";
+
+/// Returns the column's path. The column of a primitive's phase shows `notReady` instead, if that is set.
+std::string path_of(const runtime::ColumnDeclaration& column, const KindDeclaration& kind) {
+  const bool gives_way = column.place == Place::primitive && column.json_path == phase_path;
+  if (!gives_way || kind.own_not_ready) return column.json_path;
+  return std::string(".status['") + runtime::not_ready_field + "','phase']";
+}
+
+json plugin_columns(const KindDeclaration& kind, Place place) {
+  json columns = json::array();
+  for (const auto& column : kind.columns) {
+    if (column.place != place) continue;
+    json entry = {{"name", column.name}, {"type", column.type}, {"jsonPath", path_of(column, kind)}};
+    if (column.priority > 0) entry["priority"] = column.priority;
+    if (!column.description.empty()) entry["description"] = column.description;
+    columns.push_back(std::move(entry));
+  }
+  return columns;
+}
+
+json column(const std::string& name, const char* type, const std::string& path, const char* description) {
+  return {{"name", name}, {"type", type}, {"jsonPath", path}, {"description", description}};
+}
+
+json scale(const runtime::ScalePaths& paths) {
+  return {{"specReplicasPath", "." + paths.spec},
+          {"statusReplicasPath", "." + paths.status},
+          {"labelSelectorPath", ".status.selector"}};
+}
+
+json age() {
+  return {{"name", "AGE"}, {"type", "date"}, {"jsonPath", ".metadata.creationTimestamp"}};
+}
+
+json root(const std::string& description, json spec, json status, json rules) {
+  json schema = {
+      {"type", "object"},
+      {"description", description},
+      {"properties",
+       {{"apiVersion", {{"type", "string"}, {"description", "apiVersion is the group and version of this object."}}},
+        {"kind", {{"type", "string"}, {"description", "kind is the kind of this object."}}},
+        // The API server has its own schema of metadata, and accepts no description here.
+        {"metadata", {{"type", "object"}}},
+        {"spec", std::move(spec)},
+        {"status", std::move(status)}}},
+      {"required", {"spec"}}};
+  if (!rules.empty()) schema["x-kubernetes-validations"] = std::move(rules);
+  return schema;
+}
+
+json definition(const Names& names, json schema, json columns, json selectable) {
+  json accepted = {{"kind", names.kind},
+                   {"listKind", names.kind + "List"},
+                   {"plural", names.plural},
+                   {"singular", names.singular},
+                   {"categories", {"konductor"}}};
+  if (!names.short_name.empty()) accepted["shortNames"] = {names.short_name};
+  json version = {{"name", runtime::api_version},
+                  {"served", true},
+                  {"storage", true},
+                  {"schema", {{"openAPIV3Schema", std::move(schema)}}},
+                  {"subresources", {{"status", json::object()}}},
+                  {"additionalPrinterColumns", std::move(columns)}};
+  if (!selectable.empty()) version["selectableFields"] = std::move(selectable);
+  return {{"apiVersion", "apiextensions.k8s.io/v1"},
+          {"kind", "CustomResourceDefinition"},
+          {"metadata", {{"name", crd_name(names)}, {"labels", {{"app.kubernetes.io/part-of", "konductor"}}}}},
+          {"spec",
+           {{"group", runtime::api_group},
+            {"scope", "Namespaced"},
+            {"names", std::move(accepted)},
+            {"versions", json::array({std::move(version)})}}}};
+}
+
+std::string upper(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
+}
+
+/// Gives new objects a status until the operator has answered, because tools take an object without a status for ready.
+/// A status in which the plugin requires fields gets no default.
+void set_default(json& status, json value) {
+  if (!status.contains("required")) status["default"] = std::move(value);
+}
+
+json unanswered() {
+  json ready = {{"type", "Ready"},
+                {"status", "Unknown"},
+                {"reason", "NotAnswered"},
+                {"message", "no operator has answered yet"},
+                {"lastTransitionTime", "1970-01-01T00:00:00Z"}};
+  return {{"conditions", json::array({std::move(ready)})}};
+}
+
+/// Returns the plugin's columns, and then the host's, unless the plugin shows the same field.
+json claim_columns(const KindDeclaration& kind) {
+  json columns = plugin_columns(kind, Place::claim);
+  const auto add = [&columns](json entry) {
+    const auto same = [&](const json& shown) { return shown["jsonPath"] == entry["jsonPath"]; };
+    if (std::none_of(columns.begin(), columns.end(), same)) columns.push_back(std::move(entry));
+  };
+  const std::string name_of_primitive = "Name of the " + kind.names.kind;
+  add(column(upper(kind.names.kind), "string", ".spec." + kind.primitive_field, name_of_primitive.c_str()));
+  if (!kind.units_field.empty()) {
+    add(column(upper(kind.units_field), "integer", ".spec." + kind.units_field,
+               "Number of units that the claim asks for"));
+  }
+  add(column("PHASE", "string", phase_path,
+             kind.mode == Mode::granted ? "Pending, Granted, or how it ended" : "Denied if the claim was refused"));
+  add(column("HOLDER", "string", ".spec.holder", "Name of the holder"));
+  if (kind.mode == Mode::granted) add(column("TOKEN", "integer", ".status.token", "Fencing token"));
+  columns.push_back(age());
+  const auto phase = std::ranges::find(columns, json(phase_path), [](const json& shown) { return shown["jsonPath"]; });
+  columns.insert(phase + 1, column("REASON", "string", R"(.status.conditions[?(@.reason!="Granted")].reason)",
+                                   "Reason why the claim waits, is asked to leave, or has ended"));
+  // Scripts count columns from the left, so this one is last. It is not called NAMESPACE, because `kubectl get -A` has
+  // a column of that name.
+  if (kind.offers_namespaces()) {
+    const std::string description = "Namespace of the " + kind.names.kind + ", if the claim names one";
+    add(column(upper(kind.names.kind) + "-NS", "string", ".spec.namespace", description.c_str()));
+  }
+  return columns;
+}
+
+}  // namespace
+
+std::string crd_name(const Names& names) {
+  return names.plural + "." + runtime::api_group;
+}
+
+json primitive_crd(const KindDeclaration& kind) {
+  auto spec = part("spec is the desired state of this " + kind.names.kind + ".", primitive_spec_properties(kind),
+                   kind.spec_schema);
+  auto status = part("status is the observed state of this " + kind.names.kind + ". The operator writes it.",
+                     primitive_status_properties(kind), kind.status_schema);
+  set_default(status, {{"observedGeneration", -1}});
+  auto columns = plugin_columns(kind, Place::primitive);
+  columns.push_back(age());
+  json rules = primitive_rules(kind);
+  for (auto& rule : plugin_rules(kind, Place::primitive)) rules.push_back(std::move(rule));
+  auto schema = root(kind.description, std::move(spec), std::move(status), std::move(rules));
+  auto crd = definition(kind.names, std::move(schema), std::move(columns), json::array());
+  if (kind.scales()) crd["spec"]["versions"][0]["subresources"]["scale"] = scale(kind.scale);
+  return crd;
+}
+
+json claim_crd(const KindDeclaration& kind) {
+  auto spec = part("spec says what the claim asks for.", claim_spec_properties(kind), kind.claim_spec_schema,
+                   json::array({kind.primitive_field}));
+  auto status = part("status is the state of the claim. The operator writes it.", claim_status_properties(kind),
+                     kind.claim_status_schema);
+  if (kind.mode == Mode::granted) set_default(status, unanswered());
+  const auto rules = claim_rules(kind, spec);
+  auto schema = root(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, Place::claim));
+  lay_on(schema, rules);
+  const json selectable =
+      json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
+  return definition(kind.claim, std::move(schema), claim_columns(kind), selectable);
+}
+
+}  // namespace konductor::host

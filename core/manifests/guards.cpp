@@ -1,0 +1,233 @@
+#include "manifests/guards.hpp"
+
+#include "manifests/admission.hpp"
+#include "model/claim_lifetime.hpp"
+#include "model/user_annotation.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <set>
+#include <string>
+#include <utility>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* claims_policy = "konductor-claims";
+constexpr const char* status_policy = "konductor-status";
+constexpr const char* names_policy = "konductor-names";
+constexpr const char* users_policy = "konductor-users";
+constexpr const char* kept_claims_policy = "konductor-kept-claims";
+
+/// CEL: the user may write this status in all namespaces. A Role for "*" in one namespace is not enough.
+constexpr const char* is_operator =
+    "authorizer.group(request.resource.group).resource(request.resource.resource).subresource('status')"
+    ".check('patch').allowed()";
+
+/// CEL: the user may act on every claim. The variables are from with_rights().
+constexpr const char* has_right = "variables.mayActForOthers || variables.isOperator || variables.isSystem";
+
+std::set<std::string> groups_of(std::span<const runtime::KindDeclaration> kinds) {
+  std::set<std::string> groups;
+  for (const auto& kind : kinds) groups.insert(kind.primitive_resource().group);
+  return groups;
+}
+
+/// The resource "*" matches every kind of these groups, but no subresources.
+json matches(const std::set<std::string>& groups, const char* resource, json operations) {
+  json rule = {{"apiGroups", groups},
+               {"apiVersions", {"*"}},
+               {"operations", std::move(operations)},
+               {"resources", json::array({resource})}};
+  return {{"resourceRules", json::array({std::move(rule)})}};
+}
+
+json validation(const std::string& expression, const std::string& message) {
+  return {{"expression", expression}, {"reason", "Forbidden"}, {"message", message}};
+}
+
+/// The Pod that the token is bound to. Other tokens and users have no such member.
+json pod_uid() {
+  return named("podUid", "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')");
+}
+
+/// A new Pod of a StatefulSet deletes claims that the last Pod of this name left behind.
+json is_over() {
+  return named("isOver",
+               "request.operation == 'DELETE' && "
+               "oldObject.?status.?phase.orValue('') in ['Denied', 'Expired', 'Revoked']");
+}
+
+/// Adds the variables of has_right. The API server refuses an expression that asks its authorizer more than twice,
+/// because that is too expensive. So each question is a variable. A variable is only computed if an expression needs
+/// it.
+json with_rights(json variables) {
+  variables.push_back(
+      named("mayActForOthers", std::string("authorizer.requestResource.check('") + act_for_others + "').allowed()"));
+  variables.push_back(named("isOperator", is_operator));
+  // The garbage collector, the namespace controller and storage migration may do this to every object. Their user names
+  // differ between clusters, so the guards check their rights.
+  variables.push_back(named("isSystem",
+                            "authorizer.group('*').resource('*')"
+                            ".check(request.operation == 'DELETE' ? 'delete' : 'patch').allowed()"));
+  return variables;
+}
+
+json only_its_pod() {
+  auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + has_right,
+                         "only the Pod that a claim names may create, change or delete it");
+  rule["messageExpression"] =
+      "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + "
+      "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
+      "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
+      "'Pod ' + variables.podName) + "
+      "'. Only the named Pod may do this, or a user with the right act-for-others on ' + request.resource.resource";
+  return rule;
+}
+
+/// A foreign Pod as the owner would let the garbage collector delete the claim with that Pod.
+json owned_by_its_pod() {
+  return validation(
+      "request.operation == 'DELETE' || variables.isSystem || "
+      "object.metadata.?ownerReferences.orValue([]).all(o, o.kind != 'Pod' || o.uid == object.spec.pod.uid)",
+      "metadata.ownerReferences names another Pod than spec.pod");
+}
+
+json claims(const std::set<std::string>& groups) {
+  json variables = json::array(
+      {named("claim", "oldObject == null ? object : oldObject"), pod_uid(),
+       named("podName", "request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'][?0].orValue('')"),
+       named("isOwn",
+             "variables.claim.spec.pod.uid == variables.podUid && variables.claim.spec.pod.name == variables.podName"),
+       is_over()});
+  return admission_object("ValidatingAdmissionPolicy", claims_policy,
+                          {{"failurePolicy", "Fail"},
+                           {"matchConstraints", matches(groups, "*", {"CREATE", "UPDATE", "DELETE"})},
+                           {"matchConditions", json::array({named("names-a-pod",
+                                                                  "(oldObject == null ? object : oldObject)"
+                                                                  ".?spec.?pod.?uid.hasValue()")})},
+                           {"variables", with_rights(std::move(variables))},
+                           {"validations", {only_its_pod(), owned_by_its_pod()}}});
+}
+
+json status(const std::set<std::string>& groups) {
+  return admission_object(
+      "ValidatingAdmissionPolicy", status_policy,
+      {{"failurePolicy", "Fail"},
+       {"matchConstraints", matches(groups, "*/status", json::array({"UPDATE"}))},
+       {"validations", json::array({validation(is_operator,
+                                               "only Konductor's operator may write a status: a user who may "
+                                               "patch it in all namespaces")})}});
+}
+
+/// Keeps the names that kondctl takes if another's claim has the usual name of a Pod's claim.
+json reserved_names(const std::set<std::string>& groups) {
+  auto rule = validation(std::string("variables.isOwn || ") + has_right,
+                         "a name that ends with the UID of a Pod is reserved for that Pod's claims");
+  rule["messageExpression"] =
+      "'the name ' + object.metadata.name + ' is reserved for the Pod with this UID, but the request comes from ' + "
+      "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : 'another Pod') + '. Choose another name. "
+      "Only that Pod may use this name, or a user with the right act-for-others on ' + request.resource.resource";
+  const std::string is_reserved = std::string("object.metadata.name.matches('") + reserved_name + "')";
+  json variables = json::array({pod_uid(), named("isOwn", "object.metadata.name.endsWith('.' + variables.podUid)")});
+  return admission_object("ValidatingAdmissionPolicy", names_policy,
+                          {{"failurePolicy", "Fail"},
+                           {"matchConstraints", matches(groups, "*", json::array({"CREATE"}))},
+                           {"matchConditions", json::array({named("has-a-reserved-name", is_reserved)})},
+                           {"variables", with_rights(std::move(variables))},
+                           {"validations", json::array({std::move(rule)})}});
+}
+
+/// CEL: the user whom this object names, or an empty text.
+std::string user_in(const std::string& claim) {
+  return claim + ".metadata.?annotations[?'" + runtime::user_annotation + "'].orValue('')";
+}
+
+/// A claim that names no user is everybody's. This validation lets it pass, and unchanged_user() keeps it so.
+json only_its_user() {
+  auto rule = validation(std::string("variables.user == '' || variables.isOwn || variables.isOver || ") + has_right,
+                         "only the user whom a claim names may create, change or delete it");
+  rule["messageExpression"] =
+      "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation " +
+      std::string(runtime::user_annotation) +
+      ", but the request comes from user ' + request.userInfo.username + "
+      "'. Only the named user may do this, or a user with the right act-for-others on ' + request.resource.resource";
+  return rule;
+}
+
+json unchanged_user() {
+  return validation("request.operation != 'UPDATE' || " + user_in("object") + " == variables.user || " + has_right,
+                    std::string("the annotation ") + runtime::user_annotation +
+                        " cannot be added, changed or removed; delete this claim and create a new one");
+}
+
+json claims_of_users(const std::set<std::string>& groups) {
+  const std::string names_user = "[object, oldObject].exists(o, o != null && " + user_in("o") + " != '')";
+  json variables = json::array({named("user", user_in("(oldObject == null ? object : oldObject)")),
+                                named("isOwn", "variables.user == request.userInfo.username"), is_over()});
+  return admission_object("ValidatingAdmissionPolicy", users_policy,
+                          {{"failurePolicy", "Fail"},
+                           {"matchConstraints", matches(groups, "*", {"CREATE", "UPDATE", "DELETE"})},
+                           {"matchConditions", json::array({named("names-a-user", names_user)})},
+                           {"variables", with_rights(std::move(variables))},
+                           {"validations", {only_its_user(), unchanged_user()}}});
+}
+
+/// Each policy has a binding for each level, which applies to the namespaces that chose this level. The binding of the
+/// default level also applies to those that chose none. The names do not depend on the default, so that applying
+/// another default replaces the bindings.
+json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
+  const auto other = level == GuardLevel::refuse ? GuardLevel::warn : GuardLevel::refuse;
+  const bool chosen_only = level != by_default;
+  const json values = chosen_only ? json::array({to_string(level)}) : json{to_string(other), "off"};
+  json choice = {{"key", guards_label}, {"operator", chosen_only ? "In" : "NotIn"}, {"values", values}};
+  return admission_object(
+      "ValidatingAdmissionPolicyBinding", std::string(policy) + "-" + std::string(to_string(level)),
+      {{"policyName", policy},
+       {"validationActions", level == GuardLevel::refuse ? json::array({"Deny"}) : json{"Warn", "Audit"}},
+       {"matchResources", {{"namespaceSelector", {{"matchExpressions", json::array({choice})}}}}}});
+}
+
+/// Such a claim ends with no Pod and with no time. So only those may make one who take care of its end, and a workload
+/// that deletes one would let another run beside the workload that it is kept for.
+json kept_claims(const std::set<std::string>& groups) {
+  const std::string kept = std::string("'") + std::string(to_string(runtime::ClaimLifetime::until_released)) + "'";
+  const std::string is_kept =
+      "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + kept + ")";
+  auto rule = validation(has_right, "only controllers may use the lifetime UntilReleased");
+  rule["messageExpression"] =
+      "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
+      "User ' + request.userInfo.username + ' lacks the right act-for-others on ' + request.resource.resource";
+  return admission_object("ValidatingAdmissionPolicy", kept_claims_policy,
+                          {{"failurePolicy", "Fail"},
+                           {"matchConstraints", matches(groups, "*", {"CREATE", "UPDATE", "DELETE"})},
+                           {"matchConditions", json::array({named("lasts-until-released", is_kept)})},
+                           {"variables", with_rights(json::array())},
+                           {"validations", json::array({std::move(rule)})}});
+}
+
+}  // namespace
+
+std::string_view to_string(GuardLevel level) noexcept {
+  return level == GuardLevel::refuse ? "refuse" : "warn";
+}
+
+std::vector<json> standing_guards(std::span<const runtime::KindDeclaration> kinds) {
+  if (kinds.empty()) return {};
+  return {kept_claims(groups_of(kinds)),
+          admission_object("ValidatingAdmissionPolicyBinding", kept_claims_policy,
+                           {{"policyName", kept_claims_policy}, {"validationActions", json::array({"Deny"})}})};
+}
+
+std::vector<json> guards(std::span<const runtime::KindDeclaration> kinds, GuardLevel level) {
+  if (kinds.empty()) return {};
+  const auto groups = groups_of(kinds);
+  std::vector<json> documents = {claims(groups), status(groups), reserved_names(groups), claims_of_users(groups)};
+  for (const auto* policy : {claims_policy, status_policy, names_policy, users_policy})
+    for (const auto one : {GuardLevel::refuse, GuardLevel::warn}) documents.push_back(binding(policy, one, level));
+  return documents;
+}
+
+}  // namespace konductor::host

@@ -1,0 +1,61 @@
+#include "manifests/ledger_schema.hpp"
+
+#include "manifests/schema_parts.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+
+json across_namespaces() {
+  json entry = {{"namespace", schema::text("namespace is the name of the namespace.", 63)},
+                {"units", schema::int64("units is how many units its Pods held.")}};
+  return {{"acrossNamespaces",
+           {{"type", "boolean"},
+            {"description",
+             "acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the "
+             "claims of all namespaces."}}},
+          {"heldElsewhere",
+           schema::atomic_list("heldElsewhere has the units that Pods of other namespaces held at the last write. "
+                               "While such a namespace is being deleted, they count until its Pods have ended.",
+                               10000, schema::object("One namespace.", std::move(entry), {"namespace", "units"}))}};
+}
+
+json served_namespaces() {
+  json entry = {{"namespace", schema::text("namespace is the name of the namespace.", 63)},
+                {"token", schema::int64("token is the fencing token of its newest grant.")}};
+  return schema::atomic_list("served lists the namespaces that were served last, if fairness is Namespace.", 1000,
+                             schema::object("One namespace.", std::move(entry), {"namespace", "token"}));
+}
+
+}  // namespace
+
+json ledger_schema(const runtime::KindDeclaration& kind) {
+  json entry = {{"claim", schema::text("claim is the claim, as NAMESPACE/NAME.", 317)},
+                {"uid", schema::text("uid is the UID of the claim.", 64)},
+                {"units", schema::int64("units is how many units were granted.")},
+                {"token", schema::int64("token is the fencing token of the grant.")},
+                {"rv", schema::text("rv is the resourceVersion of the claim when it was granted. A newer list shows "
+                                    "whether the claim still exists.",
+                                    64)}};
+  json properties = {
+      {"lastToken", schema::int64("lastToken is the highest fencing token so far.")},
+      {"seen", schema::text("seen is a resourceVersion. Each list of claims that is at least as new shows all grants "
+                            "that have left pending.",
+                            64)},
+      {"pending",
+       schema::atomic_list(
+           "pending lists the grants that are recorded, and that their claims may not show yet.", 1000,
+           schema::object("One recorded grant.", std::move(entry), {"claim", "uid", "units", "token", "rv"}))}};
+  if (kind.offers_namespaces()) properties.update(across_namespaces());
+  if (kind.offers_fairness()) properties["served"] = served_namespaces();
+  return schema::object(
+      "ledger keeps the limit through crashes and changes of the leader. Only the operator writes it; do not edit it.",
+      std::move(properties));
+}
+
+}  // namespace konductor::host

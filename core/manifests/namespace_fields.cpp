@@ -1,0 +1,78 @@
+#include "manifests/namespace_fields.hpp"
+
+#include "manifests/schema_parts.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+
+json selector_schema(const char* description) {
+  const auto label = [](const char* what) { return schema::text(what, 317); };
+  auto op = schema::text("operator says how the label must relate to the values.", 16);
+  op["enum"] = {"DoesNotExist", "Exists", "In", "NotIn"};
+  auto expression = schema::object(
+      "One requirement.",
+      {{"key", label("key is the key of the label.")},
+       {"operator", std::move(op)},
+       {"values", schema::atomic_list("values has the values for In and NotIn.", 64, label("A value."))}},
+      {"key", "operator"});
+  expression["x-kubernetes-validations"] =
+      json::array({{{"rule", "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"},
+                    {"message", "the operators In and NotIn need values, and other operators must have none"}}});
+  json labels = {{"type", "object"},
+                 {"description", "matchLabels has labels that a namespace must have, with these values."},
+                 {"maxProperties", 64},
+                 {"additionalProperties", label("The label's value.")}};
+  return schema::object(
+      description, {{"matchLabels", std::move(labels)},
+                    {"matchExpressions",
+                     schema::atomic_list("matchExpressions has more requirements. A namespace must meet all of them.",
+                                         64, std::move(expression))}});
+}
+
+}  // namespace
+
+json namespace_field(const runtime::KindDeclaration& kind) {
+  const auto description = "namespace is the namespace of the " + kind.names.kind +
+                           ", which must allow this claim's namespace in spec.allowedNamespaces. Default: the claim's "
+                           "own. It cannot be changed.";
+  // A rule has a message for people. For a `pattern` the API server would answer with the regular expression.
+  auto field = schema::text(description.c_str(), 63);
+  field["x-kubernetes-validations"] =
+      json::array({{{"rule", "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"},
+                    {"message",
+                     "the name of a namespace has lower-case letters, digits and -, and begins and ends with a letter "
+                     "or digit"}}});
+  return field;
+}
+
+json allowed_namespaces_field(const runtime::KindDeclaration& kind) {
+  auto from = schema::text(
+      "from is Same for only the namespace of this object, All for all namespaces, or Selector for also those that "
+      "selector selects. Default: Same.",
+      16);
+  from["enum"] = {"All", "Same", "Selector"};
+  const auto description = kind.mode == runtime::Mode::observed
+                               ? "allowedNamespaces says which other namespaces may see this " + kind.names.kind + "."
+                               : "allowedNamespaces says which other namespaces may see and use this " +
+                                     kind.names.kind + ". There, each " + kind.claim.kind +
+                                     " gives the namespace of this object in spec.namespace. If a namespace is no "
+                                     "longer allowed, it gets nothing new, and keeps what it holds.";
+  auto selector = selector_schema(
+      "selector selects namespaces by their labels, if from is Selector. Each namespace has its name in the label "
+      "kubernetes.io/metadata.name.");
+  auto field = schema::object(description.c_str(), {{"from", std::move(from)}, {"selector", std::move(selector)}});
+  field["x-kubernetes-validations"] =
+      json::array({{{"rule", "!has(self.from) || self.from != 'Selector' || has(self.selector)"},
+                    {"message", "from: Selector needs a selector"}},
+                   {{"rule", "!has(self.selector) || (has(self.from) && self.from == 'Selector')"},
+                    {"message", "a selector needs from: Selector; add that, or remove the selector"}}});
+  return field;
+}
+
+}  // namespace konductor::host

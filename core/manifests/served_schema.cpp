@@ -1,0 +1,97 @@
+#include "manifests/claim_rules.hpp"
+#include "manifests/crd.hpp"
+#include "model/apply_manifests.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <string>
+
+namespace konductor::host {
+namespace {
+
+using nlohmann::json;
+
+const json* served_schema_of(const json& crd) {
+  try {
+    for (const auto& version : crd.at("spec").at("versions")) {
+      const bool ours = version.at("name") == runtime::api_version && version.value("served", false);
+      if (ours) return &version.at("schema").at("openAPIV3Schema");
+    }
+  } catch (const json::exception&) {
+    return nullptr;  // not a CRD
+  }
+  return nullptr;
+}
+
+/// Returns the path of the first member of `wanted` that `served` would drop, or has with another type. Empty if there
+/// is none.
+std::string lost_member(const json& served, const json& wanted, const std::string& path) {
+  if (served.value("type", "") != wanted.value("type", "")) return path;
+  const auto open = [](const json& schema) { return schema.value("x-kubernetes-preserve-unknown-fields", false); };
+  if (open(served)) return {};
+  if (open(wanted)) return path;
+  if (wanted.contains("items"))
+    return served.contains("items") ? lost_member(served["items"], wanted["items"], path + "[]") : path;
+  const json properties = wanted.value("properties", json::object());
+  for (const auto& [name, schema] : properties.items()) {
+    auto member = path + "." + name;
+    if (!served.contains("properties") || !served["properties"].contains(name)) return member;
+    if (auto lost = lost_member(served["properties"][name], schema, member); !lost.empty()) return lost;
+  }
+  return {};
+}
+
+std::string name_of(const runtime::KindDeclaration& kind, runtime::Place place) {
+  return crd_name(place == runtime::Place::claim ? kind.claim : kind.names);
+}
+
+json composed(const runtime::KindDeclaration& kind, runtime::Place place) {
+  return place == runtime::Place::claim ? claim_crd(kind) : primitive_crd(kind);
+}
+
+}  // namespace
+
+std::string why_not_served(const json& served, const runtime::KindDeclaration& kind, runtime::Place place) {
+  const bool claim = place == runtime::Place::claim;
+  const auto name = name_of(kind, place);
+  const std::string advice = std::string("; run ") + runtime::apply_manifests;
+  const auto* schema = served_schema_of(served);
+  if (schema == nullptr) return name + " does not serve version " + runtime::api_version + advice;
+  const auto crd = composed(kind, place);
+  const auto& wanted = *served_schema_of(crd);
+  try {
+    for (const char* part : {"spec", "status"}) {
+      const json there = schema->at("properties").value(part, json::object());
+      if (auto lost = lost_member(there, wanted["properties"][part], part); !lost.empty()) {
+        return name + " in the cluster lacks the field " + lost + advice;
+      }
+    }
+    if (!claim) return {};
+    // Without these rules, users could edit what was granted.
+    if (auto lost = first_missing(*schema, claim_rules(kind, wanted["properties"]["spec"])); !lost.empty()) {
+      return name + " in the cluster lacks the rule \"" + lost + "\"" + advice;
+    }
+  } catch (const json::exception&) {
+    return name + " in the cluster has no readable schema" + advice;
+  }
+  return {};
+}
+
+std::string what_is_newer(const json& served, const runtime::KindDeclaration& kind, runtime::Place place) {
+  const json::json_pointer spec("/properties/spec");
+  const auto* schema = served_schema_of(served);
+  if (schema == nullptr || !schema->contains(spec)) return {};
+  const auto crd = composed(kind, place);
+  try {
+    const auto field = lost_member(served_schema_of(crd)->at(spec), schema->at(spec), "spec");
+    if (field.empty()) return {};
+    return name_of(kind, place) + " in the cluster has " + field +
+           ", which this operator ignores: upgrade the operator, or run " + runtime::apply_manifests +
+           " if no object has that field";
+  } catch (const json::exception&) {
+    return {};
+  }
+}
+
+}  // namespace konductor::host

@@ -1,0 +1,18 @@
+konductor_library(observe
+  SOURCES
+    object_watch.cpp
+    observed_view.cpp
+    resolved_need.cpp
+    shared_objects.cpp
+    watch_group.cpp
+  HEADERS
+    object_watch.hpp
+    observed_view.hpp
+    pending_needs.hpp
+    resolved_need.hpp
+    shared_objects.hpp
+    watch_group.hpp
+    watch_target.hpp
+  LINK konductor::model
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube)

@@ -1,0 +1,122 @@
+#pragma once
+
+#include "base/error.hpp"
+#include "client/view_event.hpp"
+#include "kube/api_catalogue.hpp"
+#include "kube/resource.hpp"
+#include "model/plan.hpp"
+#include "observe/resolved_need.hpp"
+#include "observe/shared_objects.hpp"
+#include "observe/watch_group.hpp"
+#include "observe/watch_target.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace konductor::runtime {
+
+/// The objects that decisions asked to see. The driver runs one watch for each of targets(), and asks the API server
+/// for its types while seeks_types() is true.
+class ObservedView {
+ public:
+  struct Settings {
+    std::size_t watches = 1000;  // limit; a need without a watch is `too_many` until others end
+    /// Whether decisions see a deleted object with its last state. Otherwise the object is absent at once.
+    bool last_states = true;
+    /// The end of the message about a missing RBAC rule: it says where to add the rule.
+    std::string rule_place;
+    Reach reach = {};
+    std::size_t singles = WatchGroup::most_single;  // most objects of one type and namespace with a watch each
+  };
+  using Types = std::shared_ptr<const kube::ApiCatalogue>;
+  using Primitives = std::set<kube::NamespacedName>;
+
+  ObservedView() = default;
+  explicit ObservedView(Settings settings) : settings_(std::move(settings)) {}
+
+  /// Replaces the objects that a primitive wants to see by those of its last decision. Returns true if they differ.
+  bool want(const kube::NamespacedName& primitive, const std::vector<Need>& needs);
+  /// Call this when the primitive is gone. It no longer wants to see anything.
+  void forget(const kube::NamespacedName& primitive);
+  /// Returns the primitives that may see something else since the last call, because another watch serves them now.
+  Primitives take_moved() { return std::exchange(moved_, {}); }
+
+  /// Returns the watches that have to run now.
+  [[nodiscard]] const std::set<WatchTarget>& targets() const noexcept { return targets_; }
+  /// Takes an event of the watch for `target`. Returns the primitives that may see something else now.
+  Primitives on_event(const WatchTarget& target, const ViewEvent& event);
+
+  /// Returns true if a need names a kind that is unknown, or that the API server no longer serves.
+  [[nodiscard]] bool seeks_types() const noexcept { return !seeking_.empty(); }
+  /// Takes the types that the API server serves, or the Error if it did not answer. Returns the primitives that may
+  /// see something else now.
+  Primitives on_types(const Result<Types>& types);
+  /// Call this when a namespace is new, gone or has other labels. Returns its primitives that may see something else
+  /// now, because objects of other namespaces allow it or no longer do.
+  Primitives on_namespace(const std::string& ns);
+
+  /// Returns for each need the objects that were found, or one entry that says why there are none. A deleted object is
+  /// shown as `deleted`, with its last state, until forget_seen() is called.
+  [[nodiscard]] std::vector<ObservedObject> shown_to(const kube::NamespacedName& primitive) const;
+  /// Returns whether a need of this primitive has neither objects nor a reason yet.
+  [[nodiscard]] bool is_unanswered(const kube::NamespacedName& primitive) const;
+
+  /// Returns a number that grows with each deleted object.
+  [[nodiscard]] std::uint64_t moment() const noexcept { return moment_; }
+  /// Call this when the decision that was made for this primitive at `moment` is stored. It drops the last states that
+  /// the decision saw. Returns true if the primitive sees something else now.
+  bool forget_seen(const kube::NamespacedName& primitive, std::uint64_t moment);
+
+  /// Drops the last states up to `moment` for all primitives. A standby calls this when the leader has seen them.
+  void forget_gone(std::uint64_t moment);
+
+  /// Returns the number of types and selectors that have no watch because of the limit.
+  [[nodiscard]] std::size_t left_out() const;
+
+ private:
+  struct Gone {
+    std::string name;
+    KeptObject last;
+    std::uint64_t moment = 0;
+  };
+  struct Wanted {
+    Need need;
+    ResolvedNeed at;
+    FieldNames fields;
+    std::vector<Gone> gone;  // in the order in which they were deleted
+    bool is_shared = false;  // of another namespace: the object is shown only if it allows the primitive's
+    bool is_hidden = false;  // the last result of hides_all()
+  };
+  using Wants = std::vector<Wanted>;
+
+  [[nodiscard]] Wanted resolve(const kube::NamespacedName& primitive, const Need& need) const;
+  void replace(const kube::NamespacedName& primitive, Wants wants);
+  void arrange(const std::set<WatchTarget>& places);
+  void arrange(WatchGroup& group);
+  void remember(const Reader& reader, const std::string& name, const KeptObject& last);
+  [[nodiscard]] const ObjectWatch* source(const Wanted& wanted) const;
+  [[nodiscard]] bool may_see(const std::string& ns, const Wanted& wanted, const KeptObject& object) const;
+  [[nodiscard]] bool hides_all(const std::string& ns, const Wanted& wanted) const;
+  bool update_hidden(const Reader& reader, const std::string& ns);
+  void show(const std::string& ns, const Wanted& wanted, std::vector<ObservedObject>& all) const;
+  [[nodiscard]] ObservedObject why_nothing(const std::string& ns, const Wanted& wanted) const;
+
+  Settings settings_;
+  std::map<kube::NamespacedName, Wants> wants_;
+  std::map<WatchTarget, WatchGroup> groups_;  // by type, namespace and selector
+  std::set<WatchTarget> targets_;
+  std::uint32_t edition_ = 0;
+  std::uint64_t moment_ = 0;
+  Types types_;
+  std::string types_unknown_;  // why the last request for the types failed
+  Primitives seeking_;
+  Primitives moved_;
+};
+
+}  // namespace konductor::runtime

@@ -1,0 +1,68 @@
+#include "observe/resolved_need.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::runtime {
+namespace {
+
+bool is_among(const kube::Resource& resource, const std::vector<std::string>& names, const kube::ApiCatalogue& types) {
+  return std::ranges::any_of(names, [&](const std::string& name) {
+    const auto named = types.find({{}, {}, name});
+    return named && named->resource.group == resource.group && named->resource.plural == resource.plural;
+  });
+}
+
+/// Returns whether the metadata of a Secret answers for this field. A Secret has neither spec nor status.
+bool is_answered_by_metadata(const std::string& field) {
+  return field.starts_with("metadata.") || field.starts_with("{.metadata.") || field.starts_with("spec.") ||
+         field.starts_with("status.");
+}
+
+/// Returns why this need may not see Secrets, or an empty text.
+std::string why_no_secret(const Need& need, const Reach& reach) {
+  if (!reach.secret_metadata)
+    return "the operator never reads Secrets: kondctl can wait until one exists, with your own rights";
+  if (std::ranges::all_of(need.fields, is_answered_by_metadata)) return {};
+  return "kondctl reads only the metadata of a Secret: wait until it exists, or for a field below {.metadata}";
+}
+
+ResolvedNeed without_namespace(const Need& need, const kube::ServedType& type, const kube::ApiCatalogue& types,
+                               const Reach& reach) {
+  const std::string fact = "a " + type.kind + " is cluster-scoped";
+  if (!need.ns.empty()) return {ObservedState::malformed, fact + ": leave out the namespace " + need.ns, {}};
+  if (reach.cluster_types && !is_among(type.resource, *reach.cluster_types, types)) {
+    return {ObservedState::forbidden,
+            fact + ", so an administrator must allow it: start the operator with " + cluster_types_flag + "=" +
+                kube::to_string(type.resource),
+            {}};
+  }
+  return {ObservedState::present, {}, {type.resource, {}, {}, need.label_selector, 0, need.owner}};
+}
+
+ResolvedNeed in_namespace(const Need& need, const kube::Resource& resource, const std::string& primitive_ns,
+                          const Reach& reach) {
+  const auto& ns = need.ns.empty() ? primitive_ns : need.ns;
+  std::string why = is_secrets(resource) ? why_no_secret(need, reach) : std::string{};
+  if (why.empty() && reach.shared != nullptr && ns != primitive_ns) why = reach.shared->why_refused(need, resource);
+  if (!why.empty()) return {ObservedState::forbidden, std::move(why), {}};
+  return {ObservedState::present, {}, {resource, ns, {}, need.label_selector, 0, need.owner}};
+}
+
+}  // namespace
+
+ResolvedNeed resolve_need(const Need& need, const std::string& primitive_ns, const kube::ApiCatalogue* types,
+                          const std::string& types_unknown, const Reach& reach) {
+  if (!need.malformed.empty()) return {ObservedState::malformed, need.malformed, {}};
+  if (need.kind.empty()) return in_namespace(need, {need.group, need.version, need.plural}, primitive_ns, reach);
+  if (types == nullptr) return {ObservedState::unsynced, types_unknown, {}};
+  const auto type = types->find({need.group, need.version, need.kind});
+  if (!type) return {ObservedState::not_installed, type.error().detail, {}};
+  if (!type->watchable) return {ObservedState::malformed, "a " + type->kind + " cannot be watched", {}};
+  ResolvedNeed resolved = type->namespaced ? in_namespace(need, type->resource, primitive_ns, reach)
+                                           : without_namespace(need, *type, *types, reach);
+  resolved.type = {type->resource.group, type->kind, type->has_status};
+  return resolved;
+}
+
+}  // namespace konductor::runtime

@@ -1,0 +1,34 @@
+#include "observe/shared_objects.hpp"
+
+#include "model/allowed_namespaces.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace konductor::runtime {
+
+std::string SharedObjects::why_refused(const Need& need, const kube::Resource& type) const {
+  const auto is_type = [&type](const kube::Resource& one) {
+    return one.group == type.group && one.plural == type.plural;
+  };
+  if (std::ranges::none_of(types_, is_type)) {
+    std::string why = kube::to_string(type) + " can be seen only in their own namespace";
+    std::string others;
+    for (const auto& one : types_) others += (others.empty() ? "" : ", ") + one.plural;
+    return others.empty() ? why : why + "; from other namespaces you can see only " + others;
+  }
+  if (need.object_name.empty()) return "in another namespace you must name the object: a selector is not allowed";
+  return {};
+}
+
+bool SharedObjects::lets_in(const KeptObject& object, const std::string& ns) const {
+  const auto* labels = namespaces_.labels_of(ns);
+  const auto list = object.values.find(list_field);
+  if (labels == nullptr || list == object.values.end()) return false;
+  nlohmann::json primitive;
+  primitive["spec"]["allowedNamespaces"] = nlohmann::json::parse(list->second, nullptr, false);
+  return parse_allowed_namespaces(primitive).includes(labels);
+}
+
+}  // namespace konductor::runtime

@@ -1,0 +1,38 @@
+konductor_library(os
+  SOURCES
+    asio_impl.cpp
+    child_process.cpp
+    clock.cpp
+    command_group.cpp
+    environment.cpp
+    file.cpp
+    group_guard.cpp
+    name_lock.cpp
+    process.cpp
+    signals.cpp
+    standard_file.cpp
+    user_and_host.cpp
+    write_file.cpp
+  HEADERS
+    asio_results.hpp
+    background.hpp
+    child_process.hpp
+    clock.hpp
+    command_group.hpp
+    environment.hpp
+    file.hpp
+    group_guard.hpp
+    name_lock.hpp
+    pipe.hpp
+    process.hpp
+    signals.hpp
+    standard_file.hpp
+    user_and_host.hpp
+    write_file.hpp
+  LINK konductor::kubeconfig konductor::client Boost::headers Threads::Threads
+  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h> ${konductor_asio_headers})
+
+# Every target that includes Asio must agree on these, or two versions of its inline code meet in one program.
+target_compile_definitions(konductor_os PUBLIC
+  BOOST_ASIO_SEPARATE_COMPILATION
+  BOOST_ASIO_NO_DEPRECATED)

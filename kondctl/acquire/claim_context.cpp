@@ -1,0 +1,49 @@
+#include "kondctl/acquire/claim_context.hpp"
+
+#include "kondctl/acquire/claim_words.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+// A waiting claim must be renewed within the TTL of its primitive. For a primitive in another namespace, the claim
+// shows the TTL only once it is granted. Until then kondctl renews often enough for this one.
+constexpr Duration assumed_ttl = std::chrono::seconds{30};
+constexpr Duration shortest_ttl = std::chrono::seconds{1};  // that the CRDs allow
+
+}  // namespace
+
+void ClaimContext::assume_primitive() {
+  primitive.emplace();
+  primitive->name = wish.primitive;
+  primitive->ttl = assumed_ttl.count();
+}
+
+void ClaimContext::assume_shorter_ttl() {
+  if (wish.is_elsewhere()) primitive->ttl = std::max<std::int64_t>(primitive->ttl / 4, shortest_ttl.count());
+}
+
+Result<nlohmann::json> ClaimContext::read(const Answered& event, Ask asked) {
+  Result<nlohmann::json> answer = kube::read_answer(event.answer, doing(asked, wish));
+  if (answer) {
+    delay.reset();
+    last_error.reset();
+  } else {
+    last_error = answer.error();
+  }
+  return answer;
+}
+
+void ClaimContext::retry(RequestSlot& slot, Ask ask, const Error& error) {
+  plan(slot, {ask, error});
+  if (!std::exchange(said_unreachable, true)) note(error.detail + "; trying again");
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/dialogue/dialogue_state.hpp"
+#include "model/primitive.hpp"
+
+#include <optional>
+#include <string>
+
+namespace konductor::kondctl {
+
+/// The state that the stages of ClaimMachine share: the wish, and what the machine has learned so far.
+struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
+  ClaimContext(ClaimWish of, ClaimSettings with, MonoTime at)
+      : DialogueState(std::move(with), at), wish(std::move(of)) {}
+
+  ClaimWish wish;
+  // As it was when the claim was created. If it is in another namespace, only `ttl` is set, to an assumption.
+  std::optional<runtime::Primitive> primitive;
+  MonoTime primitive_read_at;       // when `primitive` was read
+  std::string not_ready;            // why its condition Ready was False at the last look
+  std::optional<Error> last_error;  // why the last request failed; absent if it succeeded
+  bool said_unreachable = false;
+
+  /// Call this in place of reading a primitive in another namespace.
+  void assume_primitive();
+  /// Call this if a claim on such a primitive has expired because it was renewed too rarely.
+  void assume_shorter_ttl();
+
+  /// Reads the answer to a request, and remembers whether the request succeeded.
+  Result<nlohmann::json> read(const Answered& event, Ask asked);
+  /// Plans the same request again after a pause. Tells the user the first time.
+  void retry(RequestSlot& slot, Ask ask, const Error& error);
+};
+
+}  // namespace konductor::kondctl

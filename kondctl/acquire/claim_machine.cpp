@@ -1,0 +1,342 @@
+#include "kondctl/acquire/claim_machine.hpp"
+
+#include "kondctl/acquire/claim_context.hpp"
+#include "kondctl/acquire/claim_words.hpp"
+#include "kondctl/acquire/grant_wait.hpp"
+#include "kondctl/acquire/withdrawal.hpp"
+#include "kondctl/claim/establishing.hpp"
+#include "kondctl/dialogue/absence.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
+#include "kube/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using nlohmann::json;
+
+// Without --wait the machine ends within its patience. It keeps this part of the patience to withdraw the claim.
+constexpr Duration withdrawal_reserve = std::chrono::milliseconds{500};
+
+/// Returns how long the machine waits for a reply before it gives up. With --wait it does not give up then, but tells
+/// the user that no operator has replied.
+constexpr Duration until_silence(Duration patience) {
+  return patience - withdrawal_reserve;
+}
+
+/// Returns after what time the machine looks at the primitive again, which may say why no operator has replied.
+constexpr Duration until_second_look(Duration patience) {
+  return patience - 2 * withdrawal_reserve;
+}
+
+/// Decides how an existing claim with the wished name can be used.
+ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWish& wish) {
+  using Use = ExistingClaim::Use;
+  const runtime::Claim& claim = view.claim;
+  if (runtime::is_terminal(claim.phase)) return {Use::replace, {}, {}};
+  const std::string other = other_container(object, wish.container);
+  if (!other.empty()) {
+    return {
+        Use::refuse, ExitCode::usage,
+        fmt::format(
+            "the claim {} belongs to the container {} of this Pod: use --as SLOT to give each container its own claim",
+            kube::to_string(claim.name), other)};
+  }
+  const std::string differs = difference(object, wish);
+  if (differs.empty()) return {Use::adopt, {}, {}};
+  if (!runtime::holds(claim.phase)) return {Use::replace, {}, {}};
+  return {Use::refuse, ExitCode::failed,
+          fmt::format("this holder already holds {} with claim {}, which has a different {}: release that claim first, "
+                      "or use another --as or --holder",
+                      subject_of(wish), claim.name.name, differs)};
+}
+
+}  // namespace
+
+class ClaimMachine::Impl {
+ public:
+  Impl(ClaimWish wish, ClaimSettings settings, MonoTime started)
+      : context_(std::move(wish), std::move(settings), started), absence_(context_.settings), waiting_(context_) {
+    slot_.plan(Ask::look_up, started);
+    if (!context_.wish.is_elsewhere()) return;
+    context_.assume_primitive();
+    stage_ = Stage::establishing;
+    slot_.plan(Establishing::first(context_.wish), started);
+  }
+
+  ClaimStep resume(const DialogueEvent& event, Now now);
+
+ private:
+  enum class Stage {
+    looking_up,    // until the primitive exists; not if it is in another namespace
+    establishing,  // until the claim exists
+    waiting,       // until the claim is granted or has ended
+    withdrawing,   // until the claim is gone
+    finished
+  };
+  enum class Due { withdrawal_over, absence_over, timeout, second_look, silence };
+
+  void on_signal(Signal signal);
+  void on_answer(const Answered& event);
+  void on_primitive(const Result<json>& answer);
+  void on_absence(Absence::Kind kind);
+  void on_claim(const RequestSlot::Sent& asked, const Result<json>& answer);
+  void advance(GrantWait::Next next);
+
+  [[nodiscard]] Deadlines<Due> deadlines() const;
+  void on_due(Due due);
+  void send_due();
+  kube::Request compose_request(Ask ask);
+
+  void give_up(ClaimOutcome verdict, MonoTime until);
+  void fail(const Error& error);
+  void finish(ClaimOutcome outcome);
+  /// Returns the claim that waits, or null.
+  [[nodiscard]] const ClaimSnapshot* view() const { return stage_ == Stage::waiting ? &waiting_.view() : nullptr; }
+  [[nodiscard]] MonoTime soon() const { return context_.now.mono + context_.settings.interrupt_grace; }
+
+  ClaimContext context_;
+  Stage stage_ = Stage::looking_up;
+  RequestSlot slot_;  // for all stages but `waiting`, which has its own
+  Absence absence_;   // lasts while the primitive does not exist
+  Establishing establishing_;
+  GrantWait waiting_;
+  Withdrawal withdrawal_;
+  bool said_silent_ = false;
+};
+
+ClaimMachine::ClaimMachine(ClaimWish wish, ClaimSettings settings, MonoTime started)
+    : impl_(std::make_unique<Impl>(std::move(wish), std::move(settings), started)) {}
+ClaimMachine::~ClaimMachine() = default;
+ClaimMachine::ClaimMachine(ClaimMachine&&) noexcept = default;
+ClaimMachine& ClaimMachine::operator=(ClaimMachine&&) noexcept = default;
+
+ClaimStep ClaimMachine::resume(const DialogueEvent& event, Now now) {
+  return impl_->resume(event, now);
+}
+
+ClaimStep ClaimMachine::Impl::resume(const DialogueEvent& event, Now now) {
+  if (stage_ == Stage::finished) return {};
+  context_.begin(now);
+  if (const auto* signalled = std::get_if<Signalled>(&event)) {
+    on_signal(signalled->signal);
+  } else if (stage_ == Stage::waiting) {
+    advance(waiting_.resume(event));
+  } else if (const auto* answered = std::get_if<Answered>(&event)) {
+    on_answer(*answered);
+  }
+  while (const auto due = deadlines().due(now.mono)) on_due(*due);
+  if (stage_ != Stage::finished) {
+    send_due();
+    if (stage_ == Stage::waiting) waiting_.tell_progress();
+    context_.step.wake_at = earlier(deadlines().next(), stage_ == Stage::waiting ? waiting_.wake_at() : slot_.due());
+  }
+  context_.step.claim_name = context_.wish.claim.name;
+  return std::exchange(context_.step, {});
+}
+
+// ---- until the claim exists
+
+void ClaimMachine::Impl::on_answer(const Answered& event) {
+  const auto asked = slot_.take(event.id);
+  if (!asked) return;
+  const Result<json> answer = context_.read(event, asked->ask);
+  if (stage_ == Stage::looking_up) return on_primitive(answer);
+  if (stage_ == Stage::establishing) return on_claim(*asked, answer);
+  const auto next = withdrawal_.on_answer(asked->ask, answer, context_.wish, establishing_);
+  if (!next) return finish(withdrawal_.outcome(context_.wish));
+  // Another process of this holder may have found the claim, and use it. The driver checks that by this UID, and then
+  // does not delete the claim.
+  if (answer) context_.step.claim = withdrawal_.uid();
+  context_.plan(slot_, *next);
+}
+
+void ClaimMachine::Impl::on_primitive(const Result<json>& answer) {
+  if (!answer) {
+    if (answer.error().code == Errc::not_found) return on_absence(Absence::Kind::missing);
+    if (!is_retryable(answer.error().code)) return fail(answer.error());
+    return context_.retry(slot_, Ask::look_up, answer.error());
+  }
+  auto primitive = runtime::parse_primitive(std::make_shared<const json>(*answer));
+  if (!primitive) return fail(primitive.error());
+  if (primitive->deleting) return on_absence(Absence::Kind::being_deleted);
+  if (absence_.lasts()) context_.patient_from = context_.now.mono;
+  absence_.end();
+  context_.not_ready = why_not_ready(*answer);
+  const ClaimWish& wish = context_.wish;
+  if (wish.wait && !context_.not_ready.empty()) context_.note(why_silent(context_) + "; waiting");
+  const Duration most{primitive->ttl};
+  if (wish.ttl && most > Duration{0} && *wish.ttl > most) {
+    context_.note(fmt::format("asked for a ttl of {}, got {}: spec.ttl of {} is the limit", kube::to_string(*wish.ttl),
+                              kube::to_string(most), subject_of(wish)));
+  }
+  context_.primitive = std::move(*primitive);
+  context_.primitive_read_at = context_.now.mono;
+  stage_ = Stage::establishing;
+  slot_.plan(Establishing::first(wish), context_.now.mono);
+}
+
+void ClaimMachine::Impl::on_absence(Absence::Kind kind) {
+  const std::string subject = subject_of(context_.wish);
+  const bool is_new = absence_.begin(context_.now.mono, kind);
+  if (!context_.wish.wait) return finish({ExitCode::no_such_object, subject + " " + absence_.state(), std::nullopt});
+  if (is_new) context_.note(absence_.announcement(subject));
+  slot_.plan(Ask::look_up, context_.now.mono + absence_.pause(context_.delay));
+}
+
+void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<json>& answer) {
+  ClaimWish& wish = context_.wish;
+  // The CRDs of an earlier release refuse spec.lifetime. They know only the lifetime TTL, so the field can be left out.
+  if (asked.ask == Ask::create && !answer && wish.lifetime == runtime::ClaimLifetime::ttl &&
+      lacks_lifetime(answer.error())) {
+    wish.lifetime = runtime::ClaimLifetime::unsaid;
+    return slot_.plan(Ask::create, context_.now.mono);
+  }
+  const auto judge_it = [&wish](const json& object, const ClaimSnapshot& view) { return judge(object, view, wish); };
+  Establishing::Next next = establishing_.on_answer(asked.ask, answer, wish, judge_it);
+  if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
+    stage_ = Stage::waiting;
+    return advance(waiting_.begin(*claim, asked.at));
+  }
+  if (const auto* ask = std::get_if<NextAsk>(&next)) {
+    if (ask->ask == Ask::remove) context_.step.claim = establishing_.old().uid;
+    return context_.plan(slot_, *ask);
+  }
+  if (auto* refused = std::get_if<Establishing::Refused>(&next)) {
+    return finish({refused->code, std::move(refused->message), std::nullopt});
+  }
+  const auto& failed = std::get<Establishing::Failed>(next);
+  if (!is_retryable(failed.error.code)) return fail(failed.error);
+  context_.retry(slot_, failed.next, failed.error);
+}
+
+void ClaimMachine::Impl::advance(GrantWait::Next next) {
+  if (std::holds_alternative<GrantWait::AskAgain>(next)) {
+    waiting_.end();
+    stage_ = Stage::establishing;
+    slot_.plan(establishing_.replace(waiting_.view().claim), context_.now.mono);
+  }
+  if (auto* end = std::get_if<GrantWait::GiveUp>(&next)) give_up(std::move(end->verdict), soon());
+  if (auto* outcome = std::get_if<ClaimOutcome>(&next)) finish(std::move(*outcome));
+}
+
+// ---- time
+
+Deadlines<ClaimMachine::Impl::Due> ClaimMachine::Impl::deadlines() const {
+  Deadlines<Due> all;
+  if (stage_ == Stage::finished) return all;
+  if (stage_ == Stage::withdrawing) {
+    all.add(withdrawal_.until(), Due::withdrawal_over);
+    return all;
+  }
+  const ClaimSettings& settings = context_.settings;
+  all.add(absence_.until(), Due::absence_over);
+  all.add(settings.deadline, Due::timeout);
+  const bool unanswered = stage_ == Stage::waiting && !waiting_.view().answered;
+  if (stage_ == Stage::waiting)
+    all.add(waiting_.look_again_at(context_.patient_from + until_second_look(settings.patience)), Due::second_look);
+  // Without --wait, a --timeout replaces the patience.
+  const bool counts = context_.wish.wait ? unanswered && !said_silent_ : !settings.deadline;
+  if (counts) all.add(context_.patient_from + until_silence(settings.patience), Due::silence);
+  return all;
+}
+
+void ClaimMachine::Impl::on_due(Due due) {
+  const ClaimSettings& settings = context_.settings;
+  switch (due) {
+    case Due::withdrawal_over: return finish(withdrawal_.outcome(context_.wish));
+    case Due::absence_over:
+      return finish({ExitCode::no_such_object, absence_.sentence(subject_of(context_.wish)), std::nullopt});
+    case Due::timeout:
+      return give_up(timed_out(context_, view(), slot_.in_flight()), *settings.deadline + settings.deadline_grace);
+    case Due::second_look: return waiting_.look_again();
+    case Due::silence: break;
+  }
+  if (!context_.wish.wait) return give_up(out_of_patience(context_, view()), context_.started + settings.patience);
+  said_silent_ = true;
+  context_.note(why_silent(context_) + "; still waiting");
+}
+
+// ---- what to send
+
+void ClaimMachine::Impl::send_due() {
+  if (stage_ == Stage::waiting) return waiting_.send_due();
+  Duration most = context_.settings.request_time;
+  if (stage_ == Stage::withdrawing) most = std::min(most, withdrawal_.until() - context_.now.mono);
+  context_.send_due(slot_, most, [this](Ask ask) { return compose_request(ask); });
+}
+
+kube::Request ClaimMachine::Impl::compose_request(Ask ask) {
+  const ClaimWish& wish = context_.wish;
+  const kube::Resource claims = wish.kind->claim_resource();
+  if (ask == Ask::look_up) return kube::get(wish.kind->primitive_resource(), wish.primitive);
+  if (ask == Ask::create) {
+    const runtime::WallTime requested_at = establishing_.stamp(context_.now.server);
+    return kube::strict(kube::create(claims, wish.claim.ns, compose_claim(wish, requested_at)));
+  }
+  if (ask == Ask::withdraw) return kube::delete_object(claims, wish.claim, {withdrawal_.uid(), {}});
+  return establishing_.request_for(ask, wish);
+}
+
+// ---- the end
+
+void ClaimMachine::Impl::on_signal(Signal signal) {
+  const bool terminate = signal == Signal::terminate;
+  const ExitCode code = terminate ? ExitCode::terminated : ExitCode::interrupted;
+  const std::string words = terminate ? "terminated" : "interrupted";
+  const ClaimWish& wish = context_.wish;
+  if (stage_ == Stage::withdrawing) {
+    withdrawal_.end_with(code);
+    return finish(withdrawal_.outcome(wish));
+  }
+  // After SIGTERM the container may be restarted in the same Pod. So the claim stays until the Pod ends, and keeps its
+  // place in line.
+  if (terminate && wish.pod) {
+    return finish({code, fmt::format("{}; the claim {} stays until its Pod ends", words, kube::to_string(wish.claim)),
+                   std::nullopt});
+  }
+  give_up({code, words + " while waiting for " + subject_of(wish), std::nullopt}, soon());
+}
+
+void ClaimMachine::Impl::fail(const Error& error) {
+  const ClaimWish& wish = context_.wish;
+  give_up({exit_code_for(error), sentence_for(error, *wish.kind, wish.claim.ns), std::nullopt}, soon());
+}
+
+/// Ends the machine with `verdict`, but first withdraws the claim if it exists or may exist. Stops trying at `until`.
+void ClaimMachine::Impl::give_up(ClaimOutcome verdict, MonoTime until) {
+  const ClaimSnapshot* known = view();
+  if (known != nullptr && waiting_.was_found_holding()) {
+    verdict.message += "; " + what_stays(context_.wish, *known);
+    return finish(std::move(verdict));
+  }
+  const ClaimSettings& settings = context_.settings;
+  const MonoTime last = settings.deadline    ? *settings.deadline + settings.deadline_grace
+                        : context_.wish.wait ? MonoTime::max()
+                                             : context_.started + settings.patience;
+  // Leave a moment to withdraw the claim, even if that time is over already.
+  const MonoTime least = context_.now.mono + settings.deadline_grace;
+  withdrawal_ = {verdict, known != nullptr ? known->claim.uid : std::string{}, std::max(std::min(until, last), least)};
+  stage_ = Stage::withdrawing;
+  waiting_.end();
+  slot_.drop_plan();
+  if (slot_.is_for(Ask::create)) return;  // the answer will show whether there is a claim to withdraw
+  slot_.clear();
+  if (known == nullptr && !establishing_.may_have_created()) return finish(std::move(verdict));
+  slot_.plan(known != nullptr ? Ask::withdraw : Ask::inspect, context_.now.mono);
+}
+
+void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
+  stage_ = Stage::finished;
+  if (outcome.grant) outcome.grant->claim = context_.wish.claim.name;
+  context_.step.finish = std::move(outcome);
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,73 @@
+#pragma once
+
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace konductor::kondctl {
+
+struct ClaimSettings : DialogueSettings {
+  Duration deadline_grace = std::chrono::milliseconds{80};  // kondctl exits at most this late, to withdraw the claim
+  Duration interrupt_grace = std::chrono::seconds{2};       // time to withdraw the claim after an interrupt
+  Duration default_ttl = runtime::default_claim_ttl;
+  /// Returns words for the place in line of the waiting claim with this UID. `claims` is a list of the primitive's
+  /// claims. `primitive` is as it was when the claim was created. If this function is absent, kondctl does not list the
+  /// claims.
+  std::function<std::string(const nlohmann::json& primitive, const nlohmann::json& claims, const std::string& uid)>
+      place_in_line;
+};
+
+/// The result of a ClaimMachine.
+struct ClaimOutcome {
+  ExitCode code = ExitCode::failed;
+  std::string message;  // for people; empty if granted
+  /// The granted claim.
+  struct Grant {
+    std::string uid;
+    std::int64_t token = 0;
+    std::int64_t units = 1;
+    Duration ttl{0};
+    runtime::ClaimLifetime lifetime = runtime::ClaimLifetime::ttl;         // `pod`: it lasts until its Pod has ended
+    runtime::ClaimLifetime of_primitive = runtime::ClaimLifetime::unsaid;  // spec.lifetime of the primitive
+    MonoTime lost_at;         // the claim is lost then, unless it is renewed
+    bool adopted = false;     // an earlier process of this holder had created it
+    std::uint64_t watch = 0;  // id of the watch that still runs on the claim; 0: none does
+    std::string claim = {};   // its name, which is not always the wished one
+  };
+  std::optional<Grant> grant;
+};
+
+struct ClaimStep : DialogueStep {
+  std::optional<ClaimOutcome> finish;  // set once, when the machine has ended
+  std::optional<std::string> claim;    // UID of the claim that this process uses or deletes from now on
+  std::string claim_name;              // the name of the claim, which is not always the wished one
+};
+
+/// Gets one claim. Looks up the primitive, creates the claim or finds an existing one, and watches it until it is
+/// decided. If the machine gives up, it withdraws the claim. It does not look up a primitive in another namespace: the
+/// status of the claim then says all that the machine needs.
+class ClaimMachine {
+ public:
+  using Outcome = ClaimOutcome;
+
+  ClaimMachine(ClaimWish wish, ClaimSettings settings, MonoTime started);
+  ~ClaimMachine();
+  ClaimMachine(ClaimMachine&&) noexcept;
+  ClaimMachine& operator=(ClaimMachine&&) noexcept;
+
+  [[nodiscard]] ClaimStep resume(const DialogueEvent& event, Now now);
+
+ private:
+  class Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,148 @@
+#include "kondctl/acquire/claim_words.hpp"
+
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using runtime::Phase;
+
+/// Returns whether the operator has not decided on the claim because the primitive is not ready.
+bool is_held_up(const ClaimContext& known, const ClaimSnapshot& view) {
+  return view.may_be_undecided() && !known.not_ready.empty();
+}
+
+/// Says why there is no grant yet. `view` is the existing claim, or null.
+std::string why_not_yet(const ClaimContext& known, const ClaimSnapshot* view, bool asking) {
+  if (known.last_error) return known.last_error->detail;
+  if (view != nullptr) return why_waiting(known, *view);
+  return asking ? "no answer from " + known.settings.answerer : std::string{};
+}
+
+}  // namespace
+
+std::string subject_of(const ClaimWish& wish) {
+  return wish.kind->names.singular + " " + kube::to_string(wish.primitive);
+}
+
+std::string doing(Ask ask, const ClaimWish& wish) {
+  const std::string claims = to_string(wish.kind->claim_resource());
+  const std::string claim = claims + " " + kube::to_string(wish.claim);
+  switch (ask) {
+    case Ask::look_up:
+    case Ask::look_again:
+      return "get " + to_string(wish.kind->primitive_resource()) + " " + kube::to_string(wish.primitive);
+    case Ask::identify: return "create selfsubjectreviews.authentication.k8s.io";
+    case Ask::search:
+      return "get " + claims + " " + kube::to_string(kube::NamespacedName{wish.claim.ns, wish.reserved_name});
+    case Ask::create: return "create " + claim;
+    case Ask::remove:
+    case Ask::withdraw: return "delete " + claim;
+    case Ask::renew: return "renew " + claim;
+    case Ask::list: return "list " + claims;
+    case Ask::inspect:
+    case Ask::refresh: break;
+  }
+  return "get " + claim;
+}
+
+std::string why_silent(const ClaimContext& known) {
+  if (!known.not_ready.empty()) return subject_of(known.wish) + " is not ready: " + known.not_ready;
+  return "no operator has answered yet";
+}
+
+std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
+  if (view.claim.phase == Phase::granted) return "it was granted, but no renewal was answered in time";
+  if (is_held_up(known, view)) return why_silent(known);
+  if (!view.why().empty()) return view.why();
+  return view.answered ? "its turn has not come" : why_silent(known);
+}
+
+std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& place) {
+  const std::string why = why_waiting(known, view);
+  if (view.claim.reason.ends_with("NotFound")) return why + "; waiting for it to be created";
+  if (view.claim.reason == runtime::not_available) return why + "; waiting for that to change";
+  return "waiting for " + subject_of(known.wish) + ": " + why + (place.empty() ? "" : "; " + place);
+}
+
+std::string how_to_release(const ClaimWish& wish) {
+  return "`" + release_command(*wish.kind, wish.primitive, wish.claim) + "` releases it";
+}
+
+std::string what_stays(const ClaimWish& wish, const ClaimSnapshot& view) {
+  return fmt::format("the claim {} existed before and stays {}: {}", kube::to_string(wish.claim),
+                     to_string(view.claim.phase), how_to_release(wish));
+}
+
+ClaimOutcome failure(const Error& error) {
+  return {exit_code_for(error), sentence_for(error), std::nullopt};
+}
+
+ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
+  const runtime::Claim& claim = view.claim;
+  const std::string subject = subject_of(wish);
+  const std::string why = view.because();
+  if (claim.phase != Phase::denied) {
+    return {ExitCode::refused,
+            "the claim " + claim.name.name + " became " + std::string(to_string(claim.phase)) + " while waiting for " +
+                subject + why,
+            std::nullopt};
+  }
+  if (claim.reason == wish.kind->names.kind + runtime::not_found_suffix) {
+    return {ExitCode::no_such_object, fmt::format("{}; create it, or check the name and the namespace", view.why()),
+            std::nullopt};
+  }
+  if (claim.reason == runtime::not_available) {
+    return {ExitCode::no_such_object,
+            fmt::format("{}; check the name, or ask the owner of namespace {}", view.why(), wish.primitive.ns),
+            std::nullopt};
+  }
+  if (!wish.wait && claim.reason == runtime::not_now) {
+    return {ExitCode::not_available, subject + " is not available now" + why + " (--wait waits for it)", std::nullopt};
+  }
+  const std::string advice = claim.reason == runtime::exceeds_limit ? std::string("; ") + exceeding_advice : "";
+  return {ExitCode::refused, subject + " refused the claim" + why + advice, std::nullopt};
+}
+
+ClaimOutcome deleted_by_somebody(const ClaimWish& wish) {
+  return {ExitCode::failed,
+          "somebody deleted the claim " + kube::to_string(wish.claim) + " while it waited for " + subject_of(wish),
+          std::nullopt};
+}
+
+ClaimOutcome out_of_patience(const ClaimContext& known, const ClaimSnapshot* view) {
+  const std::string span = kube::to_string(known.settings.patience);
+  const std::string subject = subject_of(known.wish);
+  if (view != nullptr && view->claim.phase == Phase::granted) {
+    return {ExitCode::unreachable, "no answer within " + span + ": " + why_not_yet(known, view, false), std::nullopt};
+  }
+  if (view != nullptr && view->answered && !is_held_up(known, *view)) {
+    return {ExitCode::not_available, subject + " is not available now: " + why_not_yet(known, view, false),
+            std::nullopt};
+  }
+  if (known.last_error) {
+    return {ExitCode::unreachable, "no answer within " + span + ": " + known.last_error->detail, std::nullopt};
+  }
+  if (view == nullptr) {
+    return {ExitCode::unreachable, "no answer from " + known.settings.answerer + " within " + span, std::nullopt};
+  }
+  const std::string why =
+      known.not_ready.empty() ? "is `konductor` running?" : subject + " is not ready: " + known.not_ready;
+  return {ExitCode::unreachable, "no operator answered within " + span + ": " + why, std::nullopt};
+}
+
+ClaimOutcome timed_out(const ClaimContext& known, const ClaimSnapshot* view, bool asking) {
+  const std::string why = why_not_yet(known, view, asking);
+  return {ExitCode::timed_out,
+          "timed out after " + kube::to_string(*known.settings.deadline - known.started) + " waiting for " +
+              subject_of(known.wish) + (why.empty() ? "" : ": " + why),
+          std::nullopt};
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "kondctl/acquire/claim_context.hpp"
+
+#include <string>
+
+/// Messages of ClaimMachine for the user. Each depends only on what the machine knows.
+namespace konductor::kondctl {
+
+/// Names the primitive, such as "widget team/q".
+[[nodiscard]] std::string subject_of(const ClaimWish& wish);
+/// Names a request in errors: "create tickets.sync.konductor.io team/q-1".
+[[nodiscard]] std::string doing(Ask ask, const ClaimWish& wish);
+
+/// Says why no operator has replied.
+[[nodiscard]] std::string why_silent(const ClaimContext& known);
+/// Says why the existing claim cannot be used yet.
+[[nodiscard]] std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view);
+/// Says what the user waits for and why, with the place in line if that is known.
+[[nodiscard]] std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view,
+                                         const std::string& place);
+
+/// Names the command that releases the claim.
+[[nodiscard]] std::string how_to_release(const ClaimWish& wish);
+
+/// Says that the claim stays as it was found, in which phase it is, and how to release it.
+[[nodiscard]] std::string what_stays(const ClaimWish& wish, const ClaimSnapshot& view);
+
+// The functions below return how a ClaimMachine ends, each for one reason.
+
+[[nodiscard]] ClaimOutcome failure(const Error& error);
+/// The claim has ended without a grant.
+[[nodiscard]] ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view);
+[[nodiscard]] ClaimOutcome deleted_by_somebody(const ClaimWish& wish);
+/// Without --wait: nothing was granted in time. `view` is the existing claim, or null.
+[[nodiscard]] ClaimOutcome out_of_patience(const ClaimContext& known, const ClaimSnapshot* view);
+/// The time of --timeout is over. `view` is the existing claim, or null. `asking` says whether a request is in flight.
+[[nodiscard]] ClaimOutcome timed_out(const ClaimContext& known, const ClaimSnapshot* view, bool asking);
+
+}  // namespace konductor::kondctl

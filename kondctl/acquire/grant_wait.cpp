@@ -1,0 +1,332 @@
+#include "kondctl/acquire/grant_wait.hpp"
+
+#include "kondctl/acquire/claim_words.hpp"
+#include "kondctl/claim/holder_names.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
+#include "kube/time.hpp"
+#include "model/upkeep.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+using nlohmann::json;
+using runtime::Phase;
+
+constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
+constexpr auto holders_fresh_for = std::chrono::seconds{10};
+
+GrantWait::GrantWait(ClaimContext& context)
+    : context_(context),
+      watch_(context.settings, context.started),
+      conflict_delay_(context.delay),
+      progress_(context.settings, context.started) {}
+
+GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
+  using Origin = EstablishedClaim::Origin;
+  claim_ = {};
+  claim_.view = claim.view;
+  if (claim.origin == Origin::created) claim_.not_granted_at = sent;
+  if (claim.origin == Origin::adopted) {
+    claim_.adopted = true;
+    claim_.found_holding = runtime::holds(view().claim.phase);
+    claim_.replace_when_over = view().claim.phase == Phase::revoking;
+  }
+  context_.step.claim = view().claim.uid;
+  watch_.look_at(context_.now.mono);
+  // An adopted claim may end soon, because the earlier process has stopped renewing it.
+  if (!context_.wish.pod) renewal_.plan(Ask::renew, claim_.adopted ? context_.now.mono : sent + ttl() / 3);
+  if (!view().claim.resource_version.empty()) watch();
+  return observe(claim.view, sent);
+}
+
+void GrantWait::end() {
+  watch_.drop();
+  slot_.clear();
+  renewal_.clear();
+  line_.clear();
+  progress_.nothing();
+}
+
+// ---- events
+
+GrantWait::Next GrantWait::resume(const DialogueEvent& event) {
+  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+  const auto news = context_.follow(watch_, event);
+  if (!news) return {};
+  if (!news->object) return deleted_by_somebody(context_.wish);
+  context_.delay.reset();
+  const auto seen = view_of_claim(*news->object, *context_.wish.kind);
+  return seen ? observe(*seen, std::nullopt) : Next{};
+}
+
+GrantWait::Next GrantWait::on_answer(const Answered& event) {
+  if (line_.take(event, context_, view().claim.uid)) return {};
+  if (const auto renewal = renewal_.take(event.id)) return on_renewal(context_.read(event, Ask::renew), renewal->at);
+  const auto asked = slot_.take(event.id);
+  if (!asked) return {};
+  const Result<json> answer = context_.read(event, asked->ask);
+  if (asked->ask == Ask::refresh) return on_refresh(answer, asked->at);
+  if (asked->ask == Ask::renew) return on_confirm(answer, asked->at);
+  on_second_look(answer);
+  return {};
+}
+
+GrantWait::Next GrantWait::on_refresh(const Result<json>& answer, MonoTime sent) {
+  if (!answer) {
+    if (answer.error().code == Errc::not_found) return deleted_by_somebody(context_.wish);
+    return retry(Ask::refresh, answer.error());
+  }
+  const auto view = view_of_claim(*answer, *context_.wish.kind);
+  if (!view) return GiveUp{failure(view.error())};
+  watch_.plan_look(context_.now.mono);
+  Next next = observe(*view, sent);
+  if (std::holds_alternative<std::monostate>(next)) watch();
+  return next;
+}
+
+/// Takes the answer to the renewal that hold() planned.
+GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent) {
+  if (!answer) {
+    const Error& error = answer.error();
+    if (error.code == Errc::not_found) return deleted_by_somebody(context_.wish);
+    if (error.code == Errc::conflict) {
+      slot_.plan(Ask::refresh, context_.now.mono + conflict_delay_.next());
+      return {};
+    }
+    if (error.code != Errc::invalid) return retry(Ask::renew, error);
+    // The claim may have been created again under the same name, which a GET will show. If it is still the same claim,
+    // the API server refuses to renew it.
+    claim_.not_renewable = error;
+    slot_.plan(Ask::refresh, context_.now.mono);
+    return {};
+  }
+  const auto view = view_of_claim(*answer, *context_.wish.kind);
+  if (!view) return GiveUp{failure(view.error())};
+  const runtime::Claim& before = claim_.view.claim;
+  if (!view->is_granted(before.uid, before.token)) return observe(*view, std::nullopt);
+  claim_.view = *view;
+  return on_grant(sent);
+}
+
+GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent) {
+  const Duration third = ttl() / 3;
+  if (answer) {
+    renewal_.plan(Ask::renew, sent + third);
+    const auto view = view_of_claim(*answer, *context_.wish.kind);
+    if (!view) return {};
+    const bool granted = view->claim.phase == Phase::granted && view->claim.uid == claim_.view.claim.uid;
+    if (!granted) return observe(*view, sent);
+    claim_.view = *view;
+    return on_grant(sent);
+  }
+  const Error& error = answer.error();
+  if (error.code == Errc::not_found) return deleted_by_somebody(context_.wish);
+  if (error.code == Errc::conflict || error.code == Errc::invalid) {
+    watch_.look_at(context_.now.mono);
+    watch_.drop();
+    renewal_.plan(Ask::renew, context_.now.mono + third);
+  } else if (is_retryable(error.code)) {
+    context_.plan(renewal_, {Ask::renew, error});
+  } else if (!std::exchange(said_no_renewal_, true)) {
+    context_.note(
+        fmt::format("the waiting claim cannot be renewed, and expires when its TTL is over: {}", error.detail));
+  }
+  return {};
+}
+
+void GrantWait::on_second_look(const Result<json>& answer) {
+  if (answer) {
+    context_.not_ready = why_not_ready(*answer);
+  } else if (answer.error().code == Errc::not_found) {
+    context_.not_ready = "it was deleted";
+    context_.last_error.reset();
+  }
+}
+
+// ---- what becomes of the claim
+
+/// Looks at a new state of the claim. `sent` is when the request was sent that this state answers. It is absent if the
+/// watch showed the state.
+GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<MonoTime> sent) {
+  const runtime::Claim& claim = view.claim;
+  const ClaimWish& wish = context_.wish;
+  if (claim.uid != claim_.view.claim.uid) return deleted_by_somebody(wish);
+  claim_.view = view;
+  if (runtime::is_terminal(claim.phase)) {
+    if (claim_.replace_when_over) return AskAgain{};
+    const bool silent = wish.wait && claim.phase == Phase::expired && claim.reason == runtime::ttl_expired;
+    if (!silent) return decided_against(wish, view);
+    const std::string how = wish.is_elsewhere()
+                                ? "the claim expired" + view.because()
+                                : fmt::format("the claim was not renewed within its TTL of {}", kube::to_string(ttl()));
+    context_.note(how + ", and it lost its place; asking again for " + subject_of(wish));
+    context_.assume_shorter_ttl();
+    return AskAgain{};
+  }
+  // A revoked claim with the lifetime Pod holds until its Pod has ended. This process runs in that Pod, in a container
+  // that was restarted. If it waited for the claim to end, it would wait for ever.
+  const bool kept = claim_.adopted && claim.phase == Phase::revoking && lasts_with_pod();
+  if (claim.phase == Phase::granted || kept) return hold();
+  if (claim.deleting) return deleted_by_somebody(wish);
+  if (claim.phase == Phase::revoking) return on_revocation();
+  if (claim.phase != Phase::pending) return {};
+  if (sent) claim_.not_granted_at = sent;
+  if (claim.reason == runtime::exceeds_limit) {
+    return GiveUp{{ExitCode::refused,
+                   subject_of(wish) + " can't grant this: " + why_waiting(context_, view) + "; " + exceeding_advice,
+                   std::nullopt}};
+  }
+  if (!wish.wait || !view.answered) return {};
+  // At a timeout little time is left to withdraw the claim.
+  context_.step.prepare = true;
+  // The line of a primitive in another namespace has claims that this user may not list.
+  if (context_.settings.place_in_line && !wish.is_elsewhere()) line_.seek(context_.now.mono);
+  return {};
+}
+
+/// The claim is revoked before this process could use it. If no earlier process uses it either, this process gives it
+/// back at once. Otherwise the next holder would have to wait until the TTL is over.
+GrantWait::Next GrantWait::on_revocation() {
+  if (claim_.replace_when_over) return {};
+  const std::string words =
+      fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.wish));
+  if (!context_.wish.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
+  context_.note(words + "; asking again");
+  if (!claim_.adopted) return AskAgain{};
+  claim_.replace_when_over = true;
+  return {};
+}
+
+/// The claim is granted. But the holder's deadline counts from a request that was sent before the grant. If that was
+/// long ago, or is unknown, this renews the claim first. So kondctl never reports success for a claim that may expire
+/// soon.
+GrantWait::Next GrantWait::hold() {
+  const MonoTime now = context_.now.mono;
+  if (slot_.is_for(Ask::renew)) return {};
+  if (lasts_with_pod()) return granted_until(now + ttl());
+  if (claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3) {
+    return granted_until(*claim_.not_granted_at + ttl());
+  }
+  if (claim_.not_renewable) return GiveUp{failure(*claim_.not_renewable)};
+  slot_.plan(Ask::renew, now);
+  return {};
+}
+
+/// A renewal that was sent at `sent` has shown the grant. If the answer took long, the claim may have expired, or may
+/// expire soon: `run` starts no command in the last third of a TTL (stop_times). After a second slow answer the machine
+/// gives up. Otherwise it would renew a claim for ever that it never uses, and that others need.
+GrantWait::Next GrantWait::on_grant(MonoTime sent) {
+  const MonoTime now = context_.now.mono;
+  if (now - sent <= ttl() / 2) return granted_until(sent + ttl());
+  const std::string slow = fmt::format("the API server answers too slowly for a TTL of {}", kube::to_string(ttl()));
+  if (slow_at_ && sent >= *slow_at_) {
+    return GiveUp{{ExitCode::unreachable, fmt::format("{}; use a longer --ttl", slow), std::nullopt}};
+  }
+  if (!slow_at_) {
+    slow_at_ = now;
+    context_.note(fmt::format("{}: {} was granted, but the claim may have expired already; asking again", slow,
+                              subject_of(context_.wish)));
+  }
+  slot_.plan(Ask::renew, now);
+  return {};
+}
+
+ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
+  using runtime::ClaimLifetime;
+  const runtime::Claim& claim = view().claim;
+  // Nothing else refuses this lifetime to the claim of a Pod.
+  const bool refuses_pod =
+      context_.wish.is_elsewhere() && context_.wish.lifetime == ClaimLifetime::pod && !lasts_with_pod();
+  ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
+  outcome.grant = {.uid = claim.uid,
+                   .token = claim.token,
+                   .units = claim.units,
+                   .ttl = ttl(),
+                   .lifetime = lasts_with_pod() ? ClaimLifetime::pod : ClaimLifetime::ttl,
+                   .of_primitive = refuses_pod ? ClaimLifetime::ttl : context_.primitive->lifetime,
+                   .lost_at = lost_at,
+                   .adopted = claim_.adopted,
+                   .watch = watch_.id()};
+  return outcome;
+}
+
+GrantWait::Next GrantWait::retry(Ask ask, const Error& error) {
+  if (!is_retryable(error.code)) return GiveUp{failure(error)};
+  context_.retry(slot_, ask, error);
+  return {};
+}
+
+Duration GrantWait::ttl() const {
+  runtime::Claim claim = view().claim;
+  if (claim.ttl == 0 && context_.wish.ttl) claim.ttl = context_.wish.ttl->count();
+  return runtime::effective_ttl(claim, context_.primitive->ttl, context_.settings.default_ttl);
+}
+
+bool GrantWait::lasts_with_pod() const {
+  return view().claim.granted_lifetime == runtime::ClaimLifetime::pod;
+}
+
+// ---- what to send
+
+std::optional<MonoTime> GrantWait::look_again_at(MonoTime first) const {
+  if (context_.wish.is_elsewhere() || slot_.in_flight()) return std::nullopt;
+  if (view().answered && !view().may_be_undecided()) return std::nullopt;
+  if (!view().answered || !context_.wish.wait) return looked_again_ ? std::nullopt : std::optional(first);
+  // The claim may be far back in a line, where it does not change when the primitive becomes ready.
+  if (context_.not_ready.empty()) return std::nullopt;
+  return looked_again_ ? *looked_again_ + between_looks : first;
+}
+
+void GrantWait::look_again() {
+  looked_again_ = context_.now.mono;
+  slot_.plan(Ask::look_again, context_.now.mono);
+}
+
+void GrantWait::watch() {
+  const ClaimWish& wish = context_.wish;
+  context_.watch(watch_, wish.kind->claim_resource(), wish.claim, view().claim.resource_version);
+}
+
+void GrantWait::send_due() {
+  if (!watch_.runs() && slot_.is_idle()) slot_.plan(Ask::refresh, watch_.look_at());
+  const auto compose = [this](Ask ask) { return compose_request(ask); };
+  context_.send_due(slot_, context_.settings.request_time, compose);
+  context_.send_due(renewal_, context_.settings.request_time, compose);
+  line_.send_due(context_);
+}
+
+kube::Request GrantWait::compose_request(Ask ask) {
+  const ClaimWish& wish = context_.wish;
+  if (ask == Ask::look_again) return kube::get(wish.kind->primitive_resource(), wish.primitive);
+  if (ask == Ask::refresh) return kube::get(wish.kind->claim_resource(), wish.claim);
+  renew_time_ = renewal_time(view().claim.renew_time, renew_time_, context_.now.server);
+  return kube::merge_patch(wish.kind->claim_resource(), wish.claim, compose_renewal(view().claim.uid, renew_time_));
+}
+
+void GrantWait::tell_progress() {
+  const bool waits = context_.wish.wait && view().answered && view().claim.phase == Phase::pending;
+  if (!waits) return progress_.nothing();
+  progress_.about(view().claim.reason, progress_words(context_, view(), line_.words()));
+  if (auto words = progress_.take_due(context_.now.mono)) context_.note(with_holders(std::move(*words)));
+}
+
+/// Adds the holders to the first message. They come from the primitive that was read before the claim was created, so
+/// they cost no request. Later messages leave them out, because they may have changed.
+std::string GrantWait::with_holders(std::string words) {
+  const bool is_fresh = context_.now.mono - context_.primitive_read_at <= holders_fresh_for;
+  if (std::exchange(said_holders_, true) || context_.wish.is_elsewhere() || !is_fresh) return words;
+  const std::string holders = held_by_status(*context_.primitive->object);
+  return holders.empty() ? words : fmt::format("{}; {}", words, holders);
+}
+
+std::optional<MonoTime> GrantWait::wake_at() const {
+  return earlier(earlier(slot_.due(), renewal_.due()), earlier(line_.due(), progress_.next()));
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,97 @@
+#pragma once
+
+#include "kondctl/acquire/claim_context.hpp"
+#include "kondctl/acquire/place_in_line.hpp"
+#include "kondctl/claim/establishing.hpp"
+#include "kondctl/dialogue/progress.hpp"
+#include "kondctl/dialogue/watch_turn.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <optional>
+#include <variant>
+
+namespace konductor::kondctl {
+
+/// Waits until an existing claim is granted. Renews the claim meanwhile, and makes sure that a grant lasts long enough.
+class GrantWait {
+ public:
+  /// The claim has ended. The machine deletes it and asks again.
+  struct AskAgain {};
+  /// The machine withdraws the claim, and then ends with `verdict`.
+  struct GiveUp {
+    ClaimOutcome verdict;
+  };
+  /// The result of an event. std::monostate: the claim still waits. ClaimOutcome: the machine ends.
+  using Next = std::variant<std::monostate, AskAgain, GiveUp, ClaimOutcome>;
+
+  /// `context` must outlive this object.
+  explicit GrantWait(ClaimContext& context);
+
+  /// Begins to wait. `sent` is when the request was sent whose answer shows the claim.
+  [[nodiscard]] Next begin(const EstablishedClaim& claim, MonoTime sent);
+  [[nodiscard]] Next resume(const DialogueEvent& event);
+  /// Ends the wait. Late answers about the claim are ignored.
+  void end();
+
+  void send_due();
+  /// Tells the user why the claim still waits.
+  void tell_progress();
+  [[nodiscard]] std::optional<MonoTime> wake_at() const;
+
+  /// Returns the claim as it was last seen. Call begin() first.
+  [[nodiscard]] const ClaimSnapshot& view() const { return claim_.view; }
+  /// Returns whether the claim held already when this process found it.
+  [[nodiscard]] bool was_found_holding() const { return claim_.found_holding; }
+  /// Returns when look_again() has to be called. `first` is the time for the first call.
+  [[nodiscard]] std::optional<MonoTime> look_again_at(MonoTime first) const;
+  /// Looks at the primitive again, which may say why no operator has replied.
+  void look_again();
+
+ private:
+  struct Waiting {
+    ClaimSnapshot view;
+    bool adopted = false;
+    bool found_holding = false;
+    bool replace_when_over = false;
+    std::optional<MonoTime> not_granted_at;  // when the last request was sent that showed no grant
+    std::optional<Error> not_renewable;      // why the API server refused to renew this claim
+  };
+
+  Next on_answer(const Answered& event);
+  Next on_refresh(const Result<nlohmann::json>& answer, MonoTime sent);
+  Next on_confirm(const Result<nlohmann::json>& answer, MonoTime sent);
+  Next on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
+  void on_second_look(const Result<nlohmann::json>& answer);
+
+  Next observe(const ClaimSnapshot& view, std::optional<MonoTime> sent);
+  Next on_revocation();
+  Next hold();
+  Next on_grant(MonoTime sent);
+  [[nodiscard]] ClaimOutcome granted_until(MonoTime lost_at) const;
+  Next retry(Ask ask, const Error& error);
+
+  void watch();
+  [[nodiscard]] std::string with_holders(std::string words);
+  kube::Request compose_request(Ask ask);
+  [[nodiscard]] Duration ttl() const;
+  [[nodiscard]] bool lasts_with_pod() const;
+
+  ClaimContext& context_;
+  Waiting claim_;
+  RequestSlot slot_;
+  RequestSlot renewal_;  // for a claim that waits outside of a Pod
+  PlaceInLine line_;
+  WatchTurn watch_;
+  // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
+  // succeed and reset the other one.
+  RetryDelay conflict_delay_;
+  runtime::WallTime renew_time_;          // renewTime of the last renewal
+  std::optional<MonoTime> slow_at_;       // when a renewal was first answered too late to rely on it
+  std::optional<MonoTime> looked_again_;  // when look_again() was last called
+  bool said_no_renewal_ = false;
+  bool said_holders_ = false;
+  Progress progress_;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,29 @@
+#include "kondctl/acquire/held_claim.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+std::optional<Loss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now, MonoTime lost_at) {
+  const runtime::Claim& claim = seen.claim;
+  const std::string name = "the claim " + kube::to_string(held.claim);
+  if (claim.uid != held.grant.uid)
+    return Loss{fmt::format("{} was deleted, and a new claim has its name", name), now, true};
+  if (claim.deleting) return Loss{name + " is being deleted", now, true};
+  if (runtime::is_terminal(claim.phase)) {
+    return Loss{name + " became " + std::string(to_string(claim.phase)) + seen.because(), now, true};
+  }
+  if (claim.phase == runtime::Phase::revoking) {
+    // The end of the grace period frees no place. The operator gives the place away after the release or after
+    // `lost_at`.
+    return Loss{.why = fmt::format("{} {} asks this holder to leave{}", held.kind->names.singular,
+                                   kube::to_string(held.primitive), seen.because()),
+                .stop_by = std::min(lost_at, now + seen.grace()),
+                .is_planned = true};
+  }
+  const bool is_held = seen.is_granted(held.grant.uid, held.grant.token) || claim.phase == runtime::Phase::unknown;
+  return is_held ? std::nullopt : std::optional(Loss{name + " no longer shows this grant", now});
+}
+
+}  // namespace konductor::kondctl

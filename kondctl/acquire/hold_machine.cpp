@@ -1,0 +1,219 @@
+#include "kondctl/acquire/hold_machine.hpp"
+
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using nlohmann::json;
+
+// ClaimMachine used lower ids. So its late answers are ignored here.
+constexpr std::uint64_t first_id = std::uint64_t{1} << 32U;
+
+// Returns the time limit of a request. If the server does not answer, there must be time for other attempts within the
+// TTL.
+Duration bounded_request(Duration most, Duration ttl) {
+  const auto least = std::min({most, ttl / 3, Duration{std::chrono::seconds{1}}});
+  return std::clamp<Duration>(ttl / 6, least, most);
+}
+
+// Returns the settings with pauses that leave time for other attempts within the TTL.
+DialogueSettings with_short_pauses(DialogueSettings settings, Duration ttl) {
+  settings.retry_most = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{50}, settings.retry_most);
+  settings.retry_first = std::min(settings.retry_first, settings.retry_most);
+  return settings;
+}
+
+}  // namespace
+
+HoldMachine::HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoTime now)
+    : held_(std::move(held)),
+      state_(with_short_pauses(settings, held_.grant.ttl), now),
+      renewals_(held_.grant, state_.delay),
+      watch_(settings, now) {
+  state_.last_id = first_id;
+  if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
+}
+
+HoldStep HoldMachine::resume(const DialogueEvent& event, Now now) {
+  if (stage_ == Stage::finished) return {};
+  state_.begin(now);
+  on_event(event);
+  if (stage_ == Stage::releasing && is_over_) finish({});
+  while (const auto due = deadlines().due(now.mono)) on_due(*due);
+  send_due();
+  state_.step.wake_at =
+      earlier(deadlines().next(), earlier(release_.slot.due(), earlier(renewals_.slot().due(), look_.due())));
+  return std::exchange(state_.step, {});
+}
+
+void HoldMachine::release(MonoTime until) {
+  if (stage_ == Stage::finished) return;
+  stage_ = Stage::releasing;
+  watch_.drop();
+  renewals_.slot().clear();
+  look_.clear();
+  release_.until = until;
+  release_.slot.plan(Ask::withdraw, MonoTime{});
+  release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
+}
+
+std::string HoldMachine::renewal_problem() const {
+  return renewals_.problem() ? renewals_.problem()->detail : std::string{};
+}
+
+// ---- events
+
+void HoldMachine::on_event(const DialogueEvent& event) {
+  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+  if (const auto news = state_.follow(watch_, event)) on_news(*news);
+}
+
+void HoldMachine::on_answer(const Answered& event) {
+  const auto read = [&](Ask ask) { return kube::read_answer(event.answer, doing(ask)); };
+  if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Ask::renew), renewal->at);
+  if (look_.take(event.id)) return on_look(read(Ask::refresh));
+  if (release_.slot.take(event.id)) on_removal(read(Ask::withdraw));
+}
+
+void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
+  if (!answer) {
+    const Errc code = answer.error().code;
+    if (code == Errc::not_found) {
+      return lose(
+          {"the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it", state_.now.mono, true});
+    }
+    // The claim may have been deleted and created again, with another UID.
+    if (code == Errc::conflict || code == Errc::invalid) look_now();
+    return renewals_.on_failure(answer.error(), state_);
+  }
+  const auto seen = view_of_claim(*answer, *held_.kind);
+  if (!seen) return renewals_.on_failure(seen.error(), state_);
+  if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.deleting) {
+    renewals_.plan_after(sent, state_.delay);
+    return observe(*seen);
+  }
+  renewals_.on_success(seen->claim, sent, state_);
+}
+
+void HoldMachine::on_look(const Result<json>& answer) {
+  const MonoTime now = state_.now.mono;
+  if (!answer) {
+    if (answer.error().code == Errc::not_found) {
+      return lose({"the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it", now, true});
+    }
+    // Without a watch, renewals show the same, only later.
+    if (!is_retryable(answer.error().code)) return watch_.forbid();
+    return watch_.look_at(now + state_.delay.next(answer.error()));
+  }
+  const auto seen = view_of_claim(*answer, *held_.kind);
+  if (!seen) return watch_.look_at(now + state_.delay.next());
+  observe(*seen);
+  if (stage_ != Stage::holding) return;
+  state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.resource_version);
+}
+
+void HoldMachine::on_removal(const Result<json>& answer) {
+  if (answer) return finish({});
+  const Error& error = answer.error();
+  if (error.code == Errc::not_found || error.code == Errc::conflict) return finish({});
+  if (!is_retryable(error.code)) return finish(error.detail);
+  release_.problem = error.detail;
+  state_.plan(release_.slot, {Ask::withdraw, error});
+}
+
+void HoldMachine::on_news(const WatchTurn::News& news) {
+  if (!news.object) {
+    return lose({"somebody deleted the claim " + kube::to_string(held_.claim), state_.now.mono, true});
+  }
+  const auto seen = view_of_claim(*news.object, *held_.kind);
+  if (!seen) return;
+  const runtime::Claim& claim = seen->claim;
+  const bool holds_ours = runtime::holds(claim.phase) && claim.token == held_.grant.token;
+  const bool is_ours = claim.uid == held_.grant.uid;
+  // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
+  if (is_ours && !holds_ours && !runtime::is_terminal(claim.phase)) return look_now();
+  observe(*seen);
+}
+
+void HoldMachine::observe(const ClaimSnapshot& seen) {
+  if (auto loss = loss_shown_by(seen, held_, state_.now.mono, renewals_.lost_at())) lose(std::move(*loss));
+}
+
+// ---- time
+
+Deadlines<HoldMachine::Due> HoldMachine::deadlines() const {
+  Deadlines<Due> all;
+  if (stage_ == Stage::holding) all.add(renewals_.lost_at(), Due::expiry);
+  if (stage_ == Stage::releasing) all.add(release_.until, Due::release_over);
+  return all;
+}
+
+void HoldMachine::on_due(Due due) {
+  if (due == Due::release_over) return finish(release_.problem);
+  const std::string problem = renewal_problem();
+  lose({fmt::format("no renewal was answered within the TTL of {}{}", kube::to_string(held_.grant.ttl),
+                    (problem.empty() ? "" : ": " + problem)),
+        renewals_.lost_at()});
+}
+
+// ---- what to send
+
+void HoldMachine::send_due() {
+  const Duration most = state_.settings.request_time;
+  const auto compose = [this](Ask ask) { return compose_request(ask); };
+  if (stage_ == Stage::releasing) {
+    return state_.send_due(release_.slot, std::min(most, release_.until - state_.now.mono), compose);
+  }
+  if (stage_ != Stage::holding) return;
+  if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Ask::refresh, watch_.look_at());
+  state_.send_due(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
+  state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
+}
+
+kube::Request HoldMachine::compose_request(Ask ask) {
+  const kube::Resource claims = held_.kind->claim_resource();
+  const std::string& uid = held_.grant.uid;
+  if (ask == Ask::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
+  if (ask == Ask::refresh) return kube::get(claims, held_.claim);
+  return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.stamp(state_.now.server)));
+}
+
+std::string HoldMachine::doing(Ask ask) const {
+  const std::string verb = ask == Ask::withdraw ? "delete " : ask == Ask::refresh ? "get " : "renew ";
+  return verb + to_string(held_.kind->claim_resource()) + " " + kube::to_string(held_.claim);
+}
+
+// ---- the end
+
+void HoldMachine::lose(Loss loss) {
+  if (stage_ != Stage::holding) return;
+  stage_ = Stage::lost;
+  is_over_ = loss.is_over;
+  watch_.drop();
+  renewals_.slot().clear();
+  look_.clear();
+  state_.step.loss = std::move(loss);
+}
+
+void HoldMachine::finish(const std::string& problem) {
+  stage_ = Stage::finished;
+  release_.slot.clear();
+  state_.step.finished = true;
+  if (problem.empty()) return;
+  state_.step.problem = fmt::format(
+      "the claim {} could not be released ({}): it ends {}when its TTL is over. To release it now, run `{}`",
+      kube::to_string(held_.claim), problem, (held_.of_pod ? "with its Pod or " : ""),
+      release_command(*held_.kind, held_.primitive, held_.claim));
+}
+
+}  // namespace konductor::kondctl

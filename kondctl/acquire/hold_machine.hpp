@@ -1,0 +1,69 @@
+#pragma once
+
+#include "kondctl/acquire/held_claim.hpp"
+#include "kondctl/acquire/renewals.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
+#include "kondctl/dialogue/watch_turn.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+
+namespace konductor::kondctl {
+
+/// Holds one claim. Renews it at a third of its TTL, watches it, and releases it in the end. A renewal succeeds only if
+/// its answer shows the same grant.
+class HoldMachine {
+ public:
+  HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoTime now);
+
+  [[nodiscard]] HoldStep resume(const DialogueEvent& event, Now now);
+  /// Releases the claim in the next resume(). The machine tries that until the given time.
+  void release(MonoTime until);
+  [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
+  /// Returns why renewals have failed since the last one that succeeded. Empty if none has.
+  [[nodiscard]] std::string renewal_problem() const;
+
+ private:
+  enum class Stage {
+    holding,
+    lost,       // the machine only waits for release()
+    releasing,  // sends DELETE until the claim is gone
+    finished
+  };
+  enum class Due { expiry, release_over };
+  struct Release {
+    RequestSlot slot;
+    MonoTime until;
+    std::string problem;  // why the claim is not released yet
+  };
+
+  void on_event(const DialogueEvent& event);
+  void on_answer(const Answered& event);
+  void on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
+  void on_look(const Result<nlohmann::json>& answer);
+  void on_removal(const Result<nlohmann::json>& answer);
+  void on_news(const WatchTurn::News& news);
+  void observe(const ClaimSnapshot& seen);
+
+  [[nodiscard]] Deadlines<Due> deadlines() const;
+  void on_due(Due due);
+  void look_now() { look_.plan(Ask::refresh, state_.now.mono); }
+  void send_due();
+  [[nodiscard]] kube::Request compose_request(Ask ask);
+  [[nodiscard]] std::string doing(Ask ask) const;
+
+  void lose(Loss loss);
+  void finish(const std::string& problem);
+
+  HeldClaim held_;
+  HoldState state_;
+  Stage stage_ = Stage::holding;
+  bool is_over_ = false;  // the claim has ended, so there is nothing to release
+  Renewals renewals_;
+  WatchTurn watch_;
+  RequestSlot look_;
+  Release release_;
+};
+
+}  // namespace konductor::kondctl

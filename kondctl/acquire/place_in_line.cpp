@@ -1,0 +1,55 @@
+#include "kondctl/acquire/place_in_line.hpp"
+
+#include "kondctl/acquire/claim_words.hpp"
+#include "kube/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <cstddef>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using nlohmann::json;
+
+constexpr Duration line_pause = std::chrono::seconds{5};
+// A list with more claims is costly for the API server, so it is requested less often.
+constexpr std::size_t long_line = 500;
+constexpr Duration long_line_pause = std::chrono::minutes{1};
+
+}  // namespace
+
+void PlaceInLine::seek(MonoTime now) {
+  if (slot_.is_idle()) slot_.plan(Ask::list, now);
+}
+
+void PlaceInLine::clear() {
+  slot_.clear();
+  words_.clear();
+}
+
+bool PlaceInLine::take(const Answered& event, ClaimContext& context, const std::string& uid) {
+  if (!slot_.take(event.id)) return false;
+  const Result<json> answer = kube::read_answer(event.answer, doing(Ask::list, context.wish));
+  // The user may not list claims, and so is not told the place in line.
+  if (!answer && !is_retryable(answer.error().code)) return true;
+  const json* items = answer ? kube::find_path(*answer, "items") : nullptr;
+  const bool is_long = items != nullptr && items->size() > long_line;
+  slot_.plan(Ask::list, context.now.mono + (is_long ? long_line_pause : line_pause));
+  if (answer) words_ = context.settings.place_in_line(*context.primitive->object, *answer, uid);
+  return true;
+}
+
+void PlaceInLine::send_due(ClaimContext& context) {
+  context.send_due(slot_, context.settings.request_time, [&context](Ask) {
+    const ClaimWish& wish = context.wish;
+    kube::ListOptions all;
+    all.field_selector = "spec." + wish.kind->primitive_field + "=" + wish.primitive.name;
+    all.limit = 0;
+    return kube::list(wish.kind->claim_resource(), wish.claim.ns, all);
+  });
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,19 @@
+#include "kondctl/claim/same_holder.hpp"
+
+#include "kube/text.hpp"
+
+namespace konductor::kondctl {
+
+std::string claims_shown_with(std::span<const ClaimSnapshot> claims, const std::string& holder,
+                              const std::string& own_name) {
+  std::string flags;
+  for (const ClaimSnapshot& view : claims) {
+    if (view.claim.holder != holder || runtime::is_terminal(view.claim.phase)) continue;
+    if (view.claim.name.name == own_name) continue;
+    flags += (flags.empty() ? "--claim " : " or --claim ") + view.claim.name.name;
+  }
+  if (flags.empty()) return {};
+  return "; " + kube::quoted(holder) + " is the holder of another claim: use " + flags;
+}
+
+}  // namespace konductor::kondctl

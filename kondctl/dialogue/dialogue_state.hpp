@@ -1,0 +1,74 @@
+#pragma once
+
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/request_slot.hpp"
+#include "kondctl/dialogue/retry_delay.hpp"
+#include "kondctl/dialogue/watch_turn.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace konductor::kondctl {
+
+/// The request that a stage of a machine wants to send next.
+struct NextAsk {
+  Ask ask = Ask::look_up;
+  std::optional<Error> after;  // the failure that it follows, after a pause; absent: send it at once
+};
+
+/// The state that each machine with a driver needs. `Step` derives from DialogueStep. `Settings` is DialogueSettings or
+/// derives from it.
+template <class Step, class Settings>
+struct DialogueState {
+  DialogueState(Settings with, MonoTime at)
+      : settings(std::move(with)),
+        started(at),
+        patient_from(at),
+        delay(settings.retry_first, settings.retry_most, settings.seed) {}
+
+  Settings settings;
+  MonoTime started;
+  MonoTime patient_from;  // the patience counts from here: the start, or when the primitive was created
+  RetryDelay delay;
+  std::uint64_t last_id = 0;  // the latest id of a request or watch
+  Now now;                    // time of the current event
+  Step step;                  // the machine's answer to the current event
+
+  void begin(Now at) {
+    now = at;
+    step = {};
+  }
+  void note(std::string text) { step.notes.push_back(std::move(text)); }
+
+  void plan(RequestSlot& slot, const NextAsk& next) {
+    slot.plan(next.ask, next.after ? now.mono + delay.next(*next.after) : now.mono);
+  }
+  /// Watches one object from this resourceVersion on, unless a watch runs already or watches are forbidden.
+  void watch(WatchTurn& turn, const kube::Resource& resource, const kube::NamespacedName& object,
+             const std::string& resource_version) {
+    if (turn.runs() || !turn.is_allowed()) return;
+    const int timeout_s = turn.begin(++last_id, now.mono);
+    const kube::WatchOptions options{.field_selector = "metadata.name=" + object.name,
+                                     .label_selector = {},
+                                     .resource_version = resource_version,
+                                     .timeout_s = timeout_s};
+    step.watch = {last_id, kube::watch(resource, object.ns, options)};
+  }
+  /// Takes an event of a watch. Returns its news, if any.
+  [[nodiscard]] std::optional<WatchTurn::News> follow(WatchTurn& turn, const DialogueEvent& event) {
+    return turn.follow(event, now.mono, delay);
+  }
+
+  /// Sends the planned request if it is due. `compose` makes the request. `most` is the longest time that it may take.
+  template <class Compose>
+  void send_due(RequestSlot& slot, Duration most, const Compose& compose) {
+    const auto due = slot.due();
+    if (!due || now.mono < *due) return;
+    const Ask ask = slot.send(++last_id, now.mono);
+    step.send.push_back({last_id, compose(ask), most});
+  }
+};
+
+}  // namespace konductor::kondctl

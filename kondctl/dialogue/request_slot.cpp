@@ -1,0 +1,27 @@
+#include "kondctl/dialogue/request_slot.hpp"
+
+#include <cassert>
+#include <utility>
+
+namespace konductor::kondctl {
+
+std::optional<runtime::MonoTime> RequestSlot::due() const {
+  if (!next_ || in_flight()) return std::nullopt;
+  return next_->at;
+}
+
+Ask RequestSlot::send(std::uint64_t id, runtime::MonoTime now) {
+  assert(due() && id != 0);
+  id_ = id;
+  sent_ = {next_->ask, now};
+  next_.reset();
+  return sent_.ask;
+}
+
+std::optional<RequestSlot::Sent> RequestSlot::take(std::uint64_t id) {
+  if (!in_flight() || id != id_) return std::nullopt;
+  id_ = 0;
+  return sent_;
+}
+
+}  // namespace konductor::kondctl

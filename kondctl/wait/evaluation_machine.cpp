@@ -1,0 +1,327 @@
+#include "kondctl/wait/evaluation_machine.hpp"
+
+#include "kondctl/dialogue/deadlines.hpp"
+#include "kondctl/dialogue/dialogue_state.hpp"
+#include "kondctl/dialogue/outage.hpp"
+#include "kube/time.hpp"
+#include "observe/pending_needs.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <span>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+using nlohmann::json;
+using runtime::ObservedState;
+
+constexpr int most_decisions = 8;  // after one event
+constexpr Duration shortest_look = std::chrono::milliseconds{5};
+constexpr Duration longest_look = std::chrono::hours{24};
+
+json as_json(const runtime::PlanCondition& condition) {
+  const char* status = condition.status == runtime::ConditionStatus::true_    ? "True"
+                       : condition.status == runtime::ConditionStatus::false_ ? "False"
+                                                                              : "Unknown";
+  return {{"type", condition.type}, {"status", status}, {"reason", condition.reason}, {"message", condition.message}};
+}
+
+/// Returns the exit code for an answer that waiting does not change. Returns nothing for other answers.
+std::optional<ExitCode> hopeless(const runtime::ObservedObject& answer, const std::vector<runtime::Need>& needs) {
+  if (answer.state == ObservedState::malformed) return ExitCode::usage;
+  if (answer.state == ObservedState::forbidden) return ExitCode::refused;
+  if (answer.state != ObservedState::not_installed) return std::nullopt;
+  // A type that the user named with its group may be installed later. Without a group it is a typing mistake.
+  const auto need = std::ranges::find(needs, answer.need_id, &runtime::Need::id);
+  const bool may_come =
+      need != needs.end() && !need->kind.empty() && (!need->group.empty() || need->kind.find('.') != std::string::npos);
+  return may_come ? std::nullopt : std::optional(ExitCode::failed);
+}
+
+/// Only the user's own rights limit what the decision sees. Each object has a watch of its own, because a Role may
+/// allow no more than single names, or no more than `get`.
+runtime::ObservedView::Settings users_view(const runtime::KindDeclaration& kind) {
+  runtime::ObservedView::Settings settings;
+  settings.reach.cluster_types.reset();
+  settings.reach.secret_metadata = kind.min_host_minor >= 3;
+  settings.singles = settings.watches;
+  return settings;
+}
+
+}  // namespace
+
+/// A primitive that exists in no cluster. Keeps the state and status that the operator would store.
+class UnstoredPrimitive {
+ public:
+  UnstoredPrimitive(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec,
+                    runtime::WallTime created)
+      : kind_(kind),
+        name_{ns, {}},
+        created_(std::chrono::floor<std::chrono::seconds>(created)),
+        spec_(spec.dump()),
+        object_({{"metadata", {{"namespace", ns}}}, {"spec", spec}, {"status", json::object()}}) {}
+
+  /// Runs the decision of the kind.
+  [[nodiscard]] Result<runtime::Plan> decide(std::span<const runtime::ObservedObject> observed,
+                                             runtime::WallTime now) const;
+  /// Stores the result of a decision.
+  void store(const runtime::Plan& plan);
+
+  [[nodiscard]] const kube::NamespacedName& name() const { return name_; }
+  /// Returns the object as the API server would show it.
+  [[nodiscard]] const json& object() const { return object_; }
+  [[nodiscard]] runtime::WaitVerdict verdict() const { return wait_verdict(object_, kind_.wait, std::nullopt); }
+
+ private:
+  const runtime::KindDeclaration& kind_;
+  kube::NamespacedName name_;  // only a namespace
+  runtime::WallTime created_;  // in whole seconds, as the API server stores it
+  std::string spec_;
+  std::string state_ = "{}";
+  json object_;
+};
+
+Result<runtime::Plan> UnstoredPrimitive::decide(std::span<const runtime::ObservedObject> observed,
+                                                runtime::WallTime now) const {
+  return kind_.decide({.ns = name_.ns,
+                       .name = {},
+                       .uid = {},
+                       .generation = 1,
+                       .spec = spec_,
+                       .state = state_,
+                       .now = now.time_since_epoch().count(),
+                       .max_grants = 0,
+                       .claims = {},
+                       .observed = observed,
+                       .created = created_.time_since_epoch().count()});
+}
+
+void UnstoredPrimitive::store(const runtime::Plan& plan) {
+  if (plan.state) state_ = *plan.state;
+  json& status = object_["status"];
+  if (plan.status) status.merge_patch(json::parse(*plan.status, nullptr, false));
+  status["conditions"] = json::array();
+  for (const runtime::PlanCondition& condition : plan.conditions) status["conditions"].push_back(as_json(condition));
+}
+
+class EvaluationMachine::Impl {
+ public:
+  Impl(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec, const DialogueSettings& settings,
+       Now started)
+      : state_(settings, started.mono),
+        primitive_(kind, ns, spec, started.server),
+        view_(users_view(kind)),
+        progress_(settings, started.mono) {}
+
+  EvaluationStep resume(const EvaluationEvent& event, Now now);
+  [[nodiscard]] const std::set<runtime::WatchTarget>& watch_targets() const { return view_.targets(); }
+  [[nodiscard]] bool seeks_types() const { return view_.seeks_types(); }
+  [[nodiscard]] const json& status() const { return primitive_.object()["status"]; }
+  [[nodiscard]] const std::map<runtime::WatchTarget, kube::MissingRight>& missing_rights() const {
+    return missing_rights_;
+  }
+
+ private:
+  enum class Due { decision, timeout, outage };
+
+  void on(const Woken&) {}
+  void on(const ObjectObserved& event);
+  void on(const TypesListed& event);
+  void on(const Signalled& event);
+
+  void decide();
+  runtime::PendingNeeds::Next ask_for(const std::vector<runtime::Need>& needs);
+  void carry_out(const runtime::Plan& plan);
+  void judge(const std::vector<runtime::Need>& needs);
+
+  [[nodiscard]] Deadlines<Due> deadlines() const;
+  void on_due(Due due);
+  [[nodiscard]] std::string why_not_yet() const;
+  void finish(ExitCode code, std::string message);
+
+  DialogueState<EvaluationStep, DialogueSettings> state_;
+  UnstoredPrimitive primitive_;
+  runtime::ObservedView view_;
+  runtime::PendingNeeds needs_;        // says whether to wait for objects that the decision asked for
+  bool changed_ = true;                // something has changed that the decision looks at
+  std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
+  std::string refusal_;                // why the API server last refused a watch
+  std::map<runtime::WatchTarget, kube::MissingRight> missing_rights_;
+  bool polls_ = false;            // the user was told that a watch is forbidden
+  std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
+  Outage outage_;                 // lasts from a failure of any watch to the next good event
+  Progress progress_;
+  WaitOutcome outcome_;
+  bool finished_ = false;
+};
+
+EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now now) {
+  if (finished_) return {};
+  state_.begin(now);
+  std::visit([this](const auto& one) { on(one); }, event);
+  if (changed_ && !finished_) decide();
+  while (const auto due = deadlines().due(now.mono)) on_due(*due);
+  if (!finished_) {
+    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words));
+    state_.step.wake_at = earlier(deadlines().next(), progress_.next());
+  }
+  return std::exchange(state_.step, {});
+}
+
+// ---- events
+
+void EvaluationMachine::Impl::on(const ObjectObserved& event) {
+  if (event.event.kind != runtime::ViewEvent::Kind::failed) {
+    outage_.end();
+    missing_rights_.erase(event.target);
+    if (!event.event.message.empty() && !std::exchange(polls_, true))
+      state_.note("you may not watch " + kube::to_string(event.target.resource) + ", so kondctl polls");
+  } else if (is_retryable(event.event.code)) {
+    outage_.begin(state_.now.mono, event.event.message);
+  } else {
+    refusal_ = event.event.message;
+    if (auto right = kube::missing_right_in(refusal_)) missing_rights_[event.target] = std::move(*right);
+  }
+  changed_ = !view_.on_event(event.target, event.event).empty() || changed_;
+}
+
+void EvaluationMachine::Impl::on(const TypesListed& event) {
+  changed_ = !view_.on_types(event.types).empty() || changed_;
+}
+
+void EvaluationMachine::Impl::on(const Signalled& event) {
+  const bool terminate = event.signal == Signal::terminate;
+  finish(terminate ? ExitCode::terminated : ExitCode::interrupted,
+         terminate ? "terminated while waiting" : "interrupted while waiting");
+}
+
+// ---- the decision
+
+void EvaluationMachine::Impl::decide() {
+  using Next = runtime::PendingNeeds::Next;
+  for (int turn = 0; turn < most_decisions; ++turn) {
+    changed_ = false;
+    decide_at_.reset();
+    const std::vector<runtime::ObservedObject> observed = view_.shown_to(primitive_.name());
+    const auto plan = primitive_.decide(observed, state_.now.server);
+    if (!plan) {
+      return finish(plan.error().code == Errc::invalid ? ExitCode::usage : ExitCode::failed, plan.error().detail);
+    }
+    const Next next = ask_for(plan->needs);
+    if (next == Next::wait) return;
+    if (next == Next::decide_again) continue;
+    carry_out(*plan);
+    // The decision's state is kept, so objects that are gone need not be shown again. If this decision saw some, decide
+    // again without them.
+    if (finished_ || !view_.forget_seen(primitive_.name(), view_.moment())) return;
+  }
+}
+
+/// Watches the objects that a decision asks for. Returns what happens to the decision until they are known.
+runtime::PendingNeeds::Next EvaluationMachine::Impl::ask_for(const std::vector<runtime::Need>& needs) {
+  const bool asked = view_.want(primitive_.name(), needs);
+  const auto next = needs_.after_decision(asked, view_.is_unanswered(primitive_.name()), state_.now.mono);
+  if (next == runtime::PendingNeeds::Next::carry_out) return next;
+  changed_ = next == runtime::PendingNeeds::Next::decide_again;
+  decide_at_ = needs_.until();
+  return next;
+}
+
+void EvaluationMachine::Impl::carry_out(const runtime::Plan& plan) {
+  primitive_.store(plan);
+  for (const runtime::PlanEvent& event : plan.events)
+    if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message);
+  if (plan.look_again_at) {
+    const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
+    decide_at_ = state_.now.mono + std::clamp(in, shortest_look, longest_look);
+  }
+  judge(plan.needs);
+}
+
+void EvaluationMachine::Impl::judge(const std::vector<runtime::Need>& needs) {
+  const runtime::WaitVerdict verdict = primitive_.verdict();
+  outcome_.phase = status().value("phase", "");
+  outcome_.words = verdict.words;
+  outcome_.served = verdict.kind == runtime::WaitVerdict::Kind::served;
+  if (outcome_.served) return finish(ExitCode::done, {});
+  if (verdict.kind == runtime::WaitVerdict::Kind::failed) {
+    return finish(ExitCode::not_met, outcome_.phase + (verdict.words.empty() ? "" : ": " + verdict.words));
+  }
+  for (const runtime::ObservedObject& object : view_.shown_to(primitive_.name())) {
+    if (const auto code = hopeless(object, needs)) {
+      return finish(*code, object.message.empty() ? refusal_ : object.message);
+    }
+  }
+  if (verdict.words.empty()) return progress_.nothing();
+  progress_.about("waiting", "waiting: " + verdict.words);
+}
+
+// ---- time, and the end
+
+Deadlines<EvaluationMachine::Impl::Due> EvaluationMachine::Impl::deadlines() const {
+  Deadlines<Due> all;
+  if (finished_) return all;
+  all.add(decide_at_, Due::decision);
+  all.add(state_.settings.deadline, Due::timeout);
+  all.add(outage_.next(), Due::outage);
+  return all;
+}
+
+void EvaluationMachine::Impl::on_due(Due due) {
+  switch (due) {
+    case Due::decision: return decide();
+    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}));
+    case Due::timeout: break;
+  }
+  const std::string why = why_not_yet();
+  finish(ExitCode::timed_out, "timed out after " + kube::to_string(*state_.settings.deadline - state_.started) +
+                                  " while waiting" + (why.empty() ? "" : ": " + why));
+}
+
+std::string EvaluationMachine::Impl::why_not_yet() const {
+  if (!outage_.why().empty()) return outage_.why();
+  return outcome_.words.empty() ? "no answer from " + state_.settings.answerer : outcome_.words;
+}
+
+void EvaluationMachine::Impl::finish(ExitCode code, std::string message) {
+  finished_ = true;
+  outcome_.code = code;
+  outcome_.message = std::move(message);
+  state_.step.finish = outcome_;
+}
+
+// ---- the outside
+
+EvaluationMachine::EvaluationMachine(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec,
+                                     const DialogueSettings& settings, Now started)
+    : impl_(std::make_unique<Impl>(kind, ns, spec, settings, started)) {}
+EvaluationMachine::~EvaluationMachine() = default;
+EvaluationMachine::EvaluationMachine(EvaluationMachine&&) noexcept = default;
+EvaluationMachine& EvaluationMachine::operator=(EvaluationMachine&&) noexcept = default;
+
+EvaluationStep EvaluationMachine::resume(const EvaluationEvent& event, Now now) {
+  return impl_->resume(event, now);
+}
+
+const std::set<runtime::WatchTarget>& EvaluationMachine::watch_targets() const {
+  return impl_->watch_targets();
+}
+
+bool EvaluationMachine::seeks_types() const {
+  return impl_->seeks_types();
+}
+
+const json& EvaluationMachine::status() const {
+  return impl_->status();
+}
+
+const std::map<runtime::WatchTarget, kube::MissingRight>& EvaluationMachine::missing_rights() const {
+  return impl_->missing_rights();
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,67 @@
+#pragma once
+
+#include "client/view_event.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/progress.hpp"
+#include "kondctl/wait/wait_machine.hpp"
+#include "kube/missing_right.hpp"
+#include "model/kind.hpp"
+#include "model/wait_verdict.hpp"
+#include "observe/observed_view.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// An event from the watch of one of watch_targets().
+struct ObjectObserved {
+  runtime::WatchTarget target;
+  runtime::ViewEvent event;
+};
+/// The types that the API server serves, or why they are not known. The machine needs them while seeks_types().
+struct TypesListed {
+  Result<runtime::ObservedView::Types> types;
+};
+using EvaluationEvent = std::variant<Woken, ObjectObserved, TypesListed, Signalled>;
+
+struct EvaluationStep {
+  std::optional<WaitOutcome> finish;  // set once, when the machine has ended
+  std::optional<MonoTime> wake_at;    // send Woken at this time, unless another event comes first
+  std::vector<std::string> notes;     // messages for stderr
+};
+
+/// Waits until a primitive reaches a phase, although it exists in no cluster. The user gives its spec, and this machine
+/// runs the kind's decision whenever something changes that the decision looks at. It keeps the state and status that
+/// the operator would store.
+class EvaluationMachine {
+ public:
+  /// `kind` must outlive the machine.
+  EvaluationMachine(const runtime::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
+                    const DialogueSettings& settings, Now started);
+  ~EvaluationMachine();
+  EvaluationMachine(EvaluationMachine&&) noexcept;
+  EvaluationMachine& operator=(EvaluationMachine&&) noexcept;
+
+  [[nodiscard]] EvaluationStep resume(const EvaluationEvent& event, Now now);
+  /// Returns what the driver has to watch, as of the last resume().
+  [[nodiscard]] const std::set<runtime::WatchTarget>& watch_targets() const;
+  [[nodiscard]] bool seeks_types() const;
+  /// Returns the status that the operator would write.
+  [[nodiscard]] const nlohmann::json& status() const;
+  /// Returns the rights that the API server missed, for each watch that it refuses now.
+  [[nodiscard]] const std::map<runtime::WatchTarget, kube::MissingRight>& missing_rights() const;
+
+ private:
+  class Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace konductor::kondctl

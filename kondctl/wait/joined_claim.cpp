@@ -1,0 +1,60 @@
+#include "kondctl/wait/joined_claim.hpp"
+
+#include "kondctl/wait/wait_words.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+namespace {
+
+constexpr Duration first_look = std::chrono::seconds{1};
+constexpr Duration first_look_for_participant = std::chrono::milliseconds{50};
+constexpr Duration longest_pause = std::chrono::minutes{5};
+
+}  // namespace
+
+ExistingClaim judge_participant(const nlohmann::json& object, const ClaimSnapshot& view, const WaitWish& wish,
+                                const kube::ObjectMeta& primitive) {
+  using Use = ExistingClaim::Use;
+  if (!wish.join->is_elsewhere() && !is_of(view.claim, primitive)) return {Use::unclear, {}, {}};
+  if (runtime::is_terminal(view.claim.phase)) return {Use::replace, {}, {}};
+  const std::string differs = difference_of_joining(object, *wish.join);
+  if (differs.empty()) return {Use::adopt, {}, {}};
+  return {Use::refuse, ExitCode::failed,
+          fmt::format("the same participant has already joined {} with claim {}, which has a different {}",
+                      subject_of(wish), view.claim.name.name, differs)};
+}
+
+JoinedClaim::JoinedClaim(bool waits) : pause_(waits ? first_look : first_look_for_participant) {}
+
+JoinedClaim::Next JoinedClaim::on_look(const Result<nlohmann::json>& answer, const WaitWish& wish, bool served,
+                                       MonoTime now) {
+  pause_ = std::min(pause_ * 2, longest_pause);
+  look_at_ = now + pause_;
+  const Result<ClaimSnapshot> view = answer ? view_of_claim(*answer, *wish.kind) : answer.error();
+  if (!view) {
+    if (view.error().code == Errc::not_found) return Gone{};
+    if (view.error().code != Errc::forbidden) return {};
+    look_at_.reset();
+    return wish.wait ? Next{} : End{};
+  }
+  if (runtime::is_terminal(view->claim.phase)) return End{ExitCode::refused, why_refused(wish, *view)};
+  if (!wish.wait && is_certain(*view, wish, served)) return End{};
+  std::string why = why_unresolved(*answer);
+  if (!wish.wait && !why.empty()) {
+    return End{ExitCode::refused, subject_of(wish) + " does not count this Pod: " + why};
+  }
+  if (why.empty() || why == said_) return {};
+  said_ = why;
+  return why;
+}
+
+bool is_certain(const ClaimSnapshot& view, const WaitWish& wish, bool served) {
+  return wish.kind->participant_field.empty() || !view.claim.participant.empty() || served;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,35 @@
+#include "kondctl/wait/primitive_watch.hpp"
+
+#include "kube/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::kondctl {
+
+kube::Request PrimitiveWatch::look(const WaitWish& wish) const {
+  const kube::Resource primitives = wish.kind->primitive_resource();
+  if (by_get_) return kube::get(primitives, wish.primitive);
+  kube::ListOptions options;
+  options.field_selector = "metadata.name=" + wish.primitive.name;
+  return kube::list(primitives, wish.primitive.ns, options);
+}
+
+std::string PrimitiveWatch::doing(const WaitWish& wish) const {
+  return (by_get_ ? "get " : "list ") + to_string(wish.kind->primitive_resource()) + " " +
+         kube::to_string(wish.primitive);
+}
+
+const nlohmann::json* PrimitiveWatch::take(const nlohmann::json& answer) {
+  if (by_get_) return &answer;
+  version_ = kube::text_at(answer, "metadata.resourceVersion");
+  const nlohmann::json* items = kube::find_path(answer, "items");
+  const bool exists = items != nullptr && items->is_array() && !items->empty();
+  return exists ? &items->front() : nullptr;
+}
+
+void PrimitiveWatch::forbid_list() {
+  by_get_ = true;
+  turn_.forbid();
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,380 @@
+#include "kondctl/wait/wait_machine.hpp"
+
+#include "kondctl/acquire/claim_words.hpp"
+#include "kondctl/claim/establishing.hpp"
+#include "kondctl/dialogue/absence.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
+#include "kondctl/dialogue/dialogue_state.hpp"
+#include "kondctl/dialogue/outage.hpp"
+#include "kondctl/dialogue/progress.hpp"
+#include "kondctl/wait/awaited_primitive.hpp"
+#include "kondctl/wait/joined_claim.hpp"
+#include "kondctl/wait/primitive_watch.hpp"
+#include "kondctl/wait/wait_words.hpp"
+#include "kube/json_fields.hpp"
+#include "kube/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::kondctl {
+
+using nlohmann::json;
+
+class WaitMachine::Impl {
+ public:
+  Impl(WaitWish wish, const DialogueSettings& settings, MonoTime started)
+      : wish_(std::move(wish)),
+        state_(settings, started),
+        watch_(settings, started, !wish_.wait),
+        absence_(settings),
+        joined_(wish_.wait),
+        progress_(settings, started) {
+    slot_.plan(Ask::look_up, started);
+  }
+
+  WaitStep resume(const DialogueEvent& event, Now now);
+
+ private:
+  enum class Due { absence_over, timeout, patience_over, outage, silence, check };
+  /// Since when no operator has written a status, and whether the user was told.
+  struct Silence {
+    std::optional<MonoTime> since;
+    bool said = false;
+  };
+
+  void on_event(const DialogueEvent& event);
+  void on_answer(const Answered& event);
+  void on_primitive(const Result<json>& answer);
+  void on_claim(Ask asked, const Result<json>& answer);
+  void on_joined(const Result<json>& answer);
+
+  void on_object(std::shared_ptr<const json> object);
+  void on_absence(Absence::Kind kind);
+  void judge();
+  void join();
+  void finish_join(const ClaimSnapshot& view, bool adopted);
+
+  [[nodiscard]] Deadlines<Due> deadlines() const;
+  void on_due(Due due);
+  void send_due();
+  kube::Request compose_request(Ask ask);
+
+  void fail(const Error& error);
+  void finish(ExitCode code, std::string message);
+  [[nodiscard]] std::string why_not_yet() const;
+  [[nodiscard]] std::string what_stays_now() const;
+  [[nodiscard]] bool has_to_join() const { return wish_.join && !outcome_.joined; }
+
+  WaitWish wish_;
+  DialogueState<WaitStep, DialogueSettings> state_;
+  RequestSlot slot_;
+  PrimitiveWatch watch_;
+  Absence absence_;  // lasts while the primitive does not exist
+  AwaitedPrimitive primitive_;
+  Establishing establishing_;
+  JoinedClaim joined_;
+  bool claim_gone_ = false;
+  Outage outage_;
+  Silence silence_;
+  Progress progress_;
+  WaitOutcome outcome_;
+  bool finished_ = false;
+};
+
+WaitMachine::WaitMachine(WaitWish wish, const DialogueSettings& settings, MonoTime started)
+    : impl_(std::make_unique<Impl>(std::move(wish), settings, started)) {}
+WaitMachine::~WaitMachine() = default;
+WaitMachine::WaitMachine(WaitMachine&&) noexcept = default;
+WaitMachine& WaitMachine::operator=(WaitMachine&&) noexcept = default;
+
+WaitStep WaitMachine::resume(const DialogueEvent& event, Now now) {
+  return impl_->resume(event, now);
+}
+
+WaitStep WaitMachine::Impl::resume(const DialogueEvent& event, Now now) {
+  if (finished_) return {};
+  state_.begin(now);
+  on_event(event);
+  while (const auto due = deadlines().due(now.mono)) on_due(*due);
+  if (!finished_) {
+    send_due();
+    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words));
+    state_.step.wake_at = earlier(earlier(deadlines().next(), slot_.due()), progress_.next());
+  }
+  return std::exchange(state_.step, {});
+}
+
+// ---- events
+
+void WaitMachine::Impl::on_event(const DialogueEvent& event) {
+  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+  if (const auto news = state_.follow(watch_.turn(), event)) {
+    if (!news->object) return on_absence(Absence::Kind::missing);
+    state_.delay.reset();
+    return on_object(news->object);
+  }
+  if (const auto* signalled = std::get_if<Signalled>(&event)) {
+    const bool terminate = signalled->signal == Signal::terminate;
+    finish(terminate ? ExitCode::terminated : ExitCode::interrupted,
+           (terminate ? "terminated " : "interrupted ") + while_waiting(wish_) + what_stays_now());
+  }
+}
+
+void WaitMachine::Impl::on_answer(const Answered& event) {
+  const auto asked = slot_.take(event.id);
+  if (!asked) return;
+  const std::string what = asked->ask == Ask::look_up ? watch_.doing(wish_) : doing(asked->ask, *wish_.join);
+  const Result<json> answer = kube::read_answer(event.answer, what);
+  if (answer) {
+    state_.delay.reset();
+    outage_.end();
+  } else if (asked->ask != Ask::refresh && is_retryable(answer.error().code)) {
+    outage_.begin(state_.now.mono, answer.error().detail);
+  }
+  if (asked->ask == Ask::look_up) return on_primitive(answer);
+  if (asked->ask == Ask::refresh) return on_joined(answer);
+  on_claim(asked->ask, answer);
+}
+
+// ---- the primitive
+
+void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
+  const MonoTime now = state_.now.mono;
+  if (!watch_.turn().is_allowed()) watch_.turn().plan_look(now);
+  if (!answer) {
+    const Error& error = answer.error();
+    if (error.code == Errc::not_found) return on_absence(Absence::Kind::missing);
+    if (error.code == Errc::forbidden && watch_.may_list()) {
+      watch_.forbid_list();
+      return slot_.plan(Ask::look_up, now);
+    }
+    if (!is_retryable(error.code)) return fail(error);
+    return state_.plan(slot_, {Ask::look_up, error});
+  }
+  const json* found = watch_.take(*answer);
+  if (found == nullptr) return on_absence(Absence::Kind::missing);
+  on_object(std::make_shared<const json>(*found));
+  if (!claim_gone_ || finished_) return;
+  finish(ExitCode::failed, "somebody deleted the claim " + kube::to_string(wish_.join->claim) +
+                               " while it waited for " + subject_of(wish_) + ": run the same command to join again");
+}
+
+void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
+  if (const auto seen = primitive_.see(std::move(object), wish_); !seen) return fail(seen.error());
+  if (primitive_.is_replaced()) {
+    return finish(ExitCode::no_such_object,
+                  subject_of(wish_) + " was deleted and created again " + while_waiting(wish_));
+  }
+  if (!primitive_.meta().deleting) {
+    if (absence_.lasts()) state_.patient_from = state_.now.mono;
+    absence_.end();
+  }
+  progress_.nothing();
+  outcome_.phase = kube::text_at(primitive_.object(), "status.phase");
+  outcome_.words = primitive_.verdict().words;
+  if (std::string why = why_not_round(wish_, primitive_.object()); !why.empty()) {
+    return finish(ExitCode::usage, std::move(why));
+  }
+  if (!has_to_join()) return judge();
+  if (slot_.is_idle()) join();
+}
+
+void WaitMachine::Impl::on_absence(Absence::Kind kind) {
+  const std::string subject = subject_of(wish_);
+  if (primitive_.is_bound()) {
+    const bool gone = kind == Absence::Kind::missing;
+    return finish(ExitCode::no_such_object,
+                  gone ? subject + " was deleted " + while_waiting(wish_) : subject + " is being deleted");
+  }
+  primitive_.forget();
+  absence_.begin(state_.now.mono, kind);
+  progress_.about(absence_.state(), absence_.announcement(subject) + wish_.advice);
+  if (!wish_.wait) slot_.plan(Ask::look_up, state_.now.mono + absence_.pause(state_.delay));
+}
+
+/// Ends the machine if the wait is over. Otherwise notes why it is not over.
+void WaitMachine::Impl::judge() {
+  if (primitive_.is_served()) {
+    outcome_.served = true;
+    return finish(ExitCode::done, {});
+  }
+  if (primitive_.has_failed()) {
+    return finish(wish_.failure, why_failed(wish_, primitive_.verdict()));
+  }
+  if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
+  primitive_.bind();
+  const json& object = primitive_.object();
+  if (!runtime::has_status(object)) {
+    if (!silence_.since) silence_.since = state_.now.mono;
+    return;
+  }
+  silence_.since.reset();
+  WhyWaiting why = why_waiting(wish_, object, primitive_.verdict());
+  progress_.about(std::move(why.reason), std::move(why.words));
+}
+
+// ---- the claim
+
+void WaitMachine::Impl::join() {
+  if (primitive_.has_failed()) {
+    return finish(ExitCode::refused, why_failed(wish_, primitive_.verdict()) + "; nothing was created");
+  }
+  const std::string& failed_phase = wish_.kind->wait.failed_phase;
+  const bool over_for_others = !failed_phase.empty() && outcome_.phase == failed_phase;
+  if (over_for_others) return judge();
+  if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
+  const runtime::Claim* unclear = establishing_.unclear();
+  // This look at the primitive came after the unclear claim. So it shows whether that claim belongs to the primitive.
+  const Ask next =
+      unclear == nullptr ? Establishing::first(*wish_.join) : establishing_.resolve(is_of(*unclear, primitive_.meta()));
+  slot_.plan(next, state_.now.mono);
+}
+
+void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
+  // A new object cannot conflict with an older state. So the conflict comes from elsewhere, for example from a quota.
+  if (asked == Ask::create && !answer && answer.error().code == Errc::conflict) {
+    return finish(ExitCode::refused, sentence_for(answer.error()));
+  }
+  const auto judge_it = [this](const json& object, const ClaimSnapshot& view) {
+    return judge_participant(object, view, wish_, primitive_.meta());
+  };
+  Establishing::Next next = establishing_.on_answer(asked, answer, *wish_.join, judge_it);
+  if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
+    return finish_join(claim->view, claim->origin == EstablishedClaim::Origin::adopted);
+  }
+  if (const auto* ask = std::get_if<NextAsk>(&next)) {
+    if (ask->ask == Ask::look_up) {
+      primitive_.unbind();
+      watch_.forget();
+    }
+    return state_.plan(slot_, *ask);
+  }
+  if (auto* refused = std::get_if<Establishing::Refused>(&next)) {
+    return finish(refused->code, std::move(refused->message));
+  }
+  const auto& failed = std::get<Establishing::Failed>(next);
+  if (!is_retryable(failed.error.code)) return fail(failed.error);
+  state_.plan(slot_, {failed.next, failed.error});
+}
+
+void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
+  if (runtime::is_terminal(view.claim.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
+  outcome_.joined = WaitOutcome::Joined{view.claim.uid, adopted, view.claim.name.name};
+  if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return finish(ExitCode::done, {});
+  joined_.begin(state_.now.mono);
+  if (wish_.wait) judge();
+}
+
+void WaitMachine::Impl::on_joined(const Result<json>& answer) {
+  JoinedClaim::Next next = joined_.on_look(answer, wish_, primitive_.is_served(), state_.now.mono);
+  if (auto* end = std::get_if<JoinedClaim::End>(&next)) return finish(end->code, std::move(end->message));
+  if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
+  if (!std::holds_alternative<JoinedClaim::Gone>(next)) return;
+  // Kubernetes also deletes the claim if its primitive is deleted. A look shows which of them somebody deleted.
+  claim_gone_ = true;
+  watch_.turn().drop();
+  slot_.plan(Ask::look_up, state_.now.mono);
+}
+
+// ---- time
+
+Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
+  Deadlines<Due> all;
+  if (finished_) return all;
+  const DialogueSettings& settings = state_.settings;
+  if (!wish_.wait) all.add(absence_.until(), Due::absence_over);
+  all.add(settings.deadline, Due::timeout);
+  const bool patient = !wish_.wait && !absence_.lasts() && !settings.deadline;
+  if (patient) all.add(state_.patient_from + settings.patience, Due::patience_over);
+  all.add(outage_.next(), Due::outage);
+  if (silence_.since && !silence_.said) all.add(*silence_.since + settings.patience, Due::silence);
+  if (slot_.is_idle()) all.add(joined_.look_at(), Due::check);
+  return all;
+}
+
+void WaitMachine::Impl::on_due(Due due) {
+  const DialogueSettings& settings = state_.settings;
+  switch (due) {
+    case Due::absence_over: return finish(ExitCode::no_such_object, absence_.sentence(subject_of(wish_)));
+    case Due::timeout:
+      return finish(ExitCode::timed_out, "timed out after " + kube::to_string(*settings.deadline - state_.started) +
+                                             " " + while_waiting(wish_) + why_not_yet());
+    case Due::patience_over:
+      return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet());
+    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}));
+    case Due::silence:
+      silence_.said = true;
+      return state_.note("no operator has answered yet: is `konductor` running? Still waiting for " +
+                         subject_of(wish_));
+    case Due::check: return slot_.plan(Ask::refresh, state_.now.mono);
+  }
+}
+
+// ---- what to send
+
+void WaitMachine::Impl::send_due() {
+  WatchTurn& turn = watch_.turn();
+  if (slot_.is_idle() && wish_.wait && !turn.runs()) {
+    if (watch_.needs_look()) {
+      slot_.plan(Ask::look_up, turn.look_at());
+    } else {
+      state_.watch(turn, wish_.kind->primitive_resource(), wish_.primitive, watch_.take_version());
+    }
+  }
+  state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return compose_request(ask); });
+}
+
+kube::Request WaitMachine::Impl::compose_request(Ask ask) {
+  if (ask == Ask::look_up) {
+    watch_.turn().drop();  // an older watch may still show a state that is older than the answer
+    return watch_.look(wish_);
+  }
+  const kube::Resource claims = wish_.kind->claim_resource();
+  const ClaimWish& claim = *wish_.join;
+  if (ask == Ask::create) {
+    primitive_.bind();
+    const runtime::WallTime requested_at = establishing_.stamp(state_.now.server);
+    return kube::strict(
+        kube::create(claims, claim.claim.ns, compose_joining(claim, primitive_.meta().uid, requested_at)));
+  }
+  return establishing_.request_for(ask, claim);
+}
+
+// ---- the end
+
+/// Returns the end of a message: ": REASON; WHAT HAS BECOME OF THE CLAIM".
+std::string WaitMachine::Impl::why_not_yet() const {
+  const auto why = [this]() -> std::string {
+    if (!outage_.why().empty()) return outage_.why();
+    if (!primitive_.exists() && absence_.lasts()) return "it " + absence_.state();
+    if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.answerer;
+    if (!wish_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
+    if (!runtime::has_status(primitive_.object())) return "no operator has answered yet";
+    const std::string not_ready = why_not_ready(primitive_.object());
+    return not_ready.empty() ? primitive_.verdict().words : "it is not ready: " + not_ready;
+  }();
+  return (why.empty() ? "" : ": " + why) + what_stays_now();
+}
+
+std::string WaitMachine::Impl::what_stays_now() const {
+  return what_stays(wish_, outcome_.joined.has_value(),
+                    establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Ask::create)));
+}
+
+void WaitMachine::Impl::fail(const Error& error) {
+  const bool known = establishing_.may_have_created() || outcome_.joined;
+  const std::string why = sentence_for(error, *wish_.kind, wish_.primitive.ns);
+  finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}));
+}
+
+void WaitMachine::Impl::finish(ExitCode code, std::string message) {
+  outcome_.code = code;
+  outcome_.message = std::move(message);
+  state_.step.finish = outcome_;
+  finished_ = true;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/wait/wait_machine.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+
+/// Messages of WaitMachine for the user. Each depends only on what the machine knows.
+namespace konductor::kondctl {
+
+/// Returns the end of a message, such as "while waiting for widget team/q".
+[[nodiscard]] std::string while_waiting(const WaitWish& wish);
+/// Why the wait is not over. Progress compares `reason`, and shows `words`. Both are empty if there is nothing to say.
+struct WhyWaiting {
+  std::string reason;
+  std::string words;
+};
+[[nodiscard]] WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive,
+                                     const runtime::WaitVerdict& verdict);
+/// Returns an error if the user named a round and the primitive has none, or the other way round. Otherwise it is
+/// empty.
+[[nodiscard]] std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive);
+[[nodiscard]] std::string why_failed(const WaitWish& wish, const runtime::WaitVerdict& verdict);
+/// Returns the message for a claim that was denied.
+[[nodiscard]] std::string why_refused(const WaitWish& wish, const ClaimSnapshot& view);
+/// Returns the end of a message, which says what has become of the claim. `perhaps`: the claim may have been created.
+[[nodiscard]] std::string what_stays(const WaitWish& wish, bool joined, bool perhaps);
+
+}  // namespace konductor::kondctl
