@@ -26,13 +26,13 @@ std::string item(const char* list, std::size_t index, const char* member) {
 }
 
 std::string why_not_names(const Names& names, const std::string& member) {
-  if (!is_kind_word(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
+  if (!kube::is_kind_word(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
   for (const auto& [which, word] : {std::pair{"plural", names.plural}, std::pair{"singular", names.singular}}) {
-    if (!is_resource_word(word)) {
+    if (!kube::is_resource_word(word)) {
       return member + "." + which + ": \"" + word + "\" is not a lower-case DNS label that starts with a letter";
     }
   }
-  if (!names.short_name.empty() && !is_resource_word(names.short_name)) {
+  if (!names.short_name.empty() && !kube::is_resource_word(names.short_name)) {
     return member + ".short_name: \"" + names.short_name + "\" is not a lower-case DNS label that starts with a letter";
   }
   return {};
@@ -41,10 +41,10 @@ std::string why_not_names(const Names& names, const std::string& member) {
 std::string why_not_claim_names(const KindDeclaration& kind) {
   if (kind.mode != runtime::Mode::observed) {
     if (auto why = why_not_names(kind.claim, "claim"); !why.empty()) return why;
-    if (!is_member_name(kind.primitive_field)) {
+    if (!kube::is_member_name(kind.primitive_field)) {
       return "primitive_field: \"" + kind.primitive_field + "\" is not a camelCase member name";
     }
-    if (!kind.units_field.empty() && !is_member_name(kind.units_field)) {
+    if (!kind.units_field.empty() && !kube::is_member_name(kind.units_field)) {
       return "units_field: \"" + kind.units_field + "\" is not a camelCase member name";
     }
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
@@ -76,8 +76,8 @@ std::string why_not_wait(const KindDeclaration& kind) {
   const auto no_word = [](const char* member, const std::string& phase) {
     return std::string("wait.") + member + ": \"" + phase + "\" is not a CamelCase word";
   };
-  if (!is_reason_word(wait.open_phase)) return no_word("open_phase", wait.open_phase);
-  if (!wait.failed_phase.empty() && !is_reason_word(wait.failed_phase))
+  if (!kube::is_reason_word(wait.open_phase)) return no_word("open_phase", wait.open_phase);
+  if (!wait.failed_phase.empty() && !kube::is_reason_word(wait.failed_phase))
     return no_word("failed_phase", wait.failed_phase);
   if (wait.open_phase == wait.failed_phase) return "wait.failed_phase: is the same as open_phase";
   if (given != 0 && given != std::ssize(rounds))
@@ -160,9 +160,9 @@ std::string why_not_action(const KindDeclaration& kind, Action action) {
 bool is_flag_path(std::string path) {
   constexpr std::string_view element = "[]";
   const auto at = path.find(element);
-  if (at == std::string::npos) return is_dotted_path(path);
+  if (at == std::string::npos) return kube::is_dotted_path(path);
   path.erase(at, element.size());
-  return (at == path.size() || path[at] == '.') && is_dotted_path(path);
+  return (at == path.size() || path[at] == '.') && kube::is_dotted_path(path);
 }
 
 std::string why_not_letters(const CommandDeclaration& command) {
@@ -181,7 +181,8 @@ std::string why_not_flags(const CommandDeclaration& command) {
   std::set<std::string> seen;
   for (std::size_t i = 0; i < command.flags.size(); ++i) {
     const auto& flag = command.flags[i];
-    if (!is_command_word(flag.name)) return item("flags", i, "name") + "\"" + flag.name + "\" is not a lower-case word";
+    if (!kube::is_command_word(flag.name))
+      return item("flags", i, "name") + "\"" + flag.name + "\" is not a lower-case word";
     if (is_host_flag(command.action, flag.name))
       return item("flags", i, "name") + "--" + flag.name + " is reserved by the host";
     if (!seen.insert(flag.name).second) return item("flags", i, "name") + "--" + flag.name + " is declared twice";
@@ -191,8 +192,10 @@ std::string why_not_flags(const CommandDeclaration& command) {
   }
   for (std::size_t i = 0; i < command.fixed.size(); ++i) {
     const auto& fixed = command.fixed[i];
-    if (!is_dotted_path(fixed.path)) return item("fixed", i, "path") + "\"" + fixed.path + "\" is not a dotted path";
-    if (!parse_object("{\"value\":" + fixed.json + "}", 4096)) return item("fixed", i, "json") + "is not a JSON value";
+    if (!kube::is_dotted_path(fixed.path))
+      return item("fixed", i, "path") + "\"" + fixed.path + "\" is not a dotted path";
+    if (!kube::parse_object("{\"value\":" + fixed.json + "}", 4096))
+      return item("fixed", i, "json") + "is not a JSON value";
   }
   return {};
 }
@@ -201,7 +204,7 @@ std::string why_not_commands(const KindDeclaration& kind) {
   std::set<std::string> verbs;
   for (const auto& command : kind.commands) {
     const std::string where = "command \"" + command.verb + "\": ";
-    if (!is_command_word(command.verb)) return where + "the verb is not a lower-case word";
+    if (!kube::is_command_word(command.verb)) return where + "the verb is not a lower-case word";
     if (!verbs.insert(command.verb).second) return where + "the verb is declared twice";
     if (command.summary.empty() || command.summary.find('\n') != std::string::npos) {
       return where + "the summary must be one line";
@@ -217,8 +220,8 @@ std::string why_not_observed(const KindDeclaration& kind) {
   for (std::size_t i = 0; i < kind.observes.size(); ++i) {
     const auto& [group, plural] = kind.observes[i];
     const auto where = "observes[" + std::to_string(i) + "]: ";
-    if (!group.empty() && !is_dns_subdomain(group)) return where + "\"" + group + "\" is not a valid API group";
-    if (!is_dns_label(plural)) return where + "\"" + plural + "\" is not the plural name of a resource";
+    if (!group.empty() && !kube::is_dns_name(group)) return where + "\"" + group + "\" is not a valid API group";
+    if (!kube::is_dns_label(plural)) return where + "\"" + plural + "\" is not the plural name of a resource";
   }
   return {};
 }
@@ -228,7 +231,7 @@ std::string why_not_for_job(const KindDeclaration& kind) {
   if (word.empty()) return {};
   if (kind.mode != runtime::Mode::observed || kind.wait.open_phase.empty())
     return "for_job: is for kinds without claims (KONDUCTOR_MODE_OBSERVED) that declare `wait`";
-  if (!is_command_word(word)) return "for_job.word: \"" + word + "\" is not a lower-case word";
+  if (!kube::is_command_word(word)) return "for_job.word: \"" + word + "\" is not a lower-case word";
   if (jobs::is_reserved_word(word)) return "for_job.word: \"" + word + "\" is reserved by the host";
   if (list_field.empty() || item_field.empty() || job_field.empty())
     return "for_job: list_field, item_field or job_field is missing";

@@ -2,7 +2,7 @@
 
 #include "host/declaration_check.hpp"
 #include "host/growing.hpp"
-#include "kube/json_text.hpp"
+#include "kube/text.hpp"
 #include "kube/words.hpp"
 #include "manifests/host_fields.hpp"
 
@@ -39,7 +39,7 @@ class Reader {
       return {};
     }
     std::string copy(from.data, from.size);
-    if (!is_text(copy)) fail(std::string(member) + ": is not UTF-8 text");
+    if (!kube::is_text(copy)) fail(std::string(member) + ": is not UTF-8 text");
     return copy;
   }
 
@@ -317,8 +317,9 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
   PluginDeclaration plugin{
       reader.text(from.name, "name"), reader.text(from.version, "version"), from.abi_major, from.min_host_minor, {}};
   const std::string who = "plugin " + (plugin.name.empty() ? "without a name" : plugin.name);
-  if (!is_resource_word(plugin.name)) reader.fail("name: is not a lower-case DNS label");
-  if (!is_semantic_version(plugin.version)) reader.fail("version: \"" + plugin.version + "\" is not of the form 1.2.3");
+  if (!kube::is_resource_word(plugin.name)) reader.fail("name: is not a lower-case DNS label");
+  if (!kube::is_semantic_version(plugin.version))
+    reader.fail("version: \"" + plugin.version + "\" is not of the form 1.2.3");
   if (from.kind_count == 0) reader.fail("kinds: there are none");
   const auto count = reader.count(static_cast<const void*>(from.kinds), from.kind_count, "kinds", max_kinds);
   if (!reader.failure().empty()) return refused(who, reader.failure());

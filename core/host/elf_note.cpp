@@ -76,8 +76,9 @@ Result<PluginNote> read_descriptor(Bytes descriptor) {
   const auto name = fixed_text(note->name);
   const auto version = fixed_text(note->version);
   if (!name || !version) return refused("has a Konductor note whose strings do not end");
-  if (!is_resource_word(*name)) return refused("has a Konductor note whose plugin name is not a lower-case DNS label");
-  if (!is_semantic_version(*version))
+  if (!kube::is_resource_word(*name))
+    return refused("has a Konductor note whose plugin name is not a lower-case DNS label");
+  if (!kube::is_semantic_version(*version))
     return refused("has a Konductor note whose plugin version is not of the form 1.2.3");
   return PluginNote{note->abi_major, note->min_host_minor, *name, *version, false};
 }

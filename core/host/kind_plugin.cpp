@@ -9,7 +9,7 @@ namespace konductor::host {
 
 std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> folders,
                                              const MonoClock& clock) {
-  if (folders.size() != 1 || !is_resource_word(kind)) return std::nullopt;
+  if (folders.size() != 1 || !kube::is_resource_word(kind)) return std::nullopt;
   auto plugin = load_plugin(folders.front().path / (kind + ".so"), folders.front(), clock);
   if (!plugin) return std::nullopt;
   const auto is_of_kind = [&kind](const runtime::KindDeclaration& one) { return one.names.singular == kind; };

@@ -11,16 +11,18 @@ namespace {
 std::string why_no_type(const runtime::Need& need) {
   if (need.plural.empty() == need.kind.empty()) return "it must name a type of objects either by kind or by plural";
   const bool any_version = !need.kind.empty() && need.version.empty();
-  if (need.kind.empty() && !is_dns_label(need.plural))
+  if (need.kind.empty() && !kube::is_dns_label(need.plural))
     return kube::quoted(need.plural) + " is not a valid resource type";
-  if (!any_version && !is_dns_label(need.version)) return kube::quoted(need.version) + " is not a valid API version";
-  if (!need.group.empty() && !is_dns_subdomain(need.group))
+  if (!any_version && !kube::is_dns_label(need.version))
+    return kube::quoted(need.version) + " is not a valid API version";
+  if (!need.group.empty() && !kube::is_dns_name(need.group))
     return kube::quoted(need.group) + " is not a valid API group";
   return {};
 }
 
 std::string why_no_object(const runtime::Need& need) {
-  if (!need.ns.empty() && !is_dns_label(need.ns)) return kube::quoted(need.ns) + " cannot be the name of a namespace";
+  if (!need.ns.empty() && !kube::is_dns_label(need.ns))
+    return kube::quoted(need.ns) + " cannot be the name of a namespace";
   if (!need.owner.empty()) {
     const auto slash = need.owner.find('/');
     if (slash == std::string::npos || !kube::is_dns_subdomain(need.owner.substr(slash + 1)))
@@ -37,7 +39,7 @@ std::string why_no_object(const runtime::Need& need) {
 }
 
 std::string why_no_field(const std::string& path) {
-  if (is_dotted_path(path)) return {};
+  if (kube::is_dotted_path(path)) return {};
   if (path.starts_with('{')) {
     const auto parsed = kube::JsonPath::parse(path);
     return parsed ? std::string{} : parsed.error().detail;

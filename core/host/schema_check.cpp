@@ -23,7 +23,7 @@ std::string why_not_property(const std::string& path, const json& schema);
 std::string why_not_properties(const std::string& path, const json& properties) {
   if (!properties.is_object()) return path + ": properties is not an object";
   for (const auto& [name, schema] : properties.items()) {
-    if (!is_member_name(name)) return path + "." + name + ": the name must be camelCase letters and digits";
+    if (!kube::is_member_name(name)) return path + "." + name + ": the name must be camelCase letters and digits";
     if (auto why = why_not_property(path + "." + name, schema); !why.empty()) return why;
   }
   return {};
@@ -66,7 +66,7 @@ std::string why_not_required(const std::string& path, const json& fragment) {
 // text.
 std::string merge_fragment(const std::string& member, const std::string& text, json& host_properties) {
   if (text.empty()) return {};
-  const auto fragment = parse_object(text, max_schema);
+  const auto fragment = kube::parse_object(text, max_schema);
   if (!fragment) return member + " " + fragment.error().detail;
   for (const auto& [name, unused] : fragment->items()) {
     if (name != "properties" && name != "required") {
@@ -126,7 +126,7 @@ json object_of(const json& spec, const json& status) {
 
 std::string why_not_scale_path(const char* member, const std::string& path, const char* part, const json& root) {
   const std::string what = std::string(member) + ": \"" + path + "\" is ";
-  if (!is_dotted_path(path) || !path.starts_with(part)) return what + "no path that begins with " + part;
+  if (!kube::is_dotted_path(path) || !path.starts_with(part)) return what + "no path that begins with " + part;
   const json* schema = schema_at(root, path);
   if (schema == nullptr || schema->value("type", json()) != "integer") return what + "no integer of the schema";
   return {};
@@ -170,7 +170,7 @@ std::string why_not_scale(const runtime::ScalePaths& scale, const json& root) {
 
 /// Checks the plugin's own fields of a claim's spec. merge_fragment() must have accepted the schema.
 std::string why_not_own_claim_spec(const KindDeclaration& kind) {
-  const auto own = parse_object(kind.claim_spec_schema.empty() ? "{}" : kind.claim_spec_schema, max_schema);
+  const auto own = kube::parse_object(kind.claim_spec_schema.empty() ? "{}" : kind.claim_spec_schema, max_schema);
   if (own)
     if (auto why = why_may_be_null("claim_spec_schema", *own); !why.empty()) return why;
   if (kind.participant_field.empty()) return {};
@@ -181,7 +181,7 @@ std::string why_not_own_claim_spec(const KindDeclaration& kind) {
 std::string why_not_claim_fields(const KindDeclaration& kind, const json& root) {
   for (std::size_t i = 0; i < kind.claim_fields.size(); ++i) {
     const auto& path = kind.claim_fields[i].path;
-    if (!is_dotted_path(path) || schema_at(root, path) == nullptr) {
+    if (!kube::is_dotted_path(path) || schema_at(root, path) == nullptr) {
       return "claim_fields[" + std::to_string(i) + "].path: the schema of " + kind.claim.kind + " has no field \"" +
              path + "\"";
     }

@@ -101,16 +101,16 @@ std::string_view Sink::take_view(konductor_str text, std::string_view what) {
 }
 
 std::string Sink::take_words(konductor_str text, std::size_t max_bytes, std::string_view what) {
-  auto cut = cut_text(take_view(text, what), max_bytes);
-  if (!is_text(cut)) fail(std::string(what) + " is not UTF-8 text");
+  auto cut = kube::cut_text(take_view(text, what), max_bytes);
+  if (!kube::is_text(cut)) fail(std::string(what) + " is not UTF-8 text");
   return cut;
 }
 
 std::string Sink::take_sentence(konductor_str text, std::string_view what) {
-  auto cut = cut_text(take_view(text, what), max_message);
+  auto cut = kube::cut_text(take_view(text, what), max_message);
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
   // Each waiting claim has such a message, and nearly all are plain. So this must be fast.
-  if (is_text(cut) && std::ranges::none_of(cut, is_control)) return cut;
+  if (kube::is_text(cut) && std::ranges::none_of(cut, is_control)) return cut;
   constexpr std::size_t cut_mark = 3;
   return kube::one_line(cut, max_message - cut_mark);
 }
@@ -118,7 +118,7 @@ std::string Sink::take_sentence(konductor_str text, std::string_view what) {
 std::string Sink::take_reason_word(konductor_str text, bool required, std::string_view what) {
   auto word = take_words(text, max_word + 1, what);
   if (word.empty() && !required) return word;
-  if (word.size() > max_word || !is_reason_word(word)) {
+  if (word.size() > max_word || !kube::is_reason_word(word)) {
     fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_word) + " characters");
   }
   return word;
@@ -126,7 +126,7 @@ std::string Sink::take_reason_word(konductor_str text, bool required, std::strin
 
 std::string Sink::take_object_text(konductor_str json, std::string_view what) {
   const auto text = take_view(json, what);
-  const auto parsed = parse_object(text, max_object);
+  const auto parsed = kube::parse_object(text, max_object);
   if (!parsed) {
     fail(std::string(what) + " " + parsed.error().detail);
     return {};
@@ -219,7 +219,7 @@ std::string Sink::take_need_text(konductor_str from, std::string_view what, std:
   const auto text = take_view(from, what);
   std::string_view trouble;
   if (text.size() > max_message) trouble = " is longer than 1024 bytes";
-  if (trouble.empty() && !is_text(text)) trouble = " is not UTF-8 text, or has a NUL in it";
+  if (trouble.empty() && !kube::is_text(text)) trouble = " is not UTF-8 text, or has a NUL in it";
   if (trouble.empty()) return std::string(text);
   if (malformed.empty()) malformed.append(what).append(trouble);
   return {};

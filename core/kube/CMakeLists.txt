@@ -40,4 +40,6 @@ konductor_library(kube
   LINK
     konductor::base
     nlohmann_json::nlohmann_json
+  LINK_PRIVATE
+    konductor::plugin_api
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)

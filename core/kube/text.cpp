@@ -54,6 +54,22 @@ std::string escape(char32_t code, char letter, std::size_t digits) {
 
 }  // namespace
 
+bool is_text(std::string_view text) noexcept {
+  while (!text.empty()) {
+    const auto [code, size] = decode(text);
+    if (code == 0) return false;
+    text.remove_prefix(size);
+  }
+  return true;
+}
+
+std::string cut_text(std::string_view text, std::size_t max_bytes) {
+  if (text.size() <= max_bytes) return std::string(text);
+  std::size_t end = max_bytes;
+  while (end > 0 && continues(text[end])) --end;
+  return std::string(text.substr(0, end));
+}
+
 std::string visible(std::string_view text) {
   std::string shown;
   shown.reserve(text.size());

@@ -6,6 +6,12 @@
 
 namespace konductor::kube {
 
+/// Returns whether the text is well-formed UTF-8 without NUL, as the API requires.
+bool is_text(std::string_view text) noexcept;
+
+/// Cuts `text` to at most `max_bytes`, between two characters.
+std::string cut_text(std::string_view text, std::size_t max_bytes);
+
 /// Makes foreign text safe for a terminal. Control characters, characters that change the direction of writing,
 /// characters without a width, and bytes that are not UTF-8 become \x1b or \u202e.
 std::string visible(std::string_view text);
@@ -22,6 +28,10 @@ std::string quoted(std::string_view text);
 
 /// Returns the text without the blanks, tabs and line breaks at its ends.
 std::string_view trimmed(std::string_view text);
+
+constexpr bool is_digit(char c) noexcept {
+  return c >= '0' && c <= '9';
+}
 
 /// Returns whether this is a printable character of ASCII other than the space.
 constexpr bool is_visible_ascii(char c) noexcept {

@@ -2,6 +2,8 @@
 
 #include "kube/text.hpp"
 
+#include <konductor/duration.hpp>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -20,10 +22,6 @@ using std::chrono::hours;
 using std::chrono::microseconds;
 using std::chrono::minutes;
 using std::chrono::seconds;
-
-bool is_digit(char c) noexcept {
-  return c >= '0' && c <= '9';
-}
 
 /// Reads pieces from the front of a text. After the first piece that does not fit, all further ones fail too.
 class Cursor {
@@ -128,36 +126,8 @@ Error invalid_duration(std::string_view text, const std::string& why) {
   return {Errc::invalid, "duration " + kube::quoted(text) + ' ' + why};
 }
 
-/// The nanoseconds of one unit, as Go counts them. In the list "ms" stands before "m", because the first match counts.
-struct Unit {
-  std::string_view name;
-  std::int64_t nanoseconds;
-};
-constexpr std::array units = {Unit{"ns", 1},
-                              Unit{"us", 1'000},
-                              Unit{"\xc2\xb5s", 1'000},  // micro sign
-                              Unit{"\xce\xbcs", 1'000},  // Greek mu
-                              Unit{"ms", 1'000'000},
-                              Unit{"s", 1'000'000'000},
-                              Unit{"m", 60'000'000'000},
-                              Unit{"h", 3'600'000'000'000}};
-
 std::size_t count_digits(std::string_view text) noexcept {
   return static_cast<std::size_t>(std::ranges::find_if_not(text, is_digit) - text.begin());
-}
-
-/// Adds whole * unit + 0.fraction * unit to `total`. Returns false if that overflows.
-bool add_part(std::int64_t& total, std::string_view whole, std::string_view fraction, std::int64_t unit) noexcept {
-  std::int64_t value = 0;
-  for (const char digit : whole) {
-    if (__builtin_mul_overflow(value, 10, &value) || __builtin_add_overflow(value, digit - '0', &value)) return false;
-  }
-  if (__builtin_mul_overflow(value, unit, &value) || __builtin_add_overflow(total, value, &total)) return false;
-  for (const char digit : fraction) {
-    unit /= 10;
-    if (__builtin_add_overflow(total, (digit - '0') * unit, &total)) return false;
-  }
-  return true;
 }
 
 void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, std::string_view unit) {
@@ -240,27 +210,17 @@ Result<Duration> parse_duration(std::string_view text) {
   if (text.empty()) return invalid_duration(text, "is empty" + example);
   if (text.front() == '-' || text.front() == '+') return invalid_duration(text, "has a sign" + example);
   std::int64_t total = 0;
-  for (std::string_view rest = text; !rest.empty();) {
-    const std::string_view whole = rest.substr(0, count_digits(rest));
-    rest.remove_prefix(whole.size());
-    std::string_view fraction;
-    if (rest.starts_with('.')) {
-      rest.remove_prefix(1);
-      fraction = rest.substr(0, count_digits(rest));
-      rest.remove_prefix(fraction.size());
-    }
-    if (whole.empty() && fraction.empty()) return invalid_duration(text, "is not understood" + example);
-    if (rest.empty()) {
-      const bool plain = whole.size() == text.size() && whole.size() < 10;
+  using Fault = plugin::detail::DurationFault;
+  switch (plugin::detail::read_duration(text, total)) {
+    case Fault::none: break;
+    case Fault::no_number: return invalid_duration(text, "is not understood" + example);
+    case Fault::no_unit: {
+      const bool plain = count_digits(text) == text.size() && text.size() < 10;
       const std::string mine = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
       return invalid_duration(text, "has no unit" + mine);
     }
-    const auto* unit = std::ranges::find_if(units, [&](const Unit& u) { return rest.starts_with(u.name); });
-    if (unit == units.end()) {
-      return invalid_duration(text, "has an unknown unit (known: h, m, s, ms, us)" + example);
-    }
-    rest.remove_prefix(unit->name.size());
-    if (!add_part(total, whole, fraction, unit->nanoseconds)) return invalid_duration(text, "is too long");
+    case Fault::unknown_unit: return invalid_duration(text, "has an unknown unit (known: h, m, s, ms, us)" + example);
+    case Fault::too_long: return invalid_duration(text, "is too long");
   }
   return std::chrono::floor<Duration>(std::chrono::nanoseconds{total});
 }

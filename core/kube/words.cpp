@@ -1,8 +1,10 @@
 #include "kube/words.hpp"
 
+#include "kube/text.hpp"
+
 #include <algorithm>
 
-namespace konductor::host {
+namespace konductor::kube {
 namespace {
 
 bool is_lower(char c) {
@@ -10,9 +12,6 @@ bool is_lower(char c) {
 }
 bool is_upper(char c) {
   return c >= 'A' && c <= 'Z';
-}
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
 }
 bool is_alpha(char c) {
   return is_lower(c) || is_upper(c);
@@ -44,7 +43,7 @@ bool is_resource_word(std::string_view text) noexcept {
   return is_dns_label(text) && is_lower(text.front());
 }
 
-bool is_dns_subdomain(std::string_view text) noexcept {
+bool is_dns_name(std::string_view text) noexcept {
   return text.size() <= 253 && all_pieces(text, '.', is_dns_label);
 }
 
@@ -76,4 +75,4 @@ bool is_semantic_version(std::string_view text) noexcept {
   return std::ranges::count(core, '.') == 2 && all_pieces(core, '.', is_number) && std::ranges::all_of(text, fits);
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::kube

@@ -3,14 +3,14 @@
 #include <string_view>
 
 /// Checks for names of the Kubernetes API and of declarations.
-namespace konductor::host {
+namespace konductor::kube {
 
 /// An RFC 1123 label of at most 63 characters.
 bool is_dns_label(std::string_view text) noexcept;
 /// A DNS label that begins with a letter (RFC 1035). Plurals and singulars of resources must be one.
 bool is_resource_word(std::string_view text) noexcept;
-/// Labels joined by dots, at most 253 characters.
-bool is_dns_subdomain(std::string_view text) noexcept;
+/// Labels joined by dots, at most 253 characters. Stricter than is_dns_subdomain(), which does not limit each label.
+bool is_dns_name(std::string_view text) noexcept;
 /// The kind of a CRD: "Widget".
 bool is_kind_word(std::string_view text) noexcept;
 /// A reason of conditions and Events: letters, digits and _, and a letter first.
@@ -24,4 +24,4 @@ bool is_command_word(std::string_view text) noexcept;
 /// "1.2.3", with an optional suffix such as "-rc.1".
 bool is_semantic_version(std::string_view text) noexcept;
 
-}  // namespace konductor::host
+}  // namespace konductor::kube

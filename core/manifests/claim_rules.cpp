@@ -36,7 +36,7 @@ std::set<std::string> immutable_fields(const runtime::KindDeclaration& kind) {
   if (kind.mode == runtime::Mode::granted) fields.insert("wait");
   if (kind.offers_namespaces()) fields.insert("namespace");
   if (!kind.units_field.empty()) fields.insert(kind.units_field);
-  if (const auto own = parse_object(kind.claim_spec_schema, kind.claim_spec_schema.size());
+  if (const auto own = kube::parse_object(kind.claim_spec_schema, kind.claim_spec_schema.size());
       own && own->contains("properties")) {
     for (const auto& [name, unused] : (*own)["properties"].items()) fields.insert(name);
   }

@@ -23,7 +23,8 @@ using runtime::Place;
 /// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
 json part(const std::string& description, json properties, const std::string& fragment_text,
           json required = json::array()) {
-  if (const auto fragment = parse_object(fragment_text.empty() ? "{}" : fragment_text, fragment_text.size() + 2)) {
+  if (const auto fragment =
+          kube::parse_object(fragment_text.empty() ? "{}" : fragment_text, fragment_text.size() + 2)) {
     if (fragment->contains("properties")) properties.update((*fragment)["properties"]);
     for (const auto& name : fragment->value("required", json::array())) required.push_back(name);
   }

@@ -133,7 +133,7 @@ json successor() {
 
 /// Returns whether a plugin's part of a schema has this member.
 bool declares(const std::string& fragment, const char* member) {
-  const auto parsed = parse_object(fragment.empty() ? "{}" : fragment, fragment.size() + 2);
+  const auto parsed = kube::parse_object(fragment.empty() ? "{}" : fragment, fragment.size() + 2);
   if (!parsed || !parsed->contains("properties")) return false;
   return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(member);
 }

@@ -2,7 +2,7 @@
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
 #include "host/declaration_check.hpp"
-#include "kube/json_text.hpp"
+#include "kube/text.hpp"
 #include "kube/words.hpp"
 #include "manifests/crd.hpp"
 #include "manifests/manifests.hpp"
@@ -16,7 +16,7 @@ using fuzz::expect;
 
 /// What a plugin declares as text: names, paths, a rule, a column, a flag; then a schema of its spec.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  if (!host::is_text(fuzz::text_of(data, size))) return 0;  // refused where it is copied out of the plugin
+  if (!kube::is_text(fuzz::text_of(data, size))) return 0;  // refused where it is copied out of the plugin
   fuzz::Lines lines(fuzz::text_of(data, size));
   runtime::KindDeclaration kind = fuzz::semaphore_kind();
   kind.names.kind = lines.next();
@@ -33,7 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string why = host::why_not_valid(kind);
   expect(why.size() < 2000, "what is wrong is said in a bounded sentence");
   if (!why.empty()) return 0;
-  expect(host::is_kind_word(kind.names.kind) && host::is_resource_word(kind.names.plural), "names are words");
+  expect(kube::is_kind_word(kind.names.kind) && kube::is_resource_word(kind.names.plural), "names are words");
   const auto primitive = host::primitive_crd(kind);
   const auto claim = host::claim_crd(kind);
   // As a server serves it, and as one that has lost a part.

@@ -1,5 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "kube/json_text.hpp"
+#include "kube/text.hpp"
 
 #include <konductor/json.hpp>
 
@@ -17,7 +18,7 @@ using nlohmann::json;
 
 /// The same text by nlohmann's parser; nothing where the two may rightly differ, or it is no object.
 std::optional<json> parse_with_host(std::string_view text) {
-  auto parsed = host::parse_object(text, std::size_t{1} << 20U);
+  auto parsed = kube::parse_object(text, std::size_t{1} << 20U);
   if (!parsed) return std::nullopt;
   return std::move(*parsed);
 }
@@ -52,7 +53,7 @@ void check_writer(std::string_view text) {
   const auto object = plugin::JsonObject::parse(written);
   expect(object.has_value(), "what is written can be read");
   if (name != "n" && !name.empty()) expect(object->string(name) == value, "text survives being written");
-  if (host::is_text(name) && host::is_text(value)) expect(json::accept(written), "text of UTF-8 is written as JSON");
+  if (kube::is_text(name) && kube::is_text(value)) expect(json::accept(written), "text of UTF-8 is written as JSON");
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto by_host = parse_with_host(text);
   expect(object || !by_host, "plugins can read what the host takes for an object");
   // The host refuses what is no UTF-8, NUL, and a number that no double can hold.
-  expect(by_host || !object || !host::is_text(text) || has_exponent(text), "plugins read no more than JSON");
+  expect(by_host || !object || !kube::is_text(text) || has_exponent(text), "plugins read no more than JSON");
   if (!object || !by_host) return 0;
   for (const auto& [name, value] : by_host->items()) check_member(*object, name, value);
   expect(!object->integer("no such member") && object->raw("no such member").empty(), "what is absent is empty");

@@ -65,7 +65,7 @@ void call(host::Sink& sink, std::string_view line) {
 }
 
 void check_words(const std::string& text, std::size_t longest) {
-  expect(text.size() <= longest && host::is_text(text), "text is UTF-8 and bounded");
+  expect(text.size() <= longest && kube::is_text(text), "text is UTF-8 and bounded");
 }
 
 void check_plan(const runtime::Plan& plan, const runtime::Observation& observation) {
@@ -73,7 +73,7 @@ void check_plan(const runtime::Plan& plan, const runtime::Observation& observati
   std::size_t grants = 0;
   for (const auto& verdict : plan.verdicts) {
     expect(verdict.claim < observation.claims.size() && judged.insert(verdict.claim).second, "one verdict on a claim");
-    expect(verdict.reason.empty() || host::is_reason_word(verdict.reason), "a reason is a word");
+    expect(verdict.reason.empty() || kube::is_reason_word(verdict.reason), "a reason is a word");
     expect(verdict.grace >= 0, "a grace is not negative");
     check_words(verdict.message, 1024);
     const bool grant =
@@ -84,11 +84,11 @@ void check_plan(const runtime::Plan& plan, const runtime::Observation& observati
   }
   expect(grants <= observation.max_grants, "no more grants than the round has");
   for (const auto* json : {&plan.state, &plan.status}) {
-    expect(!*json || (host::parse_object(**json, std::size_t{64} << 10U)), "state and status are objects");
+    expect(!*json || (kube::parse_object(**json, std::size_t{64} << 10U)), "state and status are objects");
   }
   std::set<std::string> types;
   for (const auto& condition : plan.conditions) {
-    expect(host::is_reason_word(condition.type) && types.insert(condition.type).second, "one condition of a type");
+    expect(kube::is_reason_word(condition.type) && types.insert(condition.type).second, "one condition of a type");
     check_words(condition.message, 1024);
   }
   expect(plan.conditions.size() <= 64 && plan.needs.size() <= 128 && plan.events.size() <= 64, "lists are bounded");

@@ -70,22 +70,31 @@ inline bool add_duration(std::int64_t& total, std::string_view whole, std::strin
   return true;
 }
 
-}  // namespace detail
+enum class DurationFault { none, no_number, no_unit, unknown_unit, too_long };
 
-inline std::optional<std::int64_t> parse_duration(std::string_view text) noexcept {
-  if (text.empty()) return std::nullopt;
-  std::int64_t total = 0;
-  while (!text.empty()) {
-    const std::string_view whole = detail::take_digits(text);
+/// Adds the nanoseconds of `text` to `total`. The host uses this too, and explains the fault.
+inline DurationFault read_duration(std::string_view text, std::int64_t& total) noexcept {
+  do {
+    const std::string_view whole = take_digits(text);
     std::string_view fraction;
     if (!text.empty() && text.front() == '.') {
       text.remove_prefix(1);
-      fraction = detail::take_digits(text);
+      fraction = take_digits(text);
     }
-    if (whole.empty() && fraction.empty()) return std::nullopt;
-    const detail::DurationUnit* unit = detail::take_unit(text);
-    if (unit == nullptr || !detail::add_duration(total, whole, fraction, unit->nanoseconds)) return std::nullopt;
-  }
+    if (whole.empty() && fraction.empty()) return DurationFault::no_number;
+    if (text.empty()) return DurationFault::no_unit;
+    const DurationUnit* unit = take_unit(text);
+    if (unit == nullptr) return DurationFault::unknown_unit;
+    if (!add_duration(total, whole, fraction, unit->nanoseconds)) return DurationFault::too_long;
+  } while (!text.empty());
+  return DurationFault::none;
+}
+
+}  // namespace detail
+
+inline std::optional<std::int64_t> parse_duration(std::string_view text) noexcept {
+  std::int64_t total = 0;
+  if (detail::read_duration(text, total) != detail::DurationFault::none) return std::nullopt;
   return total / 1000;
 }
 
