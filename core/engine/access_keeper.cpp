@@ -40,7 +40,7 @@ bool AccessKeeper::enforce(Entry& entry, KnownClaim& known, Now now) {
   const Claim& claim = known.claim;
   const auto shown_at = *since + shown_after;
   const auto denied_at = claim.wait ? *since + denied_after : shown_at;
-  const auto why = unavailable(context_.kind, claim);
+  const auto why = unavailable(use_.kind, claim);
   if (now.mono >= shown_at && bind_after_conflict(entry, known, now)) return false;
   if (now.mono < denied_at) {
     entry.due.add(known, now.mono < shown_at ? shown_at : denied_at);
@@ -50,24 +50,19 @@ bool AccessKeeper::enforce(Entry& entry, KnownClaim& known, Now now) {
   // The view lacks the namespaces before their first list, and for a moment each new one. The claim is due again when
   // its namespace appears. The operator may never be allowed to read it, so a claim that does not wait is denied later.
   const auto unseen_until = claim.wait ? MonoTime::max() : *since + denied_after;
-  if (now.mono < unseen_until && context_.namespaces.labels_of(claim.name.ns) == nullptr) {
+  if (now.mono < unseen_until && use_.namespaces.labels_of(claim.name.ns) == nullptr) {
     if (!claim.wait) entry.due.add(known, unseen_until);
     explain(entry, known, why, now);
     return false;
   }
   if (!confirm_primitive(entry, known, denied_at, now)) return false;
-  const auto attempt = context_.try_end(entry, known, why, Urgency::tidy, now);
-  if (!attempt.sent()) {
-    entry.defer(known, attempt);
-  } else {
-    ++context_.journal.counters.denials;
-  }
+  entry.defer(known, use_.writer.deny(entry, known, why, Urgency::tidy, now));
   return true;
 }
 
 /// Returns whether the primitive that counted the claim seems to be gone.
 bool AccessKeeper::is_outdated(const Entry& entry, const Claim& claim) const {
-  const bool is_counted = context_.kind.mode == Mode::counted && claim.phase == Phase::pending && !claim.deleting;
+  const bool is_counted = use_.kind.mode == Mode::counted && claim.phase == Phase::pending && !claim.deleting;
   if (!is_counted || !claim.crosses_namespaces() || claim.bound_uid.empty()) return false;
   return !entry.primitive || entry.primitive->uid != claim.bound_uid;
 }
@@ -77,9 +72,7 @@ bool AccessKeeper::is_outdated(const Entry& entry, const Claim& claim) const {
 void AccessKeeper::remove(Entry& entry, KnownClaim& known, Now now) {
   auto& since = known.notes.shut_out_since;
   if (!since) since = now.mono;
-  if (!confirm_primitive(entry, known, *since, now)) return;
-  const auto write = [&] { return remove_claim(context_.kind, known.claim); };
-  entry.defer(known, context_.outbox.try_remove(known, write, now.mono));
+  if (confirm_primitive(entry, known, *since, now)) use_.writer.remove(entry, known, now);
 }
 
 /// Keeps `shut_out_since` up to date: it has a value while the claim waits and no primitive lets it in. The metrics do
@@ -89,24 +82,24 @@ void AccessKeeper::note_access(const Entry& entry, KnownClaim& known, Now now) {
   auto& since = known.notes.shut_out_since;
   // This also concerns a claim that is being deleted: a finalizer may keep it, and the first grant waits until it is
   // bound to no primitive.
-  if (claim.phase != Phase::pending || context_.lets_in(claim, entry.primitive ? &*entry.primitive : nullptr)) {
-    if (std::exchange(since, std::nullopt)) context_.statistics.put(claim, known.notes.pod, now.server);
+  if (claim.phase != Phase::pending || use_.terms.lets_in(claim, entry.primitive ? &*entry.primitive : nullptr)) {
+    if (std::exchange(since, std::nullopt)) use_.statistics.put(claim, known.notes.pod, now.server);
     return;
   }
   if (!since) since = was_served(claim) ? now.mono : known.notes.first_seen;
-  context_.statistics.forget_claim(claim.uid, now.server);
+  use_.statistics.forget_claim(claim.uid, now.server);
 }
 
 /// Writes on the claim why it waits. This also binds it to no primitive: a suspended operator may still have a grant
 /// for it that a deleted primitive of this name had recorded.
 void AccessKeeper::explain(Entry& entry, KnownClaim& known, const Ending& why, Now now) {
   const Claim& claim = known.claim;
-  if (context_.kind.mode == Mode::counted) return;  // such a claim has no status before it counts
+  if (use_.kind.mode == Mode::counted) return;  // such a claim has no status before it counts
   if (claim.reason == why.reason && claim.bound_uid == no_primitive) return;
   const auto write = [&]() -> Outbox::ClaimWrite {
-    return {acknowledge(context_.kind, claim, why.reason, why.message, no_primitive, now.server)};
+    return {acknowledge(use_.kind, claim, why.reason, why.message, no_primitive, now.server)};
   };
-  entry.defer(known, context_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+  entry.defer(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
 }
 
 /// If somebody writes to the claim all the time, each write with its resourceVersion may meet a conflict. The first
@@ -114,27 +107,24 @@ void AccessKeeper::explain(Entry& entry, KnownClaim& known, const Ending& why, N
 /// it. Returns false if that is not necessary.
 bool AccessKeeper::bind_after_conflict(Entry& entry, KnownClaim& known, Now now) {
   const bool had_conflict = !known.notes.last_write.conflict_rv.empty();
-  if (context_.kind.mode == Mode::counted || !had_conflict || known.claim.bound_uid == no_primitive) return false;
-  const auto write = [&]() -> Outbox::ClaimWrite { return {bind_to_none(context_.kind, known.claim)}; };
-  entry.defer(known, context_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+  if (use_.kind.mode == Mode::counted || !had_conflict || known.claim.bound_uid == no_primitive) return false;
+  const auto write = [&]() -> Outbox::ClaimWrite { return {bind_to_none(use_.kind, known.claim)}; };
+  entry.defer(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
   return true;
 }
 
 /// Returns true if the API server has answered a GET of the primitive that was sent at `since` or later. Otherwise
 /// sends one, and the claim is due again after the answer.
 bool AccessKeeper::confirm_primitive(Entry& entry, KnownClaim& known, MonoTime since, Now now) {
-  auto& check = entry.access;
+  auto& check = checks_[entry];
   if (check.known_at && *check.known_at >= since) return true;
   if (!check.asked_at) {
     if (now.mono < check.retry.not_before) {
       entry.due.add(known, check.retry.not_before);
       return false;
     }
-    const auto attempt = context_.outbox.try_send(Urgency::tidy, [&]() -> Outbox::Draft {
-      InFlight about;
-      about.what = Sent::access_check;
-      about.primitive = entry.name;
-      return {std::move(about), kube::get(context_.kind.primitive_resource(), entry.name)};
+    const auto attempt = use_.outbox.try_send(Urgency::tidy, [&]() -> Outbox::Draft {
+      return {SentAccessCheck{entry.name}, kube::get(use_.kind.primitive_resource(), entry.name)};
     });
     if (!attempt.sent()) {
       entry.defer(known, attempt);
@@ -147,18 +137,17 @@ bool AccessKeeper::confirm_primitive(Entry& entry, KnownClaim& known, MonoTime s
 }
 
 std::shared_ptr<const json> AccessKeeper::on_answer(Entry& entry, const Result<kube::Response>& answer, Now now) {
-  auto& check = entry.access;
+  auto& check = checks_[entry];
   const auto sent_at = std::exchange(check.asked_at, std::nullopt);
-  const auto object =
-      kube::read_answer(answer, "get " + context_.kind.names.plural + " " + kube::to_string(entry.name));
+  const auto object = kube::read_answer(answer, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));
   if (object || object.error().code == Errc::not_found) {
     check.known_at = sent_at;
     check.retry = {};
   } else {
-    context_.back_off(check.retry, object.error(), now);
+    use_.back_off.after(check.retry, object.error(), now);
   }
   for (const auto& key : std::exchange(check.claims, {})) {
-    auto* known = context_.claims.known(key);
+    auto* known = use_.claims.known(key);
     if (known != nullptr && known->claim.primitive == entry.name) entry.due.add(*known, now.mono);
   }
   return object ? std::make_shared<const json>(*object) : nullptr;

@@ -1,10 +1,16 @@
 #pragma once
 
-#include "engine/kind_context.hpp"
+#include "claims/claim_view.hpp"
+#include "claims/statistics.hpp"
+#include "engine/claim_terms.hpp"
+#include "engine/claim_writer.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 namespace konductor::runtime {
 
@@ -13,16 +19,36 @@ namespace konductor::runtime {
 /// deletes claims that were counted by a primitive of another namespace that is gone.
 class AccessKeeper {
  public:
-  /// `context` must outlive this object.
-  explicit AccessKeeper(KindContext& context) : context_(context) {}
+  /// All of these must outlive this object.
+  struct Uses {
+    const KindDeclaration& kind;
+    ClaimView& claims;
+    const NamespaceView& namespaces;
+    const ClaimTerms& terms;
+    Statistics& statistics;
+    ClaimWriter& writer;
+    Outbox& outbox;
+    BackOff back_off;
+  };
+  explicit AccessKeeper(const Uses& uses) : use_(uses) {}
 
   /// Denies or deletes the claim if it is time, or explains on the claim why it waits. Returns true if the claim is
   /// being denied or deleted, so that nothing else has to be done for it.
   bool enforce(Entry& entry, KnownClaim& known, Now now);
   /// Takes the answer to an access check. Returns the primitive as it is stored now, or null.
   std::shared_ptr<const nlohmann::json> on_answer(Entry& entry, const Result<kube::Response>& answer, Now now);
+  void forget(const kube::NamespacedName& primitive) { checks_.forget(primitive); }
 
  private:
+  /// The last GET of a primitive that does not serve claims of other namespaces. Only its answer allows to deny them:
+  /// the operator's view may lag.
+  struct Check {
+    std::optional<MonoTime> asked_at;  // when the GET in flight was sent
+    std::optional<MonoTime> known_at;  // when the last answered GET was sent
+    std::vector<std::string> claims;   // keys of the claims that wait for the answer
+    Retry retry;
+  };
+
   void note_access(const Entry& entry, KnownClaim& known, Now now);
   bool is_outdated(const Entry& entry, const Claim& claim) const;
   void remove(Entry& entry, KnownClaim& known, Now now);
@@ -30,7 +56,8 @@ class AccessKeeper {
   bool bind_after_conflict(Entry& entry, KnownClaim& known, Now now);
   bool confirm_primitive(Entry& entry, KnownClaim& known, MonoTime since, Now now);
 
-  KindContext& context_;
+  Uses use_;
+  PerPrimitive<Check> checks_;
 };
 
 }  // namespace konductor::runtime

@@ -42,13 +42,10 @@ std::vector<Announcement> about_end(const KindDeclaration& kind, const Primitive
   return all;
 }
 
-void Announcer::publish(const kube::NamespacedName& primitive, const std::vector<Announcement>& all, Now now) {
+void Announcer::publish(const std::vector<Announcement>& all, Now now) {
   for (const auto& one : all) {
     if (!outbox_.has_room(Urgency::best_effort) || !pacer_.take(now.mono)) return;
-    InFlight about;
-    about.what = Sent::event;
-    about.primitive = primitive;
-    outbox_.send(std::move(about), event_write(one, component_, serial_++, now.server));
+    outbox_.send(SentEvent{}, event_write(one, component_, serial_++, now.server));
   }
 }
 
@@ -56,7 +53,7 @@ void Announcer::publish_new(Published& before, const EventSubject& primitive, co
                             Now now) {
   for (const auto& event : events) {
     if (before.size() >= most_remembered) before.clear();
-    if (before.emplace(event.reason, event.message).second) publish(primitive.name, {{primitive, event}}, now);
+    if (before.emplace(event.reason, event.message).second) publish({{primitive, event}}, now);
   }
 }
 

@@ -34,7 +34,7 @@ class Announcer {
   /// `component` is the source of the Events. `outbox` must outlive this object.
   Announcer(std::string component, Outbox& outbox) : component_(std::move(component)), outbox_(outbox) {}
 
-  void publish(const kube::NamespacedName& primitive, const std::vector<Announcement>& all, Now now);
+  void publish(const std::vector<Announcement>& all, Now now);
   /// Publishes the events that `before` lacks, and adds them to it.
   void publish_new(Published& before, const EventSubject& primitive, const std::vector<PlanEvent>& events, Now now);
 

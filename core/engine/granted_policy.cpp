@@ -2,8 +2,8 @@
 
 #include "claims/holder_lines.hpp"
 #include "claims/holder_reach.hpp"
+#include "claims/turns.hpp"
 #include "engine/binding.hpp"
-#include "engine/namespace_keeper.hpp"
 #include "model/claim_writes.hpp"
 #include "model/readiness.hpp"
 
@@ -14,12 +14,8 @@
 namespace konductor::runtime {
 namespace {
 
+constexpr auto blocked_time = std::chrono::milliseconds{100};     // if the view lags longer, the claims are listed
 constexpr auto explained_after = std::chrono::milliseconds{250};  // a waiting claim shows the reason after this time
-
-bool lacks_binding(const KnownClaim* known, const Primitive& primitive, const Ledger& ledger) {
-  return known != nullptr && known->claim.primitive == primitive.name && known->claim.phase == Phase::pending &&
-         needs_binding(known->claim, primitive.uid, primitive.created, ledger);
-}
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
 bool is_explained_by(const Claim& claim, const Primitive& primitive) {
@@ -28,189 +24,231 @@ bool is_explained_by(const Claim& claim, const Primitive& primitive) {
 
 }  // namespace
 
-bool GrantedPolicy::is_for(const Claim& claim, const Primitive& primitive) const {
-  return belongs_to(claim, primitive.uid, primitive.created) && context_.lets_in(claim, &primitive);
+GrantedPolicy::GrantedPolicy(const Uses& uses)
+    : use_(uses),
+      binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
+      namespaces_({uses.claims, uses.outbox, uses.back_off}) {}
+
+void GrantedPolicy::begin_review(const Entry& entry) {
+  binder_.forget(entry.name);
 }
 
 bool GrantedPolicy::prepare(Entry& entry, KnownClaim& known, Now /*now*/) {
-  if (entry.primitive && may_need_binding(known.claim, *entry.primitive)) entry.bindings.claims.insert(known.claim.key);
+  binder_.add(entry, known.claim);
   return true;
 }
 
-void GrantedPolicy::publish_grants(Entry& entry, const Ledger& ledger, Now now) {
+void GrantedPolicy::serve(Entry& entry, Now now) {
+  if (!entry.primitive) return answer_orphans(entry, now);
+  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  Ledger ledger = ledger_of(entry);
+  if (use_.withholding.is_active(now.mono)) entry.wake_by(use_.withholding.end());
+  // Holders learn of their grants before the next decision takes time.
+  if (publish_grants(entry, ledger, now)) return entry.ask_for_turn();
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  const bool is_covered = covers_ledger(entry, ledger);
+  const auto& own = use_.status.own_ledger(entry);
+  if (!namespaces_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
+  const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
+  switch (step) {
+    case Step::rest:
+    case Step::wait_for_room:
+    case Step::say_stopped:
+    case Step::say_unreadable: return use_.decider.hold_back(entry, &ledger, step, now);
+    case Step::say_dropped:
+      entry.wake_by(use_.status.store_again(entry));
+      return use_.status.refuse(entry, &ledger, {ledger_dropped, ledger_not_stored()}, now);
+    case Step::store_ledger: return use_.status.store_ledger(entry, ledger, now);
+    case Step::renew_view: return renew_view(entry, now);
+    case Step::bind_claims:
+    case Step::wait_for_answers:
+    case Step::decide: blocked_since_.forget(entry.name); break;
+  }
+  if (step == Step::wait_for_answers) return;
+  if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
+  decide(entry, ledger, now);
+}
+
+void GrantedPolicy::decide(Entry& entry, const Ledger& ledger, Now now) {
+  const auto decision = ask_plugin(entry, ledger, now);
+  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow(entry, *decision, now)) return;
   const auto& primitive = *entry.primitive;
-  if (!primitive.ledger_error.empty() || context_.withholding.is_active(now.mono)) return;
-  entry.view.lags = false;
+  auto next = with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
+  if (primitive.takes_turns && use_.kind.offers_fairness()) note_turns(next, ledger.last_token);
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry));
+  show_holders(entry, next, shown);
+  use_.status.record(entry, &next, *decision, std::move(shown), now);
+  answer(entry, *decision, now);
+}
+
+Result<Decision> GrantedPolicy::ask_plugin(const Entry& entry, const Ledger& ledger, Now now) const {
+  const auto& primitive = *entry.primitive;
+  const auto is_for = [&](const Claim& claim) {
+    return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
+  };
+  Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
+  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(use_.claims, entry.name, ledger)))
+    scope.kept.emplace(ns + "/deleted", units);
+  return use_.decider.decide_at(plan_time(primitive, now.server), entry, scope, now);
+}
+
+Result<Decision> GrantedPolicy::preview(const Entry& entry, Now now) const {
+  return ask_plugin(entry, ledger_of(entry), now);
+}
+
+void GrantedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, Now now) {
+  const auto& question = std::get<SentNamespaceQuestion>(about);
+  namespaces_.on_answer(use_.primitives.entry(question.primitive), question, answer, now);
+}
+
+void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
+  binder_.forget(primitive);
+  namespaces_.forget(primitive);
+  blocked_since_.forget(primitive);
+}
+
+/// Returns the primitive's ledger without the entries that are over, or its first one.
+Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
+  const auto& primitive = *entry.primitive;
+  return resolved(primitive.ledger.value_or(Ledger{0, primitive.resource_version, {}}), use_.reader.ledger_view(entry));
+}
+
+/// The view rule. `ledger` counts if the API server has none yet.
+bool GrantedPolicy::covers_ledger(const Entry& entry, const Ledger& ledger) const {
+  const auto rv = use_.reader.ledger_view(entry).rv;
+  const auto& stored = entry.primitive->ledger;
+  return stored ? covers(rv, *stored, use_.status.own_ledger(entry)) : covers(rv, ledger, std::nullopt);
+}
+
+void GrantedPolicy::renew_view(Entry& entry, Now now) {
+  entry.wait_for_newer_view();
+  auto& since = blocked_since_[entry];
+  if (!since) since = now.mono;
+  if (const auto at = *since + blocked_time; now.mono < at) return entry.wake_by(at);
+  since = now.mono;
+  use_.reader.list_claims(entry, now.server);
+}
+
+/// Returns false if a decision has to wait until claims are bound.
+bool GrantedPolicy::bind_claims(Entry& entry, const Ledger& ledger, Now now) {
+  if (binder_.bind_claims(entry, ledger, now)) return true;
+  if (const auto why = binder_.why_not_bound(entry, ledger)) use_.status.refuse(entry, &ledger, *why, now);
+  return false;
+}
+
+/// Publishes recorded grants on their claims. Returns true if it has sent a request.
+bool GrantedPolicy::publish_grants(Entry& entry, const Ledger& ledger, Now now) {
+  const auto& primitive = *entry.primitive;
+  if (!primitive.ledger_error.empty() || use_.withholding.is_active(now.mono)) return false;
+  bool has_sent = false;
   for (const auto& grant : ledger.pending) {
-    auto* known = context_.claims.known(grant.claim, grant.uid);
-    if (known == nullptr) entry.view.lags = true;
+    auto* known = use_.claims.known(grant.claim, grant.uid);
+    if (known == nullptr) entry.wait_for_newer_view();
     if (known == nullptr || known->claim.phase != Phase::pending) continue;
     if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
     const auto write = [&]() -> Outbox::ClaimWrite {
-      const auto term = context_.term_of(known->claim, entry.primitive);
-      return {publish_grant(context_.kind, known->claim, grant, term, primitive.uid, now.server)};
+      const auto term = use_.terms.term_of(known->claim, entry.primitive);
+      return {publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
     };
-    entry.postpone(*known, context_.outbox.try_write(*known, Urgency::grant, write, now.mono));
+    const auto attempt = use_.outbox.try_write(*known, Urgency::grant, write, now.mono);
+    entry.postpone(*known, attempt);
+    has_sent = has_sent || attempt.sent();
   }
+  return has_sent;
 }
 
 /// Says on waiting claims that their primitive does not exist. They go on waiting. Claims that do not wait are denied.
 /// The view of the primitives may lag, or the operator may not be allowed to read them. So only a GET that was sent
 /// after the operator saw the claim proves that the primitive does not exist.
 void GrantedPolicy::answer_orphans(Entry& entry, Now now) {
-  if (now.mono < entry.decisions.rest_until) return entry.wake_by(entry.decisions.rest_until);
-  entry.decisions.rest(context_.claims.of(entry.name).size(), now.mono);
-  const auto& names = context_.kind.names;
+  if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
+  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+  const auto& names = use_.kind.names;
   const Ending waits{Phase::pending, names.kind + not_found_suffix,
                      "there is no " + names.singular + " " + kube::to_string(entry.name)};
-  for (auto* known : context_.claims.of(entry.name)) {
+  for (auto* known : use_.claims.of(entry.name)) {
     const Claim& claim = known->claim;
     const bool is_explained = claim.wait && claim.acknowledged && claim.reason == waits.reason;
     if (claim.phase != Phase::pending || claim.deleting || is_explained || claim.crosses_namespaces()) continue;
     const auto first_seen = known->notes.first_seen;
     if (now.mono < first_seen + explained_after) {
       entry.wake_by(first_seen + explained_after);
-    } else if (!entry.requests.absent_at || *entry.requests.absent_at < first_seen) {
-      const auto not_before = entry.requests.retry.not_before;
-      if (now.mono < not_before) return entry.wake_by(not_before);
-      if (!entry.requests.asking) context_.ask_for_primitive(entry, {}, Urgency::tidy, now);
+    } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
       return;
     } else if (claim.wait) {
       explain_wait(entry, *known, waits, {}, now);
     } else {
       const Ending denial{Phase::denied, waits.reason, waits.message};
-      entry.postpone(*known, context_.try_end(entry, *known, denial, Urgency::tidy, now));
+      entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
     }
   }
 }
 
-void GrantedPolicy::add_obstacles(const Entry& entry, const Ledger& ledger, Now now, Obstacles& obstacles) const {
+Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const Ledger& ledger, bool is_covered, Now now) const {
   const auto& primitive = *entry.primitive;
+  auto obstacles = use_.decider.obstacles_of(entry, now);
   obstacles.no_ledger = !primitive.ledger;
   // If the API server dropped the ledger of a former leader, this one first tries to store one without grants.
-  if (obstacles.no_ledger && stored_refusal(primitive, ledger_dropped)) obstacles.ledger_dropped = true;
-  obstacles.old_view = !context_.covers_ledger(entry, ledger);
+  obstacles.ledger_dropped =
+      use_.status.is_ledger_dropped(entry) || (obstacles.no_ledger && stored_refusal(primitive, ledger_dropped));
+  obstacles.may_try_store = now.mono >= use_.status.store_again(entry);
+  obstacles.old_view = !is_covered;
+  obstacles.bindings_missing = binder_.has_claims(entry);
   obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
+  return obstacles;
 }
 
 /// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
 /// ledger is more than half full, answers to published grants will soon make room for a larger batch.
 bool GrantedPolicy::is_batch_in_flight(const Ledger& ledger, Now now) const {
-  const auto room = room_in(ledger, context_.settings.batch);
-  if (room == 0) return !context_.withholding.is_active(now.mono);
-  if (room >= context_.settings.batch / 2) return false;
+  const auto room = room_in(ledger, use_.settings.batch);
+  if (room == 0) return !use_.withholding.is_active(now.mono);
+  if (room >= use_.settings.batch / 2) return false;
   return std::ranges::any_of(ledger.pending, [this](const PendingGrant& grant) {
-    const auto* known = context_.claims.known(grant.claim, grant.uid);
+    const auto* known = use_.claims.known(grant.claim, grant.uid);
     return known != nullptr && known->notes.busy;
   });
 }
 
-bool GrantedPolicy::bind_claims(Entry& entry, const Ledger& ledger, Now now) {
-  auto& bindings = entry.bindings;
-  bool all_refused = true;
-  std::erase_if(bindings.claims, [&](const std::string& key) {
-    auto* known = context_.claims.known(key);
-    if (!lacks_binding(known, *entry.primitive, ledger)) return true;
-    // AccessKeeper binds this claim to no primitive. The first grant has to wait for that if the claim may be older.
-    // New claims must not delay it: a namespace that is not served could create them all the time.
-    if (!context_.lets_in(known->claim, &*entry.primitive))
-      return ledger.last_token != 0 || known->claim.bound_uid == no_primitive ||
-             is_certainly_newer(known->notes.newer_than, ledger);
-    bind(entry, *known, now);
-    all_refused = all_refused && known->notes.last_write.refused;
-    return false;
-  });
-  if (bindings.claims.empty()) {
-    bindings.since.reset();
-    return true;
-  }
-  if (!bindings.since && ledger.last_token != 0) bindings.since = now.mono;
-  const auto until = wait_for_bindings(ledger, all_refused, bindings.since.value_or(now.mono));
-  if (now.mono >= until) return true;
-  if (until != MonoTime::max()) entry.wake_by(until);
-  return false;
-}
-
-void GrantedPolicy::bind(Entry& entry, KnownClaim& known, Now now) {
-  const auto& uid = entry.primitive->uid;
-  if (may_bind(known.claim, entry.bindings.confirmed)) {
-    const auto write = [&]() -> Outbox::ClaimWrite {
-      const Ending waits = waiting_of(nullptr);
-      return {acknowledge(context_.kind, known.claim, waits.reason, waits.message, uid, now.server)};
-    };
-    entry.postpone(known, context_.outbox.try_write(known, Urgency::grant, write, now.mono));
-  } else if (!entry.requests.asking) {
-    context_.ask_for_primitive(entry, uid, Urgency::grant, now);
-  }
-}
-
-/// Before the first grant, one claim that cannot be bound to the primitive's UID blocks the whole primitive. So people
-/// must see the reason. They see it at once if the API server refuses this write, or all such writes in the namespace.
-/// They also see it if the write fails again and again, for example with a 500 because a webhook does not answer.
-std::optional<Refusal> GrantedPolicy::why_not_bound(const Entry& entry, const Ledger& ledger) const {
-  if (ledger.last_token != 0) return std::nullopt;
-  for (const auto& key : entry.bindings.claims) {
-    const auto* known = context_.claims.known(key);
-    if (known == nullptr) continue;
-    const auto why = context_.why_unwritten(*known);
-    if (why.empty()) continue;
-    return Refusal{"ClaimNotMarked", fmt::format("nothing is granted until {}, which is as old as this {}, is bound to "
-                                                 "its UID. The API server refuses that write: {}",
-                                                 key, context_.kind.names.singular, why)};
-  }
-  return std::nullopt;
-}
-
-WallTime GrantedPolicy::decision_time(const Entry& entry, Now now) const {
-  return plan_time(*entry.primitive, now.server);
-}
-
-std::optional<PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry, Now /*now*/) const {
-  if (const auto& until = context_.withholding.announced())
+/// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
+std::optional<PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry) const {
+  if (const auto& until = use_.withholding.announced())
     return PlanCondition{"Ready", ConditionStatus::false_, grants_withheld, withheld_message(*until)};
-  for (const auto& [ns, check] : entry.elsewhere.by_namespace) {
-    if (check.trouble.empty()) continue;
-    return PlanCondition{"Ready", ConditionStatus::false_, namespace_unknown,
-                         fmt::format("the units that namespace {} released stay in use, because the operator cannot "
-                                     "check whether its Pods still run: {}",
-                                     ns, check.trouble)};
-  }
-  return std::nullopt;
+  return namespaces_.why_unknown(entry);
 }
 
 void GrantedPolicy::show_holders(const Entry& entry, const Ledger& ledger, ShownStatus& shown) const {
-  const auto& claims = context_.claims.index(entry.name);
+  const auto& claims = use_.claims.index(entry.name);
   shown.with_holders = true;
   // These come first. No claim shows them, so beside many holders nobody would see what takes the places.
-  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(context_.claims, entry.name, ledger)))
+  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(use_.claims, entry.name, ledger)))
     shown.holders.push_back({ns + "/deleted", "Pods whose claims were deleted", units, {}});
-  const auto first = first_holders(claims.holders(), ledger, context_.ledger_view(entry));
+  const auto first = first_holders(claims.holders(), ledger, use_.reader.ledger_view(entry));
   shown.holders.insert(shown.holders.end(), first.begin(), first.end());
   if (shown.holders.size() > most_holder_lines) shown.holders.resize(most_holder_lines);
   // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
   // looked at.
   if (says_true(*entry.primitive, holder_unreachable))
-    return runtime::show_holders(context_.kind, *entry.primitive, claims.all(), shown);
+    return runtime::show_holders(use_.kind, *entry.primitive, claims.all(), shown);
   const auto& open = claims.open_claims();
-  runtime::show_holders(context_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
+  runtime::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
 }
 
-void GrantedPolicy::answer(Entry& entry, const Decision& decision, bool /*state_changes*/, Now now) {
-  const auto& withheld_until = context_.withholding.announced();
+/// Writes on the claims what was decided, except grants.
+void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
+  const auto& withheld_until = use_.withholding.announced();
   for (const auto& [known, verdict] : decision.unserved) {
     const Claim& claim = known->claim;
     if (is_refusal(verdict) || (!claim.wait && decision.complete)) {
-      context_.claims.open(*known);
-      const auto attempt = context_.try_end(entry, *known, denial_of(verdict), Urgency::end, now);
-      entry.postpone(*known, attempt);
-      if (attempt.sent()) ++context_.journal.counters.denials;
+      use_.claims.open(*known);
+      entry.postpone(*known, use_.writer.deny(entry, *known, denial_of(verdict), Urgency::end, now));
     } else if (withheld_until && verdict == nullptr) {
       explain_wait(entry, *known, {Phase::pending, grants_withheld, withheld_message(*withheld_until)},
                    entry.primitive->uid, now);
     } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
       continue;  // the next decision may grant it
     } else if (claim.acknowledged && claim.reason == reason_of(verdict)) {
-      if (claim.wait && (verdict != nullptr || decision.complete)) context_.claims.close(*known);
+      if (claim.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
     } else {
       explain_wait(entry, *known, waiting_of(verdict), entry.primitive->uid, now);
     }
@@ -232,9 +270,9 @@ void GrantedPolicy::explain_wait(Entry& entry, KnownClaim& known, const Ending& 
   const auto at = known.notes.first_seen + explained_after;
   if (now.mono < at) return entry.wake_by(at);
   const auto write = [&]() -> Outbox::ClaimWrite {
-    return {acknowledge(context_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
+    return {acknowledge(use_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
   };
-  entry.postpone(known, context_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+  entry.postpone(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
 }
 
 void GrantedPolicy::ask_back(Entry& entry, KnownClaim& known, const Verdict& verdict, Now now) {
@@ -242,13 +280,13 @@ void GrantedPolicy::ask_back(Entry& entry, KnownClaim& known, const Verdict& ver
   const auto write = [&]() -> Outbox::ClaimWrite {
     const Revocation revocation{verdict.reason.empty() ? "Revoking" : verdict.reason, verdict.message,
                                 Duration{verdict.grace}};
-    return {revoke(context_.kind, claim, revocation, now.server),
+    return {revoke(use_.kind, claim, revocation, now.server),
             false,
-            {{subject_of(context_.kind, claim), {true, revocation.reason, revocation.message}}}};
+            {{subject_of(use_.kind, claim), {true, revocation.reason, revocation.message}}}};
   };
-  const auto attempt = context_.outbox.try_write(known, Urgency::end, write, now.mono);
+  const auto attempt = use_.outbox.try_write(known, Urgency::end, write, now.mono);
   entry.postpone(known, attempt);
-  if (attempt.sent()) context_.journal.log(Journal::Level::info, claim.key + " is asked to leave: " + verdict.message);
+  if (attempt.sent()) use_.journal.log(Journal::Level::info, claim.key + " is asked to leave: " + verdict.message);
 }
 
 }  // namespace konductor::runtime

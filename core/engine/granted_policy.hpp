@@ -1,35 +1,65 @@
 #pragma once
 
+#include "engine/binder.hpp"
+#include "engine/decider.hpp"
+#include "engine/namespace_keeper.hpp"
 #include "engine/serving_policy.hpp"
+#include "engine/withholding.hpp"
 
-#include <cstddef>
+#include <optional>
+#include <string>
 
 namespace konductor::runtime {
 
 /// Serves kinds that grant claims one by one. A ledger records the grants (docs/grant-protocol.md).
 class GrantedPolicy final : public ServingPolicy {
  public:
-  explicit GrantedPolicy(KindContext& context) : context_(context) {}
+  /// All of these must outlive this object.
+  struct Uses {
+    const KindDeclaration& kind;
+    const KindSettings& settings;
+    ClaimView& claims;
+    PrimitiveView& primitives;
+    const ClaimTerms& terms;
+    const Withholding& withholding;
+    FreshReader& reader;
+    Decider& decider;
+    StatusWriter& status;
+    ClaimWriter& writer;
+    Outbox& outbox;
+    Journal& journal;
+    BackOff back_off;
+  };
+  explicit GrantedPolicy(const Uses& uses);
 
-  [[nodiscard]] bool is_for(const Claim& claim, const Primitive& primitive) const override;
+  void begin_review(const Entry& entry) override;
   bool prepare(Entry& entry, KnownClaim& known, Now now) override;
-  void publish_grants(Entry& entry, const Ledger& ledger, Now now) override;
-  void answer_orphans(Entry& entry, Now now) override;
-  void add_obstacles(const Entry& entry, const Ledger& ledger, Now now, Obstacles& obstacles) const override;
-  bool bind_claims(Entry& entry, const Ledger& ledger, Now now) override;
-  [[nodiscard]] std::optional<Refusal> why_not_bound(const Entry& entry, const Ledger& ledger) const override;
-  [[nodiscard]] WallTime decision_time(const Entry& entry, Now now) const override;
-  [[nodiscard]] std::optional<PlanCondition> why_not_ready(const Entry& entry, Now now) const override;
-  void show_holders(const Entry& entry, const Ledger& ledger, ShownStatus& shown) const override;
-  void answer(Entry& entry, const Decision& decision, bool state_changes, Now now) override;
+  void serve(Entry& entry, Now now) override;
+  [[nodiscard]] Result<Decision> preview(const Entry& entry, Now now) const override;
+  void on_answer(const InFlight& about, const Result<kube::Response>& answer, Now now) override;
+  void forget(const kube::NamespacedName& primitive) override;
 
  private:
+  void decide(Entry& entry, const Ledger& ledger, Now now);
+  [[nodiscard]] Result<Decision> ask_plugin(const Entry& entry, const Ledger& ledger, Now now) const;
+  [[nodiscard]] Ledger ledger_of(const Entry& entry) const;
+  [[nodiscard]] bool covers_ledger(const Entry& entry, const Ledger& ledger) const;
+  [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const Ledger& ledger, bool is_covered, Now now) const;
   [[nodiscard]] bool is_batch_in_flight(const Ledger& ledger, Now now) const;
-  void bind(Entry& entry, KnownClaim& known, Now now);
+  void renew_view(Entry& entry, Now now);
+  bool bind_claims(Entry& entry, const Ledger& ledger, Now now);
+  bool publish_grants(Entry& entry, const Ledger& ledger, Now now);
+  [[nodiscard]] std::optional<PlanCondition> why_not_ready(const Entry& entry) const;
+  void show_holders(const Entry& entry, const Ledger& ledger, ShownStatus& shown) const;
+  void answer(Entry& entry, const Decision& decision, Now now);
+  void answer_orphans(Entry& entry, Now now);
   void explain_wait(Entry& entry, KnownClaim& known, const Ending& waits, const std::string& primitive_uid, Now now);
   void ask_back(Entry& entry, KnownClaim& known, const Verdict& verdict, Now now);
 
-  KindContext& context_;
+  Uses use_;
+  Binder binder_;
+  NamespaceKeeper namespaces_;
+  PerPrimitive<std::optional<MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
 };
 
 }  // namespace konductor::runtime

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "client/paged_list.hpp"
+#include "kube/request.hpp"
 #include "kube/resource.hpp"
 #include "model/event_write.hpp"
 #include "model/ledger.hpp"
@@ -9,63 +10,99 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace konductor::runtime {
 
-/// The purpose of a request that waits for its answer.
-enum class Sent {
-  record,              // write of a primitive's status
-  reread,              // GET of a primitive, because its present state is not certain
-  access_check,        // GET of a primitive, because claims of other namespaces will be denied
-  fresh_list,          // consistent list of one primitive's claims
-  claim_write,         // write of a claim's status
-  removal,             // DELETE of a claim
-  pod_question,        // GET of a Pod, to see whether it is alive
-  namespace_question,  // whether a namespace is being deleted, or has running Pods
-  owner_question,      // GET of a Pod's metadata, to find the participant of its claim
-  job_question,        // GET of a Pod's Job, to find the participant of its claim
-  holder_pod,          // GET of the Pod of a holder with lifetime Pod, to see whether it may be lost
-  holder_node,         // GET of the node of a holder with lifetime Pod, to see whether it is reachable
-  event                // write of an Event, which may fail
+/// A request that the caller has to send. The caller passes the answer to on_answer() with the same id.
+struct Outgoing {
+  std::uint64_t id = 0;
+  kube::Request request;
 };
 
-/// A write of a primitive's status that was sent.
+/// A write of a primitive's status.
 struct SentRecord {
+  kube::NamespacedName primitive;
+  std::string primitive_uid;
+  std::string resource_version;  // version of the primitive that the write was based on
   std::optional<Ledger> ledger;
   bool covered = false;           // the decision's view was new enough for the rules of the ledger
   std::uint64_t observed_at = 0;  // ObservedView::moment() when it was decided
   std::size_t grants = 0;
-  bool with_fields = false;       // the write has status fields of the plugin
-  std::vector<PlanEvent> events;  // events of the plan, to publish once the write has succeeded
+  bool with_fields = false;            // the write has status fields of the plugin
+  std::vector<PlanEvent> events;       // events of the plan, to publish once the write has succeeded
+  std::vector<Announcement> announce;  // other Events to publish then
 };
 
-/// A requested page of a consistent list of claims.
+/// A GET of a primitive, because its present state is not certain.
+struct SentReread {
+  kube::NamespacedName primitive;
+  std::string primitive_uid;    // the UID that the operator knew; empty: none
+  std::uint64_t claims_rv = 0;  // version of the newest claim that was known when it was sent
+};
+
+/// A GET of a primitive, because claims of other namespaces will be denied.
+struct SentAccessCheck {
+  kube::NamespacedName primitive;
+};
+
+/// A page of a consistent list of one primitive's claims.
 struct SentPage {
   static constexpr int claims = 1000;  // most claims on a page; with more the answer could exceed the size limit
 
+  kube::NamespacedName primitive;
   WallTime time{};  // the list has all claims that came before this time
   PagedList list{claims, claims};
   bool everywhere = false;  // the list has the claims of all namespaces
 };
 
-/// A request without an answer yet, with everything that is needed to handle the answer. Members that `what` does not
-/// need are empty.
-struct InFlight {
-  Sent what = Sent::event;
-  bool ends = false;  // the request counts towards the limit of Urgency::end
+/// A write of a claim's status, or a DELETE of the claim.
+struct SentClaimWrite {
   kube::NamespacedName primitive;
-  std::string primitive_uid;
   std::string claim_key;
   std::string claim_uid;
-  std::string resource_version;        // version of the object that the write was based on
-  std::string pod_uid;                 // UID of the Pod that the question is about
-  std::string asked;                   // name of the object that the question is about
-  std::uint64_t question = 0;          // NamespaceCheck::question when a question about a namespace was sent
-  std::uint64_t claims_rv = 0;         // for `reread`: version of the newest claim that was known when it was sent
+  std::string resource_version;  // version of the claim that the write was based on
+  bool removes = false;
+  bool ends = false;                   // the request counts towards the limit of Urgency::end
   std::vector<Announcement> announce;  // Events to publish once the write has succeeded
-  SentRecord record;
-  SentPage page;
 };
+
+/// A GET of a Pod, to see whether it is alive.
+struct SentPodQuestion {
+  std::string pod;  // "namespace/name"
+  std::string pod_uid;
+};
+
+/// A question whether a namespace is being deleted, or has running Pods.
+struct SentNamespaceQuestion {
+  kube::NamespacedName primitive;
+  std::string ns;
+  std::uint64_t number = 0;  // counts the questions
+};
+
+/// A GET of a Pod's metadata or of its Job, to find the participant of its claim.
+struct SentParticipantQuestion {
+  kube::NamespacedName primitive;
+  std::string claim_key;
+  std::string claim_uid;
+  kube::NamespacedName object;
+  bool is_job = false;
+};
+
+/// A GET of the Pod or the node of a holder with lifetime Pod, to see whether it may be lost.
+struct SentHolderQuestion {
+  std::string claim_key;
+  std::string claim_uid;
+  std::string name;
+  bool is_node = false;
+};
+
+/// A write of an Event, which may fail.
+struct SentEvent {};
+
+/// A request without an answer yet, with everything that is needed to handle the answer.
+using InFlight = std::variant<SentEvent, SentRecord, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
+                              SentPodQuestion, SentNamespaceQuestion, SentParticipantQuestion, SentHolderQuestion>;
 
 }  // namespace konductor::runtime

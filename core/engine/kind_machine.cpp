@@ -1,5 +1,7 @@
 #include "engine/kind_machine.hpp"
 
+#include "engine/counted_policy.hpp"
+#include "engine/granted_policy.hpp"
 #include "engine/kind_machine_impl.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/resource_version.hpp"
@@ -14,7 +16,6 @@
 namespace konductor::runtime {
 namespace {
 
-constexpr std::size_t few_deadlines = 1000;
 constexpr auto catching_up_time = std::chrono::seconds{1};
 
 std::uint64_t rv_of(const ViewEvent& event) {
@@ -32,30 +33,35 @@ std::uint64_t count_unattended(const ClaimIndex& claims) {
 }  // namespace
 
 KindMachine::Impl::Impl(KindDeclaration kind, KindSettings settings)
-    : context_(std::move(kind), std::move(settings)),
-      primitives_(context_, breaches_),
-      policy_(make_serving_policy(context_)),
-      access_(context_),
-      namespaces_(context_),
-      keeper_(context_, *policy_, access_),
-      status_(context_, *policy_) {}
+    : kind_(std::move(kind)), settings_(std::move(settings)) {}
+
+std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
+  if (kind_.mode == Mode::granted) {
+    return std::make_unique<GrantedPolicy>(GrantedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
+                                                               withholding_, reader_, decider_, status_, writer_,
+                                                               outbox_, journal_, back_off_});
+  }
+  return std::make_unique<CountedPolicy>(CountedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
+                                                             statistics_, led_since_, reader_, decider_, status_,
+                                                             writer_, outbox_, journal_, back_off_});
+}
 
 // Events of the watches
 
 void KindMachine::Impl::on_primitive(const ViewEvent& event, Now now) {
-  context_.withholding.start(now.mono);
+  withholding_.start(now.mono);
   primitives_.on_event(event);
 }
 
 void KindMachine::Impl::on_claim(const ViewEvent& event, Now now) {
-  auto& claims = context_.claims;
+  auto& claims = claims_;
   switch (event.kind) {
     case ViewEvent::Kind::begin: claim_list_.emplace(); break;
     case ViewEvent::Kind::apply:
     case ViewEvent::Kind::remove: {
-      auto claim = parse_claim(*event.object, context_.kind);
+      auto claim = parse_claim(*event.object, kind_);
       if (!claim) {
-        context_.journal.log(Journal::Level::warning, "left out: " + claim.error().detail);
+        journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
         if (!claim_list_) claims.progress(rv_of(event));
       } else if (event.kind == ViewEvent::Kind::remove) {
         note(claims.remove(*claim), now);
@@ -77,15 +83,14 @@ void KindMachine::Impl::on_claim(const ViewEvent& event, Now now) {
   }
   // Each event makes the view of the claims newer. So primitives that wait for a newer view have a turn, even if their
   // own claims did not change.
-  for (auto& [name, known] : primitives_.entries())
-    if (known.view.blocked_since || known.view.lags) known.dirty = true;
+  for (auto& [name, known] : primitives_.entries()) known.on_newer_view();
 }
 
 /// Gives a turn to the primitives and claims that this change of the claims concerns.
 void KindMachine::Impl::note(const ClaimView::Change& change, Now now) {
   for (const auto& uid : change.gone) {
-    context_.pods.forget_claim(uid);
-    context_.statistics.forget_claim(uid, now.server);
+    pods_.forget_claim(uid);
+    statistics_.forget_claim(uid, now.server);
   }
   if (change.applied != nullptr) {
     const Claim* claim = &change.applied->claim;
@@ -98,17 +103,17 @@ void KindMachine::Impl::note(const ClaimView::Change& change, Now now) {
       notes.seen.stamp = now.mono;
     }
     notes.seen.revoking = claim->phase == Phase::revoking;
-    context_.pods.refer(claim->pod_uid, claim->uid);
-    context_.statistics.put(*claim, context_.pods.state(claim->pod_uid), now.server);
+    pods_.refer(claim->pod_uid, claim->uid);
+    statistics_.put(*claim, pods_.state(claim->pod_uid), now.server);
     auto& of = primitives_.entry(claim->primitive);
-    of.decisions.last_claim = now.mono;
+    of.last_claim = now.mono;
     of.due.add(*change.applied, now.mono);
   }
   for (const auto& name : change.primitives) primitives_.entry(name).on_news();
 }
 
 void KindMachine::Impl::on_pod(const ViewEvent& event, Now now) {
-  auto& pods = context_.pods;
+  auto& pods = pods_;
   const auto uid = event.object ? kube::text_at(*event.object, "metadata.uid") : std::string{};
   switch (event.kind) {
     case ViewEvent::Kind::begin: pods.begin(); break;
@@ -129,54 +134,46 @@ void KindMachine::Impl::on_pod(const ViewEvent& event, Now now) {
 }
 
 void KindMachine::Impl::review_claims_of_pod(const std::string& uid, Now now) {
-  for (auto* known : context_.claims.of_pod(uid)) {
-    auto& of = primitives_.entry(known->claim.primitive);
-    of.dirty = true;
-    of.due.add(*known, now.mono);
+  for (auto* known : claims_.of_pod(uid)) {
+    primitives_.entry(known->claim.primitive).look_at(*known, now.mono);
   }
 }
 
 /// Looks again at the claims and primitives of the namespaces that have other labels now, if they ask or see objects of
 /// other namespaces.
 void KindMachine::Impl::on_namespace(const ViewEvent& event, Now now) {
-  const auto refusal = context_.namespaces.refusal();
-  const auto changed = context_.namespaces.on_event(event);
-  if (refusal != context_.namespaces.refusal()) primitives_.wake_all();
+  const auto refusal = namespaces_.refusal();
+  const auto changed = namespaces_.on_event(event);
+  if (refusal != namespaces_.refusal()) primitives_.wake_all();
   for (const auto& ns : changed) {
-    look_again(context_.observed.on_namespace(ns));
-    for (auto* known : context_.claims.crossing_from(ns)) {
-      if (known->claim.phase == Phase::pending) context_.claims.open(*known);
-      auto& of = primitives_.entry(known->claim.primitive);
-      of.dirty = true;
-      of.due.add(*known, now.mono);
+    primitives_.look_again(observed_.on_namespace(ns));
+    for (auto* known : claims_.crossing_from(ns)) {
+      if (known->claim.phase == Phase::pending) claims_.open(*known);
+      primitives_.entry(known->claim.primitive).look_at(*known, now.mono);
     }
   }
 }
 
 bool KindMachine::Impl::on_observed(const WatchTarget& target, const ViewEvent& event) {
-  const auto affected = context_.observed.on_event(target, event);
-  look_again(affected);
+  const auto affected = observed_.on_event(target, event);
+  primitives_.look_again(affected);
   return !affected.empty() || event.kind != ViewEvent::Kind::apply;  // other events can start and end watches
 }
 
 void KindMachine::Impl::on_types(const Result<ObservedView::Types>& types) {
-  look_again(context_.observed.on_types(types));
-}
-
-void KindMachine::Impl::look_again(const ObservedView::Primitives& primitives) {
-  for (const auto& name : primitives) primitives_.entry(name).on_news();
+  primitives_.look_again(observed_.on_types(types));
 }
 
 void KindMachine::Impl::lead(bool leading, Now now) {
   const bool begins = leading && !leading_;
-  if (begins) context_.led_since = now.mono;
+  if (begins) led_since_ = now.mono;
   leading_ = leading;
-  context_.statistics.lead(leading);
+  statistics_.lead(leading);
   for (auto& [name, known] : primitives_.entries()) {
     known.review();
     if (!begins) continue;
-    known.status.refused.reset();  // the API server may accept the status since another leader wrote it
-    for (auto* claim : context_.claims.of(name)) claim->notes.reach.forget_result();
+    status_.forget_refusal(known);
+    for (auto* claim : claims_.of(name)) claim->notes.reach.forget_result();
   }
 }
 
@@ -184,7 +181,7 @@ void KindMachine::Impl::lead(bool leading, Now now) {
 
 bool KindMachine::Impl::synced() const {
   if (!primitives_.is_synced()) return false;
-  return context_.kind.mode == Mode::observed || (context_.claims.is_synced() && context_.pods.is_synced());
+  return kind_.mode == Mode::observed || (claims_.is_synced() && pods_.is_synced());
 }
 
 /// Returns false before the first lists, and in the middle of a list of primitives. Nothing may be decided or sent
@@ -194,17 +191,17 @@ bool KindMachine::Impl::can_decide() const {
 }
 
 std::vector<Outgoing> KindMachine::Impl::work(Now now) {
-  if (context_.kind.mode == Mode::granted && context_.withholding.announce(now)) {
-    const auto time = std::chrono::duration_cast<std::chrono::seconds>(context_.settings.withhold_grants);
-    context_.journal.log(Journal::Level::warning,
-                         context_.withholding.announced()
-                             ? fmt::format("nothing is granted for {} s after this start", time.count())
-                             : "grants are no longer withheld");
+  if (kind_.mode == Mode::granted && withholding_.announce(now)) {
+    const auto time = std::chrono::duration_cast<std::chrono::seconds>(settings_.withhold_grants);
+    journal_.log(Journal::Level::warning,
+                 withholding_.announced() ? fmt::format("nothing is granted for {} s after this start", time.count())
+                                          : "grants are no longer withheld");
   }
-  auto& outbox = context_.outbox;
-  const auto caught_up = context_.led_since + catching_up_time;
+  auto& outbox = outbox_;
+  const auto caught_up = led_since_ + catching_up_time;
   outbox.begin_round(now.mono, leading_ && now.mono < caught_up ? std::optional(caught_up) : std::nullopt);
-  if (!leading_ && can_decide()) observe_as_standby(now);
+  if (!leading_ && can_decide())
+    decider_.observe_as_standby([&](const Entry& entry) { return policy_->preview(entry, now); }, now);
   if (leading_ && can_decide() && !outbox.paused_until()) {
     auto& entries = primitives_.entries();
     if (const auto turn = outbox.turn(); turn && !entries.contains(*turn)) outbox.end_turn(*turn);
@@ -212,28 +209,16 @@ std::vector<Outgoing> KindMachine::Impl::work(Now now) {
     for (auto at = first; at != entries.end(); ++at) serve(at->second, now);
     for (auto at = entries.begin(); at != first; ++at) serve(at->second, now);
   }
-  primitives_.drop_unused();
+  drop_unused();
   return outbox.take();
 }
 
 void KindMachine::Impl::serve(Entry& entry, Now now) {
-  auto& outbox = context_.outbox;
-  if (entry.wake && *entry.wake <= now.mono) entry.dirty = true;
-  // An answer makes room for one request. It must not cost a decision for each of the primitives that wait for room.
-  if (entry.deferred && outbox.has_room(*entry.deferred)) entry.dirty = true;
-  entry.due.skip_old(context_.claims, now.mono);
+  auto& outbox = outbox_;
   const auto sent_before = outbox.sent();
-  if (entry.dirty || entry.due.is_due(now.mono)) {
-    // Deadlines that no longer count stay until they have passed, which can take as long as a TTL. If there are too
-    // many of them, the queue is made again.
-    if (entry.due.size() > 2 * context_.claims.of(entry.name).size() + few_deadlines) entry.review();
-    entry.dirty = false;
-    entry.deferred.reset();
-    entry.wake.reset();
-    reconcile(entry, now);
-  }
+  if (entry.begin_turn(claims_, outbox, now.mono)) reconcile(entry, now);
   // A primitive that found no room at all is served first, until it has found some.
-  if (entry.deferred && *entry.deferred < Urgency::tidy && outbox.sent() == sent_before) {
+  if (entry.deferred() && *entry.deferred() < Urgency::tidy && outbox.sent() == sent_before) {
     outbox.give_turn(entry.name);
   } else {
     outbox.end_turn(entry.name);
@@ -242,66 +227,51 @@ void KindMachine::Impl::serve(Entry& entry, Now now) {
 
 void KindMachine::Impl::reconcile(Entry& entry, Now now) {
   keeper_.keep(entry, now);
-  if (!entry.primitive || entry.primitive->deleting) {
-    entry.decisions.holding = entry.decisions.waiting = 0;
-    context_.observed.forget(entry.name);
-    look_again(context_.observed.take_moved());
-    primitives_.forget_breach(entry.name);
-    if (!entry.primitive) policy_->answer_orphans(entry, now);
-    return;
+  if (entry.is_served()) {
+    claims_.set_default_priority(entry.name, default_priority(kind_, *entry.primitive));
+  } else {
+    decider_.retire(entry);
   }
-  const auto& primitive = *entry.primitive;
-  auto& requests = entry.requests;
-  const auto not_before = requests.retry.not_before;
-  context_.claims.set_default_priority(entry.name, default_priority(context_.kind, primitive));
-  if (requests.reread && !requests.recording && !requests.asking) {
-    if (now.mono < not_before) return entry.wake_by(not_before);
-    if (!context_.ask_for_primitive(entry, primitive.uid, Urgency::grant, now)) return;
+  policy_->serve(entry, now);
+}
+
+void KindMachine::Impl::drop_unused() {
+  const auto has_request = [this](const Entry& entry) { return status_.is_writing(entry) || reader_.is_asking(entry); };
+  for (const auto& name : primitives_.drop_unused(has_request)) {
+    reader_.forget(name);
+    status_.forget(name);
+    decider_.forget(name);
+    policy_->forget(name);
+    access_.forget(name);
   }
-  const Ledger first{0, primitive.resource_version, {}};
-  Ledger ledger = resolved(primitive.ledger.value_or(first), context_.ledger_view(entry));
-  if (context_.withholding.is_active(now.mono)) entry.wake_by(context_.withholding.end());
-  const auto sent_before = context_.outbox.sent();
-  policy_->publish_grants(entry, ledger, now);
-  if (context_.outbox.sent() != sent_before) {
-    entry.dirty = true;  // holders learn of their grants before the next decision takes time
-    return;
-  }
-  if (requests.recording || requests.reread || requests.asking) return;
-  if (now.mono < not_before) return entry.wake_by(not_before);
-  if (namespaces_.account(entry, ledger, now)) go_on(entry, ledger, now);
 }
 
 std::optional<MonoTime> KindMachine::Impl::wake_at() const {
-  std::optional<MonoTime> earliest;
-  const auto consider = [&](const std::optional<MonoTime>& at) {
-    if (at && (!earliest || *at < *earliest)) earliest = at;
-  };
-  if (context_.withholding.announced()) earliest = context_.withholding.end();
-  if (!leading_ || !can_decide()) return earliest;
-  if (const auto until = context_.outbox.paused_until()) return until;
-  for (const auto& [name, known] : primitives_.entries()) {
-    if (known.dirty) return MonoTime::min();
-    consider(known.wake);
-    consider(known.due.next());
+  auto earliest = withholding_.announced() ? withholding_.end() : MonoTime::max();
+  if (leading_ && can_decide()) {
+    if (const auto until = outbox_.paused_until()) return until;
+    for (const auto& [name, known] : primitives_.entries()) {
+      earliest = std::min(earliest, known.next_turn());
+      if (earliest == MonoTime::min()) break;
+    }
   }
-  return earliest;
+  return earliest == MonoTime::max() ? std::nullopt : std::optional(earliest);
 }
 
 KindMachine::Counters KindMachine::Impl::counters() const {
-  auto result = context_.journal.counters;
-  result.claims = context_.claims.size();
-  result.in_flight = context_.outbox.in_flight();
-  result.throttled = context_.outbox.pauses();
+  auto result = journal_.counters;
+  result.claims = claims_.size();
+  result.in_flight = outbox_.in_flight();
+  result.throttled = outbox_.pauses();
   result.quarantined = breaches_.any();
-  result.withholds_grants = context_.withholding.announced().has_value();
+  result.withholds_grants = withholding_.announced().has_value();
   std::set<std::string> unwritable;
   for (const auto& [name, known] : primitives_.entries()) {
     if (known.primitive) ++result.primitives;
     if (!leading_) continue;
-    result.holding += known.decisions.holding;
-    result.waiting += known.decisions.waiting;
-    result.unattended += count_unattended(context_.claims.index(name));
+    result.holding += decider_.counts(known).holding;
+    result.waiting += decider_.counts(known).waiting;
+    result.unattended += count_unattended(claims_.index(name));
     if (!missing_right_for(known).empty()) unwritable.insert(name.ns);
   }
   result.unwritable_namespaces = unwritable.size();

@@ -1,15 +1,11 @@
 #pragma once
 
 #include "claims/claim_list.hpp"
-#include "engine/access_keeper.hpp"
-#include "engine/breaches.hpp"
 #include "engine/claim_keeper.hpp"
-#include "engine/kind_context.hpp"
+#include "engine/decider.hpp"
 #include "engine/kind_machine.hpp"
-#include "engine/namespace_keeper.hpp"
-#include "engine/primitive_view.hpp"
-#include "engine/serving_policy.hpp"
-#include "engine/status_writer.hpp"
+#include "engine/withholding.hpp"
+#include "observe/shared_objects.hpp"
 
 #include <memory>
 #include <optional>
@@ -37,57 +33,61 @@ class KindMachine::Impl {
   [[nodiscard]] bool synced() const;
   [[nodiscard]] Counters counters() const;
   [[nodiscard]] std::string missing_right() const;
-  [[nodiscard]] const Statistics& statistics() const { return context_.statistics; }
-  [[nodiscard]] const KindDeclaration& kind() const { return context_.kind; }
-  [[nodiscard]] const ObservedView& observed() const { return context_.observed; }
-  std::vector<LogLine> take_log() { return context_.journal.take(); }
+  [[nodiscard]] const Statistics& statistics() const { return statistics_; }
+  [[nodiscard]] const KindDeclaration& kind() const { return kind_; }
+  [[nodiscard]] const ObservedView& observed() const { return observed_; }
+  std::vector<LogLine> take_log() { return journal_.take(); }
 
  private:
-  /// A standby keeps the last states of deleted objects. It drops those up to `moment` some time after `noted`, because
-  /// the leader has certainly seen them by then.
-  struct Takeover {
-    std::uint64_t moment = 0;
-    MonoTime noted{};
-  };
-
   // In kind_machine.cpp: events, and a round of work.
+  [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
   void note(const ClaimView::Change& change, Now now);
   void review_claims_of_pod(const std::string& uid, Now now);
-  void look_again(const ObservedView::Primitives& primitives);
   [[nodiscard]] bool can_decide() const;
   void serve(Entry& entry, Now now);
   void reconcile(Entry& entry, Now now);
-
-  // In kind_machine_decision.cpp: the obstacles to a decision, the decision, and its effects.
-  void go_on(Entry& entry, const Ledger& ledger, Now now);
-  [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const Ledger& ledger, Now now) const;
-  void renew_view(Entry& entry, Now now);
-  bool bind_claims(Entry& entry, const Ledger& ledger, Now now);
-  [[nodiscard]] Result<Decision> decide_at(WallTime time, const Entry& entry, const Ledger& ledger, Now now) const;
-  void decide(Entry& entry, const Ledger& ledger, Now now);
-  void carry_out(Entry& entry, const Ledger& ledger, const Decision& decision, Now now);
-  bool follow_needs(Entry& entry, const std::vector<Need>& needs, Now now);
-  void explain_no_decision(Entry& entry, const Ledger& ledger, const Error& error, Now now);
-  void observe_as_standby(Now now);
+  void drop_unused();
 
   // In kind_machine_answers.cpp: answers to requests.
-  void on_reread(const InFlight& about, const Result<kube::Response>& answer, Now now);
-  void on_fresh_list(const InFlight& about, const Result<kube::Response>& answer, Now now);
-  void on_claim_write(const InFlight& about, const Result<kube::Response>& answer, Now now);
-  void review_namespace(const std::string& ns);
+  void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer, Now now);
   [[nodiscard]] std::string missing_right_for(const Entry& entry) const;
 
-  KindContext context_;
-  Breaches breaches_;
-  PrimitiveView primitives_;
-  std::unique_ptr<ServingPolicy> policy_;
-  AccessKeeper access_;
-  NamespaceKeeper namespaces_;
-  ClaimKeeper keeper_;
-  StatusWriter status_;
-  std::optional<ClaimList> claim_list_;  // while its pages come
+  // Each member uses only members above it.
+  const KindDeclaration kind_;
+  const KindSettings settings_;
   bool leading_ = false;
-  Takeover takeover_;
+  MonoTime led_since_{};  // when this process last became the leader
+  Withholding withholding_{settings_.withhold_grants};
+  Journal journal_{kind_.names.singular};
+  Statistics statistics_{kind_, settings_.metrics_objects};
+  Breaches breaches_;
+
+  // Views
+  ClaimView claims_;
+  std::optional<ClaimList> claim_list_;  // while its pages come
+  PodTracker pods_;
+  NamespaceView namespaces_;
+  SharedObjects shared_{settings_.shared_types, namespaces_};
+  ObservedView observed_{
+      {settings_.watches, kind_.min_host_minor >= 1, settings_.rule_place, {&shared_, settings_.cluster_types}}};
+  PrimitiveView primitives_{{claims_, statistics_, breaches_, journal_}};
+  ClaimTerms terms_{kind_, namespaces_, settings_.default_ttl};
+
+  // Requests
+  Outbox outbox_{settings_.parallel, kind_.mode};
+  BackOff back_off_{{settings_.retry_first, settings_.retry_most}, journal_};
+  Announcer announcer_{settings_.component, outbox_};
+  FreshReader reader_{{kind_, claims_, primitives_, outbox_, back_off_}};
+  ClaimWriter writer_{{kind_, pods_, outbox_, journal_}};
+  StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, announcer_, journal_}};
+
+  // The turn of a primitive
+  Decider decider_{{kind_, settings_, claims_, terms_, observed_, primitives_, breaches_, status_, outbox_, journal_}};
+  std::unique_ptr<ServingPolicy> policy_ = make_policy();
+  AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
+  PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
+  ClaimKeeper keeper_{
+      {kind_, settings_, claims_, pods_, terms_, *policy_, access_, checker_, writer_, outbox_, journal_}};
 };
 
 }  // namespace konductor::runtime

@@ -2,12 +2,14 @@
 
 #include "kube/json_fields.hpp"
 #include "model/apply_manifests.hpp"
+#include "model/readiness.hpp"
 #include "model/running_pods.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::runtime {
@@ -19,15 +21,6 @@ constexpr auto longest_wait = std::chrono::seconds{1};  // then the next decisio
 std::int64_t units_in(const UnitsByNamespace& units, const std::string& ns) {
   const auto found = units.find(ns);
   return found == units.end() ? 0 : found->second;
-}
-
-/// Takes the units of the ledger that this process has just written. If they are more than before, claims got grants.
-/// Such a claim may already be deleted. An answer to a question that was sent before its grant says nothing about it.
-void add_grants(NamespaceCheck& check, std::int64_t recorded) {
-  const auto granted = recorded - check.units;
-  if (granted <= 0) return;
-  check.units += granted;
-  if (check.sent_with) *check.sent_with += granted;
 }
 
 /// Asks whether the namespace is being deleted, or whether Pods are still running there.
@@ -57,15 +50,23 @@ UnitsByNamespace kept_units(const Ledger& ledger, const UnitsByNamespace& held) 
   return kept;
 }
 
-bool NamespaceKeeper::account(Entry& entry, Ledger& ledger, Now now) {
-  auto held = held_elsewhere(context_.claims, entry.name, ledger);
-  auto& known = entry.elsewhere;
+/// Takes the units of the ledger that this process has just written. If they are more than before, claims got grants.
+/// Such a claim may already be deleted. An answer to a question that was sent before its grant says nothing about it.
+void NamespaceKeeper::add_grants(Check& check, std::int64_t recorded) {
+  const auto granted = recorded - check.units;
+  if (granted <= 0) return;
+  check.units += granted;
+  if (check.sent_with) *check.sent_with += granted;
+}
+
+bool NamespaceKeeper::account(Entry& entry, Ledger& ledger, Stored stored, Now now) {
+  auto held = held_elsewhere(use_.claims, entry.name, ledger);
+  auto& known = states_[entry];
   auto& checks = known.by_namespace;
   if (held.empty() && ledger.held_elsewhere.empty() && checks.empty()) return true;
   if (known.last_token != ledger.last_token || known.recorded != ledger.held_elsewhere) {
     // If another operator has written the ledger, it may have granted more.
-    const bool is_own = entry.view.own && entry.view.own == entry.primitive->ledger;
-    if (!is_own) checks.clear();
+    if (!stored.is_own) checks.clear();
     for (auto& [ns, check] : checks) add_grants(check, units_in(ledger.held_elsewhere, ns));
     known.last_token = ledger.last_token;
     known.recorded = ledger.held_elsewhere;
@@ -75,10 +76,10 @@ bool NamespaceKeeper::account(Entry& entry, Ledger& ledger, Now now) {
   for (const auto& [ns, units] : ledger.held_elsewhere) held.try_emplace(ns, 0);
   // A view that lags may lack a claim that still holds. The namespace may be deleted right after the answer, and the
   // next view would never show that claim.
-  const bool may_ask = context_.covers_ledger(entry, ledger);
+  const bool may_ask = stored.is_covered;
   bool may_decide = true;
   for (const auto& [ns, units] : held) {
-    auto& check = checks.try_emplace(ns, NamespaceCheck{.units = units_in(ledger.held_elsewhere, ns)}).first->second;
+    auto& check = checks.try_emplace(ns, Check{.units = units_in(ledger.held_elsewhere, ns)}).first->second;
     check.units = std::max(check.units, units);
     if (check.units > units && may_ask && !ask(entry, ns, units, now)) may_decide = false;
     ledger.held_elsewhere[ns] = check.units;
@@ -99,7 +100,7 @@ bool NamespaceKeeper::account(Entry& entry, Ledger& ledger, Now now) {
 /// wakes the primitive at that time. Without this limit the decision would wait for as long as places keep coming back.
 /// Units without an answer count as held.
 bool NamespaceKeeper::try_end_wait(Entry& entry, Now now) {
-  auto& since = entry.elsewhere.waits_since;
+  auto& since = states_[entry].waits_since;
   if (!since) since = now.mono;
   const auto until = *since + longest_wait;
   if (now.mono < until) {
@@ -113,19 +114,14 @@ bool NamespaceKeeper::try_end_wait(Entry& entry, Now now) {
 /// Finds out whether the places of ended claims are free. Returns false if the answer will come at once, so that the
 /// next decision should wait for it. `held`: the units that claims of this namespace hold now.
 bool NamespaceKeeper::ask(Entry& entry, const std::string& ns, std::int64_t held, Now now) {
-  auto& check = entry.elsewhere.by_namespace.at(ns);
+  auto& check = states_[entry].by_namespace.at(ns);
   if (check.sent_with) return check.is_deleted;
   if (now.mono < check.retry.not_before) {
     entry.wake_by(check.retry.not_before);
     return true;
   }
-  const auto attempt = context_.outbox.try_send(Urgency::grant, [&]() -> Outbox::Draft {
-    InFlight about;
-    about.what = Sent::namespace_question;
-    about.primitive = entry.name;
-    about.asked = ns;
-    about.question = questions_ + 1;
-    return {std::move(about), question_about(ns, check.asks_pods)};
+  const auto attempt = use_.outbox.try_send(Urgency::grant, [&]() -> Outbox::Draft {
+    return {SentNamespaceQuestion{entry.name, ns, questions_ + 1}, question_about(ns, check.asks_pods)};
   });
   if (attempt.sent()) {
     check.sent_with = held;
@@ -136,17 +132,18 @@ bool NamespaceKeeper::ask(Entry& entry, const std::string& ns, std::int64_t held
   return check.is_deleted;
 }
 
-void NamespaceKeeper::on_answer(Entry& entry, const InFlight& about, const Result<kube::Response>& answer, Now now) {
-  entry.dirty = true;
-  auto& checks = entry.elsewhere.by_namespace;
-  const auto found = checks.find(about.asked);
-  if (found == checks.end() || !found->second.sent_with || found->second.question != about.question) return;
+void NamespaceKeeper::on_answer(Entry& entry, const SentNamespaceQuestion& about, const Result<kube::Response>& answer,
+                                Now now) {
+  entry.ask_for_turn();
+  auto& checks = states_[entry].by_namespace;
+  const auto found = checks.find(about.ns);
+  if (found == checks.end() || !found->second.sent_with || found->second.question != about.number) return;
   auto& check = found->second;
   const auto held = *std::exchange(check.sent_with, std::nullopt);
-  const auto object = kube::read_answer(answer, (check.asks_pods ? "list pods in " : "get namespaces ") + about.asked);
+  const auto object = kube::read_answer(answer, (check.asks_pods ? "list pods in " : "get namespaces ") + about.ns);
   if (!object && object.error().code != Errc::not_found) {
     const auto& error = object.error();
-    context_.back_off(check.retry, error, now);
+    use_.back_off.after(check.retry, error, now);
     if (!is_retryable(error.code) || check.retry.failures >= many_failures)
       check.trouble = error.detail + (kube::is_missing_right(error) ? std::string(". Run ") + apply_manifests : "");
     return;
@@ -163,6 +160,17 @@ void NamespaceKeeper::on_answer(Entry& entry, const InFlight& about, const Resul
   check.retry = {};
   check.is_deleted = check.asks_pods = is_deleted;
   if (!is_deleted) check.units = held;
+}
+
+std::optional<PlanCondition> NamespaceKeeper::why_unknown(const Entry& entry) const {
+  for (const auto& [ns, check] : states_[entry].by_namespace) {
+    if (check.trouble.empty()) continue;
+    return PlanCondition{"Ready", ConditionStatus::false_, namespace_unknown,
+                         fmt::format("the units that namespace {} released stay in use, because the operator cannot "
+                                     "check whether its Pods still run: {}",
+                                     ns, check.trouble)};
+  }
+  return std::nullopt;
 }
 
 }  // namespace konductor::runtime

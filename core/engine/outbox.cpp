@@ -12,6 +12,12 @@ constexpr std::size_t most_events = 8;
 constexpr int too_many_requests = 429;
 constexpr auto longest_pause = std::chrono::seconds{2};
 
+/// Returns whether the request counts towards the limit of Urgency::end.
+bool counts_as_end(const InFlight& about) {
+  if (const auto* write = std::get_if<SentClaimWrite>(&about)) return write->ends;
+  return std::holds_alternative<SentPodQuestion>(about) || std::holds_alternative<SentParticipantQuestion>(about);
+}
+
 }  // namespace
 
 Outbox::Outbox(std::uint32_t parallel, Mode mode) : parallel_(std::max(1U, parallel)), mode_(mode) {}
@@ -26,8 +32,8 @@ std::optional<InFlight> Outbox::take_answered(std::uint64_t id, const Result<kub
   auto found = in_flight_.extract(id);
   if (found.empty()) return std::nullopt;
   InFlight about = std::move(found.mapped());
-  if (about.ends) --ends_;
-  if (about.what == Sent::event) {
+  if (counts_as_end(about)) --ends_;
+  if (std::holds_alternative<SentEvent>(about)) {
     --events_;
   } else {
     respect_pause(answer, now);
@@ -78,36 +84,36 @@ Attempt Outbox::try_write(KnownClaim& known, Urgency urgency, const std::functio
     return {Attempt::Result::not_before, urgency, writes_refused_.ask_again(ns, now)};
   if (!has_room(urgency)) return {Attempt::Result::no_room, urgency, more_room_at()};
   writes_refused_.begin_attempt(ns);
-  write(known, Sent::claim_write, compose());
+  write(known, false, compose());
   return {};
 }
 
 Attempt Outbox::try_remove(KnownClaim& known, const std::function<kube::Request()>& compose, MonoTime now) {
   if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, Urgency::tidy, at};
   if (!has_room(Urgency::tidy)) return {Attempt::Result::no_room, Urgency::tidy, more_room_at()};
-  write(known, Sent::removal, {compose(), true});
+  write(known, true, {compose(), true});
   return {};
 }
 
-void Outbox::write(KnownClaim& known, Sent what, ClaimWrite write) {
+void Outbox::write(KnownClaim& known, bool removes, ClaimWrite write) {
   const Claim& claim = known.claim;
   known.notes.busy = true;
   known.notes.ending = write.ending;
-  InFlight about;
-  about.what = what;
-  about.primitive = claim.primitive;
-  about.claim_key = claim.key;
-  about.claim_uid = claim.uid;
-  about.resource_version = claim.resource_version;
-  about.announce = std::move(write.announce);
   // If claims are only counted, one write serves them all. Other writes must leave room for it.
-  about.ends = what == Sent::claim_write && (write.ending || holds(claim.phase) || mode_ != Mode::granted);
-  send(std::move(about), std::move(write.request));
+  const bool ends = !removes && (write.ending || holds(claim.phase) || mode_ != Mode::granted);
+  send(SentClaimWrite{.primitive = claim.primitive,
+                      .claim_key = claim.key,
+                      .claim_uid = claim.uid,
+                      .resource_version = claim.resource_version,
+                      .removes = removes,
+                      .ends = ends,
+                      .announce = std::move(write.announce)},
+       std::move(write.request));
 }
 
 void Outbox::send(InFlight about, kube::Request request) {
-  if (about.ends) ++ends_;
-  if (about.what == Sent::event) ++events_;
+  if (counts_as_end(about)) ++ends_;
+  if (std::holds_alternative<SentEvent>(about)) ++events_;
   const auto id = next_id_++;
   out_.push_back({id, std::move(request)});
   in_flight_.emplace(id, std::move(about));

@@ -2,8 +2,9 @@
 
 #include "claims/claim_notes.hpp"
 #include "engine/in_flight.hpp"
-#include "engine/kind_machine.hpp"
 #include "engine/refusals.hpp"
+#include "kube/response.hpp"
+#include "model/kind.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -94,7 +95,7 @@ class Outbox {
   [[nodiscard]] std::uint64_t pauses() const noexcept { return pauses_; }
 
  private:
-  void write(KnownClaim& known, Sent what, ClaimWrite write);
+  void write(KnownClaim& known, bool removes, ClaimWrite write);
   void respect_pause(const Result<kube::Response>& answer, MonoTime now);
 
   std::size_t parallel_;

@@ -103,7 +103,8 @@ bool is_countable(const KnownClaim& known, const Primitive& primitive) {
 }  // namespace
 
 void ParticipantFinder::find(Entry& entry, KnownClaim& known, Now now) {
-  if (!entry.primitive || entry.primitive->deleting || !is_countable(known, *entry.primitive)) return;
+  unresolved_[entry].insert(known.claim.key);
+  if (!entry.is_served() || !is_countable(known, *entry.primitive)) return;
   auto& search = known.notes.participant;
   const Claim& claim = known.claim;
   if (is_final(claim.participant_reason)) return;
@@ -111,14 +112,14 @@ void ParticipantFinder::find(Entry& entry, KnownClaim& known, Now now) {
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
     const auto write = [&]() -> Outbox::ClaimWrite {
-      return {resolve_participant(context_.kind, claim, *search.found, now.server)};
+      return {resolve_participant(use_.kind, claim, *search.found, now.server)};
     };
-    return entry.defer(known, context_.outbox.try_write(known, Urgency::end, write, now.mono));
+    return entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
   }
   if (!search.job && !kube::is_dns_subdomain(claim.pod_name))
     search.gone = "spec.pod.name is not a valid name of a Pod";
   if (search.gone.empty()) return ask(entry, known, now);
-  explain(entry, known, search.job ? job_lost : pod_lost, gone_message(context_.kind, search.gone), now);
+  explain(entry, known, search.job ? job_lost : pod_lost, gone_message(use_.kind, search.gone), now);
 }
 
 /// Finds the participant without a request, if that is possible.
@@ -129,7 +130,7 @@ void ParticipantFinder::look_up_job(const Entry& entry, KnownClaim& known) const
   } else if (!search.job->index.empty() && !jobs_refused_.words(known.claim.name.ns).empty()) {
     // The operator may not read this Job. The completion index still identifies the Pod, unless somebody creates the
     // Job again.
-    search.found = without_job(context_.claims.of(entry.name), known.claim, *search.job);
+    search.found = without_job(use_.claims.of(entry.name), known.claim, *search.job);
   }
 }
 
@@ -143,19 +144,13 @@ void ParticipantFinder::ask(Entry& entry, KnownClaim& known, Now now) {
     return explain(entry, known, job ? jobs_forbidden : pods_forbidden,
                    fmt::format("this claim is not counted until its participant is known, and the API server refuses "
                                "the lookup: {}. Run {}, or create a new claim that names the participant in spec.{}",
-                               refusals.words(ns), apply_manifests, context_.kind.participant_field),
+                               refusals.words(ns), apply_manifests, use_.kind.participant_field),
                    now);
   }
-  const auto attempt = context_.outbox.try_send(Urgency::end, [&]() -> Outbox::Draft {
-    InFlight about;
-    about.what = job ? Sent::job_question : Sent::owner_question;
-    about.ends = true;
-    about.primitive = known.claim.primitive;
-    about.claim_key = known.claim.key;
-    about.claim_uid = known.claim.uid;
-    about.asked = job ? job->name : known.claim.pod_name;
-    const kube::NamespacedName name{ns, about.asked};
-    return {std::move(about),
+  const auto attempt = use_.outbox.try_send(Urgency::end, [&]() -> Outbox::Draft {
+    const Claim& claim = known.claim;
+    const kube::NamespacedName name{ns, job ? job->name : claim.pod_name};
+    return {SentParticipantQuestion{claim.primitive, claim.key, claim.uid, name, job.has_value()},
             job ? kube::get({"batch", "v1", "jobs"}, name) : kube::get_metadata({"", "v1", "pods"}, name)};
   });
   if (!attempt.sent()) return entry.defer(known, attempt);
@@ -169,41 +164,49 @@ void ParticipantFinder::explain(Entry& entry, KnownClaim& known, const std::stri
   if (std::exchange(search.reason, reason) != reason) search.explained = false;
   if (search.explained || known.claim.participant_reason == reason) return;
   const auto write = [&]() -> Outbox::ClaimWrite {
-    return {explain_unresolved(context_.kind, known.claim, reason, message, now.server)};
+    return {explain_unresolved(use_.kind, known.claim, reason, message, now.server)};
   };
-  const auto attempt = context_.outbox.try_write(known, Urgency::tidy, write, now.mono);
+  const auto attempt = use_.outbox.try_write(known, Urgency::tidy, write, now.mono);
   if (!attempt.sent()) return entry.defer(known, attempt);
   search.explained = true;
 }
 
-bool ParticipantFinder::on_answer(const InFlight& about, const Result<kube::Response>& answer, Entry* entry,
-                                  KnownClaim* known, Now now) {
-  const bool job = about.what == Sent::job_question;
-  const auto ns = about.claim_key.substr(0, about.claim_key.find('/'));
-  const auto object = found(answer, (job ? "get jobs " : "get pods ") + ns + "/" + about.asked);
+void ParticipantFinder::drop_resolved(const Entry& entry) {
+  std::erase_if(unresolved_[entry], [this](const std::string& key) {
+    const auto* known = use_.claims.known(key);
+    return known == nullptr || !is_unresolved(use_.kind, known->claim);
+  });
+}
+
+void ParticipantFinder::on_answer(const SentParticipantQuestion& about, const Result<kube::Response>& answer, Now now) {
+  const bool job = about.is_job;
+  const auto& ns = about.object.ns;
+  const auto object = found(answer, (job ? "get jobs " : "get pods ") + kube::to_string(about.object));
   const auto error = object.error();
   // If the server refuses this question for one claim, it refuses it in the whole namespace. So the other claims do not
   // ask.
-  const bool allowed_again = (job ? jobs_refused_ : pods_refused_)
-                                 .learn(ns, object ? nullptr : &error, now.mono + context_.settings.retry_most);
+  const bool allowed_again =
+      (job ? jobs_refused_ : pods_refused_).learn(ns, object ? nullptr : &error, now.mono + use_.back_off.longest());
+  if (allowed_again) use_.primitives.review_namespace(ns);
+  auto* known = use_.claims.known(about.claim_key, about.claim_uid);
   // If the claim was forgotten and came back in the meantime, its notes are new and name no Job.
-  if (known == nullptr || (job && !known->notes.participant.job)) return allowed_again;
+  if (known == nullptr || (job && !known->notes.participant.job)) return;
+  auto& entry = use_.primitives.entry(about.primitive);
   known->notes.busy = false;
   if (object) {
     known->notes.last_write.retry = {};
-    if (job) learn_from_job(*entry, *known, object->get());
-    if (!job) learn_from_pod(*known, about.asked, object->get());
+    if (job) learn_from_job(entry, *known, object->get());
+    if (!job) learn_from_pod(*known, about.object.name, object->get());
   } else {
-    entry->dirty = true;
+    entry.ask_for_turn();
     if (error.code == Errc::forbidden) {
-      context_.journal.log(Journal::Level::warning, error.detail);
+      use_.journal.log(Journal::Level::warning, error.detail);
     } else {
       known->notes.last_write.trouble = error.detail;
-      context_.back_off(known->notes.last_write.retry, error, now);
+      use_.back_off.after(known->notes.last_write.retry, error, now);
     }
   }
-  entry->due.add(*known, now.mono);
-  return allowed_again;
+  entry.due.add(*known, now.mono);
 }
 
 void ParticipantFinder::learn_from_pod(KnownClaim& known, const std::string& pod_name, const json* pod) const {
@@ -212,7 +215,7 @@ void ParticipantFinder::learn_from_pod(KnownClaim& known, const std::string& pod
   if (auto* job = std::get_if<OwningJob>(&who)) search.job = std::move(*job);
   if (auto* participant = std::get_if<Participant>(&who)) search.found = std::move(*participant);
   if (auto* gone = std::get_if<GonePod>(&who)) {
-    search.found = shown_by_another(context_.claims.of_pod(known.claim.pod_uid), known.claim);
+    search.found = shown_by_another(use_.claims.of_pod(known.claim.pod_uid), known.claim);
     if (!search.found) search.gone = std::move(gone->why);
   }
 }
@@ -220,9 +223,9 @@ void ParticipantFinder::learn_from_pod(KnownClaim& known, const std::string& pod
 void ParticipantFinder::learn_from_job(const Entry& entry, KnownClaim& known, const json* job) {
   auto& search = known.notes.participant;
   const auto& owner = *search.job;
-  const auto& claims = context_.claims.of(entry.name);
+  const auto& claims = use_.claims.of(entry.name);
   if (auto gone = why_job_is_gone(owner, job); !gone.empty()) {
-    search.found = shown_by_another(context_.claims.of_pod(known.claim.pod_uid), known.claim);
+    search.found = shown_by_another(use_.claims.of_pod(known.claim.pod_uid), known.claim);
     if (!search.found) search.found = without_job(claims, known.claim, owner);
     if (!search.found) search.gone = std::move(gone);
     return;
@@ -257,9 +260,9 @@ std::string ParticipantFinder::why_unresolved(const KnownClaim& known) const {
 /// which may be thousands.
 std::vector<const KnownClaim*> ParticipantFinder::unresolved(const Entry& entry) const {
   std::vector<const KnownClaim*> all;
-  for (const auto& key : entry.unresolved) {
-    const auto* known = context_.claims.known(key);
-    if (known != nullptr && known->claim.primitive == entry.name && is_unresolved(context_.kind, known->claim) &&
+  for (const auto& key : unresolved_[entry]) {
+    const auto* known = use_.claims.known(key);
+    if (known != nullptr && known->claim.primitive == entry.name && is_unresolved(use_.kind, known->claim) &&
         is_countable(*known, *entry.primitive))
       all.push_back(known);
   }
@@ -272,20 +275,20 @@ std::optional<PlanCondition> ParticipantFinder::why_not_counted(const Entry& ent
   std::string example;
   const auto claims = unresolved(entry);
   for (const auto* known : claims) {
-    const auto unwritable = context_.outbox.writes_refused().words(known->claim.name.ns);
+    const auto unwritable = use_.outbox.writes_refused().words(known->claim.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.participant_reason.empty();
     if (!explained && !known->notes.last_write.in_vain() && unwritable.empty()) continue;
     if (is_lost(*known)) ++gone;
     if (unknown++ == 0) example = known->claim.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
   }
   if (unknown == 0) {
-    const bool is_searching = !claims.empty() && now.mono < context_.led_since + patience;
+    const bool is_searching = !claims.empty() && now.mono < use_.led_since + patience;
     return is_searching ? stored_refusal(*entry.primitive, participants_unknown) : std::nullopt;
   }
   const std::string for_good =
       gone == 0 ? ""
                 : fmt::format("; {} of them will never be counted: their condition Participant says what to do", gone);
-  const auto& names = context_.kind.claim;
+  const auto& names = use_.kind.claim;
   return PlanCondition{
       "Ready", ConditionStatus::false_, participants_unknown,
       fmt::format("{} {} cannot be counted yet, because the operator cannot identify or record the participant: {}{}",
@@ -295,7 +298,7 @@ std::optional<PlanCondition> ParticipantFinder::why_not_counted(const Entry& ent
 WallTime ParticipantFinder::decision_time(const Entry& entry, Now now) const {
   auto present = now.server;
   for (const auto* known : unresolved(entry)) {
-    const auto since = std::max(known->notes.first_seen, context_.led_since);
+    const auto since = std::max(known->notes.first_seen, use_.led_since);
     if (is_lost(*known) || now.mono >= since + patience) continue;
     present = std::min(present, WallTime{Duration{known->claim.asked_at - 1}});
   }

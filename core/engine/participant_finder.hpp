@@ -1,9 +1,12 @@
 #pragma once
 
-#include "engine/kind_context.hpp"
+#include "engine/entry.hpp"
+#include "engine/journal.hpp"
+#include "engine/primitive_view.hpp"
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,13 +16,25 @@ namespace konductor::runtime {
 /// before that. If the operator may not read the Pod or its Job, it does not guess, because a participant is final.
 class ParticipantFinder {
  public:
-  explicit ParticipantFinder(KindContext& context) : context_(context) {}
+  /// All of these must outlive this object.
+  struct Uses {
+    const KindDeclaration& kind;
+    ClaimView& claims;
+    PrimitiveView& primitives;
+    const MonoTime& led_since;  // when this process last became the leader
+    Outbox& outbox;
+    Journal& journal;
+    BackOff back_off;
+  };
+  explicit ParticipantFinder(const Uses& uses) : use_(uses) {}
 
   /// Does the next step for a claim: asks for its Pod, asks for the Pod's Job if necessary, or writes the participant
   /// on the claim.
   void find(Entry& entry, KnownClaim& known, Now now);
-  /// See ServingPolicy::on_answer().
-  bool on_answer(const InFlight& about, const Result<kube::Response>& answer, Entry* entry, KnownClaim* known, Now now);
+  void on_answer(const SentParticipantQuestion& about, const Result<kube::Response>& answer, Now now);
+  /// Forgets the claims that are gone, or whose participant is known now.
+  void drop_resolved(const Entry& entry);
+  void forget(const kube::NamespacedName& primitive) { unresolved_.forget(primitive); }
 
   /// Returns the condition of a primitive if some of its claims cannot be counted. People look at the primitive to see
   /// why it waits, and perhaps nothing can be written on the claims. A new leader repeats what is stored until it has
@@ -38,8 +53,9 @@ class ParticipantFinder {
   [[nodiscard]] std::string why_unresolved(const KnownClaim& known) const;
   [[nodiscard]] std::vector<const KnownClaim*> unresolved(const Entry& entry) const;
 
-  KindContext& context_;
-  std::map<std::string, JobIdentity> jobs_;  // by primitive, and by namespace, name and UID of the Job
+  Uses use_;
+  PerPrimitive<std::set<std::string>> unresolved_;  // keys of claims whose participant may still be unknown
+  std::map<std::string, JobIdentity> jobs_;         // by primitive, and by namespace, name and UID of the Job
   Refusals pods_refused_;
   Refusals jobs_refused_;
 };

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <utility>
 
 namespace konductor::runtime {
@@ -30,7 +31,7 @@ void PrimitiveView::on_event(const ViewEvent& event) {
     case ViewEvent::Kind::synced: {
       const auto rv = kube::parse_resource_version(event.resource_version).value_or(0);
       for (auto& [name, known] : entries_) {
-        known.dirty = true;
+        known.ask_for_turn();
         if (!known.primitive || listed_.contains(name) || known.primitive->rv > rv) continue;
         known.gone_uid = known.primitive->uid;
         lose(known);
@@ -47,29 +48,22 @@ void PrimitiveView::on_event(const ViewEvent& event) {
 
 void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
   auto parsed = parse_primitive(object);
-  if (!parsed) return context_.journal.log(Journal::Level::warning, "left out: " + parsed.error().detail);
+  if (!parsed) return use_.journal.log(Journal::Level::warning, "left out: " + parsed.error().detail);
   auto& known = entry(parsed->name);
   const auto& former = known.primitive;
   if (parsed->uid == known.gone_uid) return;
   if (former && former->rv != 0 && former->rv >= parsed->rv) return;
   const bool is_new = !former || former->uid != parsed->uid;
-  if (is_new) {
-    known.view.own.reset();
-    known.bindings.confirmed = 0;
-    known.status.events.clear();
-  }
   if (is_new || former->ttl != parsed->ttl || former->lifetime != parsed->lifetime ||
       former->allowed != parsed->allowed)
     known.review();
-  // Until now the claims were listed only in the primitive's own namespace.
-  if (may_be_held_elsewhere(*parsed) && !(former && may_be_held_elsewhere(*former))) known.view.fresh_rv = 0;
   if (is_new || former->generation != parsed->generation) {
     forget_breach(parsed->name);
-    context_.claims.open_waiting(parsed->name);
+    use_.claims.open_waiting(parsed->name);
   }
   known.primitive = std::move(*parsed);
-  known.dirty = true;
-  context_.statistics.put(*known.primitive);
+  known.ask_for_turn();
+  use_.statistics.put(*known.primitive);
 }
 
 Entry& PrimitiveView::entry(const kube::NamespacedName& name) {
@@ -82,25 +76,38 @@ void PrimitiveView::lose(Entry& entry) {
   maybe_unused_.insert(entry.name);
   entry.primitive.reset();
   entry.review();
-  context_.statistics.remove(entry.name);
+  use_.statistics.remove(entry.name);
 }
 
 void PrimitiveView::forget_breach(const kube::NamespacedName& primitive) {
-  if (breaches_.forget(primitive)) wake_all();
+  if (use_.breaches.forget(primitive)) wake_all();
 }
 
 void PrimitiveView::wake_all() {
-  for (auto& [name, known] : entries_) known.dirty = true;
+  for (auto& [name, known] : entries_) known.ask_for_turn();
 }
 
-void PrimitiveView::drop_unused() {
-  std::erase_if(maybe_unused_, [this](const kube::NamespacedName& name) {
+void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives) {
+  for (const auto& name : primitives) entry(name).on_news();
+}
+
+void PrimitiveView::review_namespace(const std::string& ns) {
+  const auto is_there = [&ns](const KnownClaim* known) { return known->claim.name.ns == ns; };
+  for (auto& [name, known] : entries_)
+    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) known.review();
+}
+
+std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function<bool(const Entry&)>& has_request) {
+  std::vector<kube::NamespacedName> dropped;
+  std::erase_if(maybe_unused_, [&](const kube::NamespacedName& name) {
     const Entry& known = entries_.at(name);
     if (known.primitive) return true;
-    if (known.requests.recording || known.requests.asking || !context_.claims.of(name).empty()) return false;
+    if (has_request(known) || !use_.claims.of(name).empty()) return false;
     entries_.erase(name);
+    dropped.push_back(name);
     return true;
   });
+  return dropped;
 }
 
 }  // namespace konductor::runtime

@@ -1,25 +1,37 @@
 #pragma once
 
+#include "claims/claim_view.hpp"
+#include "claims/statistics.hpp"
 #include "client/view_event.hpp"
 #include "engine/breaches.hpp"
-#include "engine/kind_context.hpp"
+#include "engine/entry.hpp"
+#include "engine/journal.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
+#include <string>
+#include <vector>
 
 namespace konductor::runtime {
 
-/// The operator's view of the primitives of a kind, with its memory of each. It also has an entry for each name that
+/// The operator's view of the primitives of a kind. It also has an entry for each name that
 /// claims give although no such primitive exists.
 class PrimitiveView {
  public:
   using Entries = std::map<kube::NamespacedName, Entry>;
 
-  /// `context` and `breaches` must outlive this object.
-  PrimitiveView(KindContext& context, Breaches& breaches) : context_(context), breaches_(breaches) {}
+  /// All of these must outlive this object.
+  struct Uses {
+    ClaimView& claims;
+    Statistics& statistics;
+    Breaches& breaches;
+    Journal& journal;
+  };
+  explicit PrimitiveView(const Uses& uses) : use_(uses) {}
 
   /// Takes an event of the watch of primitives.
   void on_event(const ViewEvent& event);
@@ -42,12 +54,15 @@ class PrimitiveView {
   [[nodiscard]] const Entries& entries() const noexcept { return entries_; }
   /// Gives each primitive a turn in the next round.
   void wake_all();
-  /// Drops the entries that nothing needs any more.
-  void drop_unused();
+  /// Gives these primitives a turn, because the objects that they observe have changed.
+  void look_again(const std::set<kube::NamespacedName>& primitives);
+  /// Looks again at all claims of this namespace, because the API server now allows what it had refused there.
+  void review_namespace(const std::string& ns);
+  /// Drops the entries that have no primitive, no claim and no request in flight. Returns their names.
+  std::vector<kube::NamespacedName> drop_unused(const std::function<bool(const Entry&)>& has_request);
 
  private:
-  KindContext& context_;
-  Breaches& breaches_;
+  Uses use_;
   Entries entries_;
   std::set<kube::NamespacedName> maybe_unused_;  // has the name of each entry without a primitive
   std::set<kube::NamespacedName> listed_;        // names of the primitives in a list that is in progress

@@ -1,6 +1,5 @@
 #include "engine/status_writer.hpp"
 
-#include "claims/turns.hpp"
 #include "engine/write_outcome.hpp"
 #include "kube/json_fields.hpp"
 #include "model/apply_manifests.hpp"
@@ -44,10 +43,11 @@ std::string about_endless_changes(const kube::NamespacedName& primitive, const j
 
 /// Returns a condition if the primitive selects namespaces by labels that the operator may not read. It then serves
 /// none of them.
-std::optional<PlanCondition> why_none_selected(const KindContext& context, const Primitive& primitive) {
-  const auto& refusal = context.namespaces.refusal();
+std::optional<PlanCondition> why_none_selected(const KindDeclaration& kind, const NamespaceView& namespaces,
+                                               const Primitive& primitive) {
+  const auto& refusal = namespaces.refusal();
   const bool selects = primitive.allowed.from == AllowedNamespaces::From::selector;
-  if (refusal.empty() || !selects || !context.kind.offers_namespaces()) return std::nullopt;
+  if (refusal.empty() || !selects || !kind.offers_namespaces()) return std::nullopt;
   return PlanCondition{"Ready", ConditionStatus::false_, namespace_unknown,
                        "claims of other namespaces may never be served, because the operator cannot read the labels "
                        "that spec.allowedNamespaces selects: " +
@@ -56,173 +56,166 @@ std::optional<PlanCondition> why_none_selected(const KindContext& context, const
 
 }  // namespace
 
-StatusWriter::StatusWriter(KindContext& context, const ServingPolicy& policy)
-    : context_(context),
-      policy_(policy),
-      keeps_ledger_(context.kind.mode == Mode::granted),
-      serves_all_at_once_(context.kind.mode == Mode::counted) {}
-
-bool StatusWriter::record(Entry& entry, const Ledger& ledger, const Decision& decision, Now now) {
+bool StatusWriter::record(Entry& entry, const Ledger* ledger, const Decision& decision, ShownStatus shown, Now now) {
   const auto& primitive = *entry.primitive;
-  auto next = with_grants(ledger, decision, primitive.rv, context_.claims.of(entry.name));
-  if (primitive.takes_turns && context_.kind.offers_fairness()) note_turns(next, ledger.last_token);
-  Content content{.shown = shown_of(entry, next, decision, now), .grants = decision.grants, .covered = true};
+  Content content{.shown = std::move(shown), .grants = decision.grants, .covered = true};
   const auto& state = decision.plan.state;
   if (state && changes_state(primitive, *state)) content.state = NewState{*state, decision.now};
   const bool must = decision.grants > 0 || content.state;
-  const auto& refused = entry.status.refused;
+  const auto& refused = states_[entry].refused;
   if (refused && (must || now.mono < refused->try_again)) {
     leave_out_fields(content.shown, *refused);
     entry.wake_by(std::max(refused->try_again, now.mono + shortest_wait));
   } else {
     retract_refusal(content.shown, primitive);
   }
-  write(entry, next, content, now);
+  write(entry, ledger, content, now);
   return content.state.has_value();
 }
 
 void StatusWriter::store_ledger(Entry& entry, const Ledger& ledger, Now now) {
-  write(entry, ledger, {}, now);
+  write(entry, &ledger, {}, now);
 }
 
-void StatusWriter::refuse(Entry& entry, const Ledger& ledger, const Refusal& why, Now now) {
+void StatusWriter::refuse(Entry& entry, const Ledger* ledger, const Refusal& why, Now now) {
   const auto& primitive = *entry.primitive;
   Content content;
-  content.shown.selector = scale_selector(context_.kind, entry.name);
+  content.shown.selector = scale_selector(use_.kind, entry.name);
   content.shown.conditions.push_back({"Ready", ConditionStatus::false_, why.reason, why.message});
-  explain_readiness(content.shown, context_.kind, primitive, nullptr);
+  explain_readiness(content.shown, use_.kind, primitive, nullptr);
   const auto differs = difference(primitive, content.shown, now.server);
   if (!differs.urgent) return;
-  if (primitive.ledger_error.empty() && entry.status.not_stored != primitive.uid)
-    return write(entry, ledger, content, now);
+  if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
-  const auto& quiet_until = entry.status.quiet_until;
+  const auto& quiet_until = states_[entry].quiet_until;
   if (quiet_until && now.mono < *quiet_until) return entry.wake_by(*quiet_until);
   send(entry, nullptr, content, differs);
 }
 
-ShownStatus StatusWriter::shown_of(const Entry& entry, const Ledger& ledger, const Decision& decision, Now now) const {
+ShownStatus StatusWriter::shown_of(const Entry& entry, const Decision& decision,
+                                   std::optional<PlanCondition> not_ready) const {
   ShownStatus shown;
   shown.fields = decision.plan.status.value_or("{}");
-  shown.selector = scale_selector(context_.kind, entry.name);
+  shown.selector = scale_selector(use_.kind, entry.name);
   shown.conditions = decision.plan.conditions;
   shown.events = decision.plan.events;
   if (decision.left_out > 0) {
     put(shown.conditions, {"Ready", ConditionStatus::false_, "TooManyClaims",
                            fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
-                                       decision.left_out, context_.settings.max_claims)});
+                                       decision.left_out, use_.settings.max_claims)});
   }
-  const bool not_ready = std::ranges::any_of(shown.conditions, [](const auto& condition) {
+  const bool is_explained = std::ranges::any_of(shown.conditions, [](const auto& condition) {
     return condition.type == "Ready" && condition.status == ConditionStatus::false_;
   });
-  if (!not_ready) {
-    auto why = policy_.why_not_ready(entry, now);
-    if (!why) why = why_none_selected(context_, *entry.primitive);
-    if (why) put(shown.conditions, std::move(*why));
+  if (!is_explained) {
+    if (!not_ready) not_ready = why_none_selected(use_.kind, use_.namespaces, *entry.primitive);
+    if (not_ready) put(shown.conditions, std::move(*not_ready));
   }
-  explain_readiness(shown, context_.kind, *entry.primitive, &decision.plan);
-  policy_.show_holders(entry, ledger, shown);
+  explain_readiness(shown, use_.kind, *entry.primitive, &decision.plan);
   return shown;
 }
 
-void StatusWriter::write(Entry& entry, const Ledger& ledger, const Content& content, Now now) {
+void StatusWriter::write(Entry& entry, const Ledger* ledger, const Content& content, Now now) {
   const auto& primitive = *entry.primitive;
-  auto& status = entry.status;
+  auto& status = states_[entry];
   const auto differs = difference(primitive, content.shown, now.server);
-  const bool first_ledger = keeps_ledger_ && !primitive.ledger;
+  const bool first_ledger = ledger != nullptr && !primitive.ledger;
   const bool must = content.grants > 0 || content.state || first_ledger || status.not_stored == primitive.uid;
   if (differs.empty()) status.unshown_since.reset();
   if (!must && differs.empty()) {
     status.forbidden.clear();
     status.endless.end();
-    auto& observed = context_.observed;
-    if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.dirty = true;
+    auto& observed = use_.observed;
+    if (content.covered && observed.forget_seen(entry.name, observed.moment())) entry.ask_for_turn();
     return;
   }
   if (!must && status.quiet_until && now.mono < *status.quiet_until) return entry.wake_by(*status.quiet_until);
   if (!status.unshown_since) status.unshown_since = now.mono;
   const auto at = differs.urgent ? status.urgent.next(now.mono) : show_at(entry);
   if (!must && now.mono < at) return entry.wake_by(at);
-  if (!context_.outbox.has_room(Urgency::grant))
-    return entry.wait_for_room(Urgency::grant, context_.outbox.more_room_at());
+  if (!use_.outbox.has_room(Urgency::grant)) return entry.wait_for_room(Urgency::grant, use_.outbox.more_room_at());
   status.last = now.mono;
   status.unshown_since.reset();
   if (!must && differs.urgent) status.urgent.reserve(now.mono);
+  if (std::exchange(status.news, entry.news()) != entry.news()) status.endless.end();
   const bool changes = content.state || !differs.empty();
   if (changes && content.grants == 0 && status.endless.add(primitive.resource_version, now.mono)) {
-    context_.journal.log(Journal::Level::warning,
-                         about_endless_changes(entry.name, *differs.status, content.state.has_value()));
+    use_.journal.log(Journal::Level::warning,
+                     about_endless_changes(entry.name, *differs.status, content.state.has_value()));
   }
-  if (content.grants > 0) ++context_.journal.counters.records;
-  send(entry, keeps_ledger_ ? &ledger : nullptr, content, differs);
+  if (content.grants > 0) ++use_.journal.counters.records;
+  send(entry, ledger, content, differs);
 }
 
 /// Returns when a change may be written that affects neither the phase nor a condition. If one write serves all claims,
 /// it should come after the last claim. So while claims keep coming, counts are written less often.
 MonoTime StatusWriter::show_at(const Entry& entry) const {
   constexpr int most_intervals = 4;
-  const auto interval = context_.settings.status_interval;
-  const auto at = entry.status.last ? *entry.status.last + interval : MonoTime::min();
-  if (!serves_all_at_once_) return at;
-  return std::max(
-      at, std::min(entry.decisions.last_claim + interval, *entry.status.unshown_since + most_intervals * interval));
+  const auto interval = use_.settings.status_interval;
+  const auto at = states_[entry].last ? *states_[entry].last + interval : MonoTime::min();
+  if (use_.kind.mode != Mode::counted) return at;
+  return std::max(at, std::min(entry.last_claim + interval, *states_[entry].unshown_since + most_intervals * interval));
 }
 
-void StatusWriter::send(Entry& entry, const Ledger* ledger, const Content& content, const StatusDifference& differs) {
+void StatusWriter::send(const Entry& entry, const Ledger* ledger, const Content& content,
+                        const StatusDifference& differs) {
   const auto& primitive = *entry.primitive;
-  entry.requests.recording = true;
-  InFlight about;
-  about.what = Sent::record;
-  about.primitive = entry.name;
-  about.primitive_uid = primitive.uid;
-  about.resource_version = primitive.resource_version;
-  about.record = {ledger == nullptr ? std::nullopt : std::optional(*ledger),
-                  content.covered,
-                  context_.observed.moment(),
-                  content.grants,
-                  content.shown.fields != "{}",
-                  content.shown.events};
-  for (const auto& event : differs.events) about.announce.push_back({subject_of(context_.kind, primitive), event});
-  context_.outbox.send(std::move(about), runtime::record(context_.kind, primitive, ledger,
-                                                         content.state ? &*content.state : nullptr, differs));
+  states_[entry].writing = true;
+  SentRecord about{.primitive = entry.name,
+                   .primitive_uid = primitive.uid,
+                   .resource_version = primitive.resource_version,
+                   .ledger = ledger == nullptr ? std::nullopt : std::optional(*ledger),
+                   .covered = content.covered,
+                   .observed_at = use_.observed.moment(),
+                   .grants = content.grants,
+                   .with_fields = content.shown.fields != "{}",
+                   .events = content.shown.events,
+                   .announce = {}};
+  for (const auto& event : differs.events) about.announce.push_back({subject_of(use_.kind, primitive), event});
+  use_.outbox.send(std::move(about),
+                   runtime::record(use_.kind, primitive, ledger, content.state ? &*content.state : nullptr, differs));
 }
 
-std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const InFlight& about,
+std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const SentRecord& about,
                                                     const Result<kube::Response>& answer, Now now) {
   const auto name = kube::to_string(entry.name);
-  const auto doing = "record on " + context_.kind.names.plural + " " + name;
+  const auto doing = "record on " + use_.kind.names.plural + " " + name;
   const auto object = kube::read_answer(answer, doing);
-  entry.requests.recording = false;
-  entry.dirty = true;
+  states_[entry].writing = false;
+  entry.ask_for_turn();
   if (!object) {
     on_failure(entry, about, object, now);
     return nullptr;
   }
-  auto& status = entry.status;
-  const auto again = now.mono + context_.settings.retry_most;
-  entry.requests.retry = {};
+  auto& status = states_[entry];
+  const auto again = now.mono + use_.settings.retry_most;
+  use_.reader.on_stored(entry);
+  if (std::exchange(status.uid, about.primitive_uid) != about.primitive_uid) {
+    status.own.reset();
+    status.events.clear();
+  }
   status.forbidden.clear();
-  if (about.record.with_fields) status.refused.reset();
+  if (about.with_fields) status.refused.reset();
   const auto stored = parse_ledger(*object);
-  if (about.record.ledger && (!stored || *stored != about.record.ledger)) {
+  if (about.ledger && (!stored || *stored != about.ledger)) {
     // The schema of the CRD drops the ledger, so limits would be exceeded. Nothing is granted until somebody has fixed
     // the schema.
     status.not_stored = about.primitive_uid;
     status.store_again = again;
-    entry.view.own.reset();
-    context_.journal.log(Journal::Level::error, name + ": " + ledger_not_stored());
+    status.own.reset();
+    use_.journal.log(Journal::Level::error, name + ": " + ledger_not_stored());
     return std::make_shared<const json>(*object);
   }
-  if (about.record.covered) context_.observed.forget_seen(entry.name, about.record.observed_at);
-  context_.announcer.publish(entry.name, about.announce, now);
+  if (about.covered) use_.observed.forget_seen(entry.name, about.observed_at);
+  use_.announcer.publish(about.announce, now);
   if (entry.primitive) {
-    const auto subject = subject_of(context_.kind, *entry.primitive);
-    context_.announcer.publish_new(status.events, subject, about.record.events, now);
+    const auto subject = subject_of(use_.kind, *entry.primitive);
+    use_.announcer.publish_new(status.events, subject, about.events, now);
   }
-  if (about.record.ledger) {
+  if (about.ledger) {
     status.not_stored.clear();
-    entry.view.own = about.record.covered ? about.record.ledger : std::nullopt;
-    context_.journal.counters.grants += about.record.grants;
+    status.own = about.covered ? about.ledger : std::nullopt;
+    use_.journal.counters.grants += about.grants;
   }
   const auto version = kube::text_at(*object, "metadata.resourceVersion");
   status.endless.on_stored(version);
@@ -230,29 +223,39 @@ std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const InFlight
     // The write changed nothing, although the status differed. The schema of the CRD drops these fields.
     status.quiet_until = again;
     status.endless.end();
-    context_.journal.log(Journal::Level::warning, name +
-                                                      ": the API server stored nothing of its status; check that the "
-                                                      "CustomResourceDefinition is from this release");
+    use_.journal.log(Journal::Level::warning, name +
+                                                  ": the API server stored nothing of its status; check that the "
+                                                  "CustomResourceDefinition is from this release");
   }
   return std::make_shared<const json>(*object);
 }
 
-void StatusWriter::on_failure(Entry& entry, const InFlight& about, const Result<json>& stored, Now now) {
+void StatusWriter::on_failure(const Entry& entry, const SentRecord& about, const Result<json>& stored, Now now) {
   const auto& error = stored.error();
   const auto outcome = outcome_of(stored);
-  auto& counters = context_.journal.counters;
-  entry.requests.reread = true;
+  auto& counters = use_.journal.counters;
+  use_.reader.on_write_failed(entry);
   if (outcome != WriteOutcome::failed)
-    entry.status.forbidden = kube::is_missing_right(error) ? error.detail : std::string{};
+    states_[entry].forbidden = kube::is_missing_right(error) ? error.detail : std::string{};
   if (outcome == WriteOutcome::conflict) {
     ++counters.conflicts;
-  } else if (about.record.with_fields && may_be_about_fields(error)) {
+  } else if (about.with_fields && may_be_about_fields(error)) {
     ++counters.failed_writes;
-    entry.status.refused = {error.detail, now.mono + refused_again};
-    context_.journal.log(Journal::Level::warning, error.detail + "; grants go on without that status");
+    states_[entry].refused = {error.detail, now.mono + refused_again};
+    use_.journal.log(Journal::Level::warning, error.detail + "; grants go on without that status");
   } else if (outcome != WriteOutcome::gone) {
-    context_.back_off(entry.requests.retry, error, now);
+    use_.reader.back_off(entry, error, now);
   }
+}
+
+MonoTime StatusWriter::next_write(const Entry& entry) const {
+  return is_writing(entry) ? MonoTime::max() : use_.reader.next_write(entry);
+}
+
+const std::optional<Ledger>& StatusWriter::own_ledger(const Entry& entry) const {
+  static const std::optional<Ledger> none;
+  const auto& status = states_[entry];
+  return status.uid == entry.primitive->uid ? status.own : none;
 }
 
 }  // namespace konductor::runtime

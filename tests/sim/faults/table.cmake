@@ -25,7 +25,7 @@ konductor_fault(NAME publish_without_cas SOURCE core/model/claim_writes.cpp BOUN
 konductor_fault(NAME end_without_cas SOURCE core/model/claim_writes.cpp BOUND 20
   FINDS "after the last sign|freed while its holder believes"
   MEANS "a renewal that came first does not save its holder")
-konductor_fault(NAME published_before_recorded SOURCE core/engine/kind_machine_decision.cpp BOUND 5
+konductor_fault(NAME published_before_recorded SOURCE core/engine/granted_policy.cpp BOUND 5
   FINDS "${over_granted}|never recorded"
   MEANS "a workload runs on a grant that no other operator knows of")
 konductor_fault(NAME denied_while_recorded SOURCE core/claims/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"

@@ -14,8 +14,7 @@ constexpr MonoTime now{seconds{100}};
 
 Outbox::Draft draft(bool ends = false) {
   Outbox::Draft made;
-  made.about.what = ends ? Sent::pod_question : Sent::record;
-  made.about.ends = ends;
+  made.about = ends ? InFlight{SentPodQuestion{}} : InFlight{SentRecord{}};
   return made;
 }
 
