@@ -1,65 +1,16 @@
 konductor_library(engine
   SOURCES
     access_keeper.cpp
-    announcer.cpp
-    binder.cpp
-    binding.cpp
-    breaches.cpp
     claim_keeper.cpp
-    claim_terms.cpp
-    claim_writer.cpp
-    counted_policy.cpp
-    decider.cpp
-    due_queue.cpp
-    entry.cpp
-    fresh_reader.cpp
-    granted_policy.cpp
     kind_machine.cpp
     kind_machine_answers.cpp
-    namespace_keeper.cpp
-    next_step.cpp
-    outbox.cpp
-    participant_finder.cpp
     pod_checker.cpp
-    primitive_view.cpp
-    refusals.cpp
-    status_writer.cpp
-    write_outcome.cpp
   HEADERS
     access_keeper.hpp
-    announcer.hpp
-    binder.hpp
-    binding.hpp
-    breaches.hpp
     claim_keeper.hpp
-    claim_terms.hpp
-    claim_writer.hpp
-    counted_policy.hpp
-    decider.hpp
-    due_queue.hpp
-    endless_changes.hpp
-    entry.hpp
-    fresh_reader.hpp
-    granted_policy.hpp
-    in_flight.hpp
-    journal.hpp
     kind_machine.hpp
     kind_machine_impl.hpp
-    kind_settings.hpp
-    namespace_keeper.hpp
-    next_step.hpp
-    outbox.hpp
-    participant_finder.hpp
     pod_checker.hpp
-    primitive_view.hpp
-    refusals.hpp
-    serving_policy.hpp
-    status_writer.hpp
-    withholding.hpp
-    write_outcome.hpp
-  LINK
-    konductor::claims
-    konductor::observe
-  LINK_PRIVATE
-    nlohmann_json::nlohmann_json
+  LINK konductor::policies
+  LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube)

@@ -2,8 +2,8 @@
 
 #include "claims/claim_view.hpp"
 #include "claims/statistics.hpp"
-#include "engine/claim_terms.hpp"
-#include "engine/claim_writer.hpp"
+#include "primitives/claim_terms.hpp"
+#include "primitives/claim_writer.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -2,7 +2,7 @@
 
 #include "engine/access_keeper.hpp"
 #include "engine/pod_checker.hpp"
-#include "engine/serving_policy.hpp"
+#include "policies/serving_policy.hpp"
 
 namespace konductor::runtime {
 

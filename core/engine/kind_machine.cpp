@@ -1,10 +1,10 @@
 #include "engine/kind_machine.hpp"
 
-#include "engine/counted_policy.hpp"
-#include "engine/granted_policy.hpp"
 #include "engine/kind_machine_impl.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/resource_version.hpp"
+#include "policies/counted_policy.hpp"
+#include "policies/granted_policy.hpp"
 
 #include <algorithm>
 #include <chrono>

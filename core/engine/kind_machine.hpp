@@ -3,12 +3,12 @@
 #include "base/error.hpp"
 #include "client/clock.hpp"
 #include "client/view_event.hpp"
-#include "engine/in_flight.hpp"
-#include "engine/journal.hpp"
-#include "engine/kind_settings.hpp"
 #include "kube/response.hpp"
 #include "model/kind.hpp"
 #include "observe/observed_view.hpp"
+#include "primitives/in_flight.hpp"
+#include "primitives/journal.hpp"
+#include "primitives/kind_settings.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,5 +1,5 @@
 #include "engine/kind_machine_impl.hpp"
-#include "engine/write_outcome.hpp"
+#include "primitives/write_outcome.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,10 +2,10 @@
 
 #include "claims/claim_list.hpp"
 #include "engine/claim_keeper.hpp"
-#include "engine/decider.hpp"
 #include "engine/kind_machine.hpp"
-#include "engine/withholding.hpp"
 #include "observe/shared_objects.hpp"
+#include "policies/withholding.hpp"
+#include "primitives/decider.hpp"
 
 #include <memory>
 #include <optional>

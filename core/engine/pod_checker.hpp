@@ -2,9 +2,9 @@
 
 #include "claims/claim_view.hpp"
 #include "claims/pod_tracker.hpp"
-#include "engine/entry.hpp"
-#include "engine/journal.hpp"
-#include "engine/kind_settings.hpp"
+#include "primitives/entry.hpp"
+#include "primitives/journal.hpp"
+#include "primitives/kind_settings.hpp"
 
 namespace konductor::runtime {
 

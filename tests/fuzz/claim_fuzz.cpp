@@ -1,4 +1,3 @@
-#include "engine/binding.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
@@ -8,6 +7,7 @@
 #include "kube/text.hpp"
 #include "model/claim.hpp"
 #include "model/ledger.hpp"
+#include "policies/binding.hpp"
 
 #include <nlohmann/json.hpp>
 

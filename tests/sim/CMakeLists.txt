@@ -62,7 +62,7 @@ endif()
 
 # A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
 foreach(target konductor_base konductor_kube konductor_kubeconfig konductor_client konductor_model konductor_observe konductor_claims
-    konductor_engine konductor_manifests konductor_host konductor_jobs konductor_kondctl_claim konductor_order konductor_semaphore
+    konductor_primitives konductor_policies konductor_engine konductor_manifests konductor_host konductor_jobs konductor_kondctl_claim konductor_order konductor_semaphore
     konductor_barrier konductor_lease konductor_sim_plugin_barrier konductor_sim_plugin_lease konductor_sim_plugin_semaphore konductor_sim_plugin_rwlock konductor_sim_plugin_token_bucket
     konductor_sim_plugin_assembly
     konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_soak sim_soak)

@@ -30,7 +30,7 @@ set_tests_properties(SimFault.none SimFault.none_in_rounds SimFault.none_in_leas
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.
-foreach(folder client model claims engine)
+foreach(folder client model claims policies engine)
   set(owner_of_core/${folder} konductor_${folder})
 endforeach()
 set(owner_of_kondctl/acquire konductor_kondctl_claim)

@@ -8,11 +8,11 @@ konductor_fault(NAME seen_dropped SOURCE core/model/ledger.cpp BOUND 40 FINDS ${
   MEANS "who takes over does not know how new its view must be, and gives places away again")
 konductor_fault(NAME forgotten_before_published SOURCE core/model/ledger.cpp BOUND 5 FINDS "never published"
   MEANS "a grant is lost when the operator stops between recording and publishing it")
-konductor_fault(NAME binding_left_out SOURCE core/engine/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME binding_left_out SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "after a semaphore was re-created, an operator that woke up late publishes a grant of the earlier one")
-konductor_fault(NAME bound_uid_not_compared SOURCE core/engine/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME bound_uid_not_compared SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "the same, for claims that were bound to the earlier one")
-konductor_fault(NAME creation_time_trusted SOURCE core/engine/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME creation_time_trusted SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "the same, where the clock of the API server was set back meanwhile")
 konductor_fault(NAME token_restarts SOURCE core/model/ledger.cpp BOUND 10 FINDS "does not grow"
   MEANS "fencing tokens start again with a re-created semaphore, so that what they protect lets an old holder in")
@@ -25,7 +25,7 @@ konductor_fault(NAME publish_without_cas SOURCE core/model/claim_writes.cpp BOUN
 konductor_fault(NAME end_without_cas SOURCE core/model/claim_writes.cpp BOUND 20
   FINDS "after the last sign|freed while its holder believes"
   MEANS "a renewal that came first does not save its holder")
-konductor_fault(NAME published_before_recorded SOURCE core/engine/granted_policy.cpp BOUND 5
+konductor_fault(NAME published_before_recorded SOURCE core/policies/granted_policy.cpp BOUND 5
   FINDS "${over_granted}|never recorded"
   MEANS "a workload runs on a grant that no other operator knows of")
 konductor_fault(NAME denied_while_recorded SOURCE core/claims/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"
@@ -80,11 +80,11 @@ konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/acquire/hold_machin
   MEANS "a holder takes the answer that shows it asked back for a renewal, and works on after its deadline")
 
 # Of claims of several namespaces that use one primitive.
-konductor_fault(NAME deleted_namespace_is_free SOURCE core/engine/namespace_keeper.cpp WORLD namespaces BOUND 20
+konductor_fault(NAME deleted_namespace_is_free SOURCE core/policies/namespace_keeper.cpp WORLD namespaces BOUND 20
   FINDS ${over_granted} MEANS "while a namespace is being deleted, the next holder starts beside its Pods, which still work")
-konductor_fault(NAME deleted_namespace_forgotten SOURCE core/engine/namespace_keeper.cpp WORLD namespaces BOUND 100
+konductor_fault(NAME deleted_namespace_forgotten SOURCE core/policies/namespace_keeper.cpp WORLD namespaces BOUND 100
   FINDS ${over_granted} MEANS "the same, if another operator takes over before these Pods have ended")
-konductor_fault(NAME deleted_namespace_asked_early SOURCE core/engine/namespace_keeper.cpp WORLD lagging BOUND 5
+konductor_fault(NAME deleted_namespace_asked_early SOURCE core/policies/namespace_keeper.cpp WORLD lagging BOUND 5
   FINDS ${over_granted} MEANS "a new leader takes a claim that it has not seen yet for released, and its place for free")
 konductor_fault(NAME every_namespace_allowed SOURCE core/model/allowed_namespaces.cpp WORLD namespaces BOUND 20
   FINDS "namespace that is not allowed" MEANS "a semaphore for a few namespaces serves all others, too")
@@ -99,9 +99,9 @@ konductor_fault(NAME counted_unknown SOURCE core/claims/decision.cpp WORLD round
 konductor_fault(NAME latch_left_out SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200
   FINDS "is open no longer|fails no longer|a round that opened did not"
   MEANS "a barrier that was open closes again when somebody's arrival is deleted")
-konductor_fault(NAME deadline_without_list SOURCE core/engine/counted_policy.cpp WORLD rounds BOUND 200
+konductor_fault(NAME deadline_without_list SOURCE core/policies/counted_policy.cpp WORLD rounds BOUND 200
   FINDS "it fails although" MEANS "who came in time is late where the operator's watch is behind")
-konductor_fault(NAME time_runs_on SOURCE core/engine/participant_finder.cpp WORLD rounds BOUND 200
+konductor_fault(NAME time_runs_on SOURCE core/policies/participant_finder.cpp WORLD rounds BOUND 200
   FINDS "it fails although" MEANS "who came in time is late where the operator had no time to find out who that is")
 konductor_fault(NAME deadline_from_sight SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200
   FINDS "its deadline is (not|too early)"

@@ -1,4 +1,4 @@
-#include "engine/binding.hpp"
+#include "policies/binding.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "engine/breaches.hpp"
+#include "primitives/breaches.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The places of Pods whose namespace is being deleted. Their claims are already gone.
-#include "engine/namespace_keeper.hpp"
+#include "policies/namespace_keeper.hpp"
 #include "shared_widget.hpp"
 
 #include <gmock/gmock.h>

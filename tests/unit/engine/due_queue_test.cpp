@@ -1,4 +1,4 @@
-#include "engine/due_queue.hpp"
+#include "primitives/due_queue.hpp"
 
 #include "claims/claim_view.hpp"
 

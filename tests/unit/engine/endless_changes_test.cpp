@@ -1,4 +1,4 @@
-#include "engine/endless_changes.hpp"
+#include "primitives/endless_changes.hpp"
 
 #include <gtest/gtest.h>
 

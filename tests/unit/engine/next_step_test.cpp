@@ -1,4 +1,4 @@
-#include "engine/next_step.hpp"
+#include "primitives/next_step.hpp"
 
 #include <gtest/gtest.h>
 

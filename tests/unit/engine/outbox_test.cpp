@@ -1,4 +1,4 @@
-#include "engine/outbox.hpp"
+#include "primitives/outbox.hpp"
 
 #include <gtest/gtest.h>
 

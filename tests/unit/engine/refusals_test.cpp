@@ -1,4 +1,4 @@
-#include "engine/refusals.hpp"
+#include "primitives/refusals.hpp"
 
 #include <gtest/gtest.h>
 

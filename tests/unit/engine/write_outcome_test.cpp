@@ -1,4 +1,4 @@
-#include "engine/write_outcome.hpp"
+#include "primitives/write_outcome.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

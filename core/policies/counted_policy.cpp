@@ -1,0 +1,202 @@
+#include "policies/counted_policy.hpp"
+
+#include "model/claim_writes.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::runtime {
+namespace {
+
+/// No timeout expires for so long because a claim came in time, but does not count before a write has succeeded.
+constexpr auto longest_record = std::chrono::minutes{1};
+
+}  // namespace
+
+CountedPolicy::CountedPolicy(const Uses& uses)
+    : use_(uses),
+      finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}) {}
+
+void CountedPolicy::serve(Entry& entry, Now now) {
+  finder_.drop_resolved(entry);
+  std::erase_if(unrecorded_[entry], [this](const std::string& key) {
+    const auto* known = use_.claims.known(key);
+    return known == nullptr || known->is_ending() || !known->claim.bound_uid.empty();
+  });
+  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  auto& decider = use_.decider;
+  if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
+    return decider.hold_back(entry, nullptr, step, now);
+  const auto time = decision_time(entry, now);
+  const auto decision = decide(entry, time, now);
+  if (!decider.accept(entry, nullptr, decision, now)) return;
+  if (must_list(entry, *decision, now)) return list_claims(entry, std::max(time, now.server), now);
+  if (!decider.follow(entry, *decision, now)) return;
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry, now));
+  const bool state_changes = use_.status.record(entry, nullptr, *decision, std::move(shown), now);
+  answer(entry, *decision, state_changes, now);
+}
+
+Result<Decision> CountedPolicy::preview(const Entry& entry, Now now) const {
+  return decide_at(plan_time(*entry.primitive, now.server), entry, now);
+}
+
+void CountedPolicy::forget(const kube::NamespacedName& primitive) {
+  finder_.forget(primitive);
+  unrecorded_.forget(primitive);
+}
+
+void CountedPolicy::begin_review(const Entry& entry) {
+  finder_.forget(entry.name);
+}
+
+bool CountedPolicy::prepare(Entry& entry, KnownClaim& known, Now now) {
+  const Claim& claim = known.claim;
+  if (claim.crosses_namespaces()) record_primitive_on(entry, known, now);
+  // The claim may have been meant for an earlier primitive of this name. It has no owner that would show this, so it
+  // can never be counted.
+  if (entry.primitive && claim.phase == Phase::pending && !claim.deleting && claim.owner_uid.empty() &&
+      !claim.crosses_namespaces() && claim.created < entry.primitive->created) {
+    deny_as_too_old(entry, known, now);
+    return false;
+  }
+  if (is_unresolved(use_.kind, claim)) finder_.find(entry, known, now);
+  if (known.notes.discarded) discard(entry, known, now);
+  return true;
+}
+
+/// The record tells later whether the primitive that counted the claim is gone. So it is written before the claim
+/// counts.
+void CountedPolicy::record_primitive_on(Entry& entry, KnownClaim& known, Now now) {
+  const Claim& claim = known.claim;
+  if (!entry.is_served() || claim.phase != Phase::pending || claim.deleting) return;
+  if (!claim.bound_uid.empty() || !use_.terms.lets_in(claim, &*entry.primitive)) return;
+  unrecorded_[entry].insert(claim.key);
+  const auto write = [&]() -> Outbox::ClaimWrite { return {record_primitive(use_.kind, claim, entry.primitive->uid)}; };
+  entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+}
+
+void CountedPolicy::deny_as_too_old(Entry& entry, KnownClaim& known, Now now) {
+  const Ending older{Phase::denied, "Older",
+                     fmt::format("this claim is older than {} {}, and may be meant for a deleted one of that name: "
+                                 "delete the claim and create it again",
+                                 use_.kind.names.singular, entry.name.name)};
+  entry.defer(known, use_.writer.deny(entry, known, older, Urgency::tidy, now));
+}
+
+/// Deletes a claim that its primitive no longer needs, once the operator has known it for `keep_terminal`.
+void CountedPolicy::discard(Entry& entry, KnownClaim& known, Now now) {
+  const auto at = known.notes.first_seen + use_.settings.keep_terminal;
+  if (now.mono < at) return entry.due.add(known, at);
+  if (entry.primitive && !known.is_ending() && may_count(*entry.primitive, known.claim))
+    use_.writer.remove(entry, known, now);
+}
+
+void CountedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, Now now) {
+  finder_.on_answer(std::get<SentParticipantQuestion>(about), answer, now);
+}
+
+Result<Decision> CountedPolicy::decide_at(WallTime time, const Entry& entry, Now now) const {
+  const Ledger none;
+  const auto is_for = [&entry](const Claim& claim) { return may_count(*entry.primitive, claim); };
+  return use_.decider.decide_at(time, entry, {none, is_for}, now);
+}
+
+WallTime CountedPolicy::decision_time(const Entry& entry, Now now) const {
+  auto time = finder_.decision_time(entry, now);
+  for (const auto& key : unrecorded_[entry]) {
+    const auto* known = use_.claims.known(key);
+    if (known == nullptr || now.mono >= known->notes.first_seen + longest_record) continue;
+    time = std::min(time, WallTime{Duration{known->claim.asked_at - 1}});
+  }
+  return plan_time(*entry.primitive, time);
+}
+
+/// If there are too many claims, the youngest are left out. The plugin then decides again as if no time had passed
+/// since the last stored state. So no timeout expires while it does not see all claims. Claims that it discards make
+/// room for the others.
+Result<Decision> CountedPolicy::decide(const Entry& entry, WallTime time, Now now) const {
+  auto decision = decide_at(time, entry, now);
+  if (!decision || decision->left_out == 0) return decision;
+  return decide_at(plan_time(*entry.primitive, WallTime{Duration{entry.primitive->created}}), entry, now);
+}
+
+/// A timeout concerns claims that have not come. But a claim that came in time may be missing in the view, because the
+/// watch may lag or this process may have been suspended. So if a timeout has expired since the last list, the claims
+/// are listed before the new state is stored. To find that timeout, the plugin decides with today's claims and the time
+/// of the last list. Its `look_again_at` is the next timeout after that list.
+bool CountedPolicy::must_list(const Entry& entry, const Decision& decision, Now now) const {
+  if (use_.kind.mode != Mode::counted) return false;  // this kind has no claims
+  if (!decision.plan.state || !changes_state(*entry.primitive, *decision.plan.state)) return false;
+  // If the last list seems to be from the future, the server's clock was set back. Then that list does not count.
+  const auto listed_at = use_.reader.listed_at(entry);
+  const auto listed = listed_at <= std::max(decision.now, now.server) ? listed_at : WallTime{};
+  const auto since = plan_time(*entry.primitive, std::max(listed, WallTime{Duration{entry.primitive->created}}));
+  const auto earlier = decide_at(std::min(since, decision.now), entry, now);
+  if (!earlier || !earlier->plan.look_again_at) return false;
+  const auto moment = WallTime{Duration{*earlier->plan.look_again_at}};
+  return listed < moment && moment <= decision.now;
+}
+
+void CountedPolicy::list_claims(Entry& entry, WallTime time, Now now) {
+  if (const auto why = use_.reader.why_unlisted(entry); !why.empty()) {
+    auto message =
+        fmt::format("the timeout is over, but the operator cannot list the claims that arrived in time: {}", why);
+    use_.status.refuse(entry, nullptr, {"ClaimsNotListed", std::move(message)}, now);
+  }
+  use_.reader.list_claims(entry, time);
+}
+
+std::optional<PlanCondition> CountedPolicy::why_not_ready(const Entry& entry, Now now) const {
+  if (auto refused = why_not_recorded(entry)) return refused;
+  return finder_.why_not_counted(entry, now);
+}
+
+std::optional<PlanCondition> CountedPolicy::why_not_recorded(const Entry& entry) const {
+  for (const auto& key : unrecorded_[entry]) {
+    const auto* known = use_.claims.known(key);
+    const auto why = known == nullptr ? std::string{} : use_.writer.why_unwritten(*known);
+    if (why.empty()) continue;
+    return PlanCondition{
+        "Ready", ConditionStatus::false_, "ClaimNotMarked",
+        fmt::format(
+            "{} is not counted until it is bound to the UID of this {}, and the API server refuses that write: {}", key,
+            use_.kind.names.singular, why)};
+  }
+  return std::nullopt;
+}
+
+/// Writes on the claims what was decided. `state_changes`: the decision has a state that is not stored yet.
+void CountedPolicy::answer(Entry& entry, const Decision& decision, bool state_changes, Now now) {
+  for (const auto& [known, verdict] : decision.unserved) {
+    if (!is_refusal(verdict)) continue;
+    entry.postpone(*known, use_.writer.deny(entry, *known, denial_of(verdict), Urgency::end, now));
+  }
+  // The new state may never be stored. Until it is, no claim may be deleted because of it.
+  if (state_changes || use_.status.is_writing(entry)) return;
+  for (const auto& [known, verdict] : decision.unserved) {
+    const bool discarded = verdict != nullptr && verdict->kind == VerdictKind::discard;
+    if (discarded) use_.statistics.forget_claim(known->claim.uid, now.server);  // a discarded claim no longer waits
+    if (std::exchange(known->notes.discarded, discarded) != discarded) entry.due.add(*known, now.mono);
+    if (known->claim.crosses_namespaces() && known->claim.served.empty()) publish_verdict_on(entry, *known, now);
+  }
+}
+
+/// Only the stored status counts: another operator could still decide in another way.
+void CountedPolicy::publish_verdict_on(Entry& entry, KnownClaim& known, Now now) {
+  const auto& wait = use_.kind.wait;
+  if (wait.open_phase.empty()) return;
+  const auto& primitive = *entry.primitive->object;
+  const auto round = has_rounds(primitive, wait) ? Round(known.claim.round) : Round();
+  const auto verdict = wait_verdict(primitive, wait, round);
+  if (verdict.kind == WaitVerdict::Kind::waiting) return;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {publish_verdict(use_.kind, known.claim, verdict, now.server)};
+  };
+  entry.postpone(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+}
+
+}  // namespace konductor::runtime

@@ -1,0 +1,292 @@
+#include "policies/granted_policy.hpp"
+
+#include "claims/holder_lines.hpp"
+#include "claims/holder_reach.hpp"
+#include "claims/turns.hpp"
+#include "model/claim_writes.hpp"
+#include "model/readiness.hpp"
+#include "policies/binding.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::runtime {
+namespace {
+
+constexpr auto blocked_time = std::chrono::milliseconds{100};     // if the view lags longer, the claims are listed
+constexpr auto explained_after = std::chrono::milliseconds{250};  // a waiting claim shows the reason after this time
+
+/// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
+bool is_explained_by(const Claim& claim, const Primitive& primitive) {
+  return claim.acknowledged && claim.bound_uid == primitive.uid;
+}
+
+}  // namespace
+
+GrantedPolicy::GrantedPolicy(const Uses& uses)
+    : use_(uses),
+      binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
+      namespaces_({uses.claims, uses.outbox, uses.back_off}) {}
+
+void GrantedPolicy::begin_review(const Entry& entry) {
+  binder_.forget(entry.name);
+}
+
+bool GrantedPolicy::prepare(Entry& entry, KnownClaim& known, Now /*now*/) {
+  binder_.add(entry, known.claim);
+  return true;
+}
+
+void GrantedPolicy::serve(Entry& entry, Now now) {
+  if (!entry.primitive) return answer_orphans(entry, now);
+  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  Ledger ledger = ledger_of(entry);
+  if (use_.withholding.is_active(now.mono)) entry.wake_by(use_.withholding.end());
+  // Holders learn of their grants before the next decision takes time.
+  if (publish_grants(entry, ledger, now)) return entry.ask_for_turn();
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  const bool is_covered = covers_ledger(entry, ledger);
+  const auto& own = use_.status.own_ledger(entry);
+  if (!namespaces_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
+  const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
+  switch (step) {
+    case Step::rest:
+    case Step::wait_for_room:
+    case Step::say_stopped:
+    case Step::say_unreadable: return use_.decider.hold_back(entry, &ledger, step, now);
+    case Step::say_dropped:
+      entry.wake_by(use_.status.store_again(entry));
+      return use_.status.refuse(entry, &ledger, {ledger_dropped, ledger_not_stored()}, now);
+    case Step::store_ledger: return use_.status.store_ledger(entry, ledger, now);
+    case Step::renew_view: return renew_view(entry, now);
+    case Step::bind_claims:
+    case Step::wait_for_answers:
+    case Step::decide: blocked_since_.forget(entry.name); break;
+  }
+  if (step == Step::wait_for_answers) return;
+  if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
+  decide(entry, ledger, now);
+}
+
+void GrantedPolicy::decide(Entry& entry, const Ledger& ledger, Now now) {
+  const auto decision = ask_plugin(entry, ledger, now);
+  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow(entry, *decision, now)) return;
+  const auto& primitive = *entry.primitive;
+  auto next = with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
+  if (primitive.takes_turns && use_.kind.offers_fairness()) note_turns(next, ledger.last_token);
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry));
+  show_holders(entry, next, shown);
+  use_.status.record(entry, &next, *decision, std::move(shown), now);
+  answer(entry, *decision, now);
+}
+
+Result<Decision> GrantedPolicy::ask_plugin(const Entry& entry, const Ledger& ledger, Now now) const {
+  const auto& primitive = *entry.primitive;
+  const auto is_for = [&](const Claim& claim) {
+    return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
+  };
+  Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
+  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(use_.claims, entry.name, ledger)))
+    scope.kept.emplace(ns + "/deleted", units);
+  return use_.decider.decide_at(plan_time(primitive, now.server), entry, scope, now);
+}
+
+Result<Decision> GrantedPolicy::preview(const Entry& entry, Now now) const {
+  return ask_plugin(entry, ledger_of(entry), now);
+}
+
+void GrantedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, Now now) {
+  const auto& question = std::get<SentNamespaceQuestion>(about);
+  namespaces_.on_answer(use_.primitives.entry(question.primitive), question, answer, now);
+}
+
+void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
+  binder_.forget(primitive);
+  namespaces_.forget(primitive);
+  blocked_since_.forget(primitive);
+}
+
+/// Returns the primitive's ledger without the entries that are over, or its first one.
+Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
+  const auto& primitive = *entry.primitive;
+  return resolved(primitive.ledger.value_or(Ledger{0, primitive.resource_version, {}}), use_.reader.ledger_view(entry));
+}
+
+/// The view rule. `ledger` counts if the API server has none yet.
+bool GrantedPolicy::covers_ledger(const Entry& entry, const Ledger& ledger) const {
+  const auto rv = use_.reader.ledger_view(entry).rv;
+  const auto& stored = entry.primitive->ledger;
+  return stored ? covers(rv, *stored, use_.status.own_ledger(entry)) : covers(rv, ledger, std::nullopt);
+}
+
+void GrantedPolicy::renew_view(Entry& entry, Now now) {
+  entry.wait_for_newer_view();
+  auto& since = blocked_since_[entry];
+  if (!since) since = now.mono;
+  if (const auto at = *since + blocked_time; now.mono < at) return entry.wake_by(at);
+  since = now.mono;
+  use_.reader.list_claims(entry, now.server);
+}
+
+/// Returns false if a decision has to wait until claims are bound.
+bool GrantedPolicy::bind_claims(Entry& entry, const Ledger& ledger, Now now) {
+  if (binder_.bind_claims(entry, ledger, now)) return true;
+  if (const auto why = binder_.why_not_bound(entry, ledger)) use_.status.refuse(entry, &ledger, *why, now);
+  return false;
+}
+
+/// Publishes recorded grants on their claims. Returns true if it has sent a request.
+bool GrantedPolicy::publish_grants(Entry& entry, const Ledger& ledger, Now now) {
+  const auto& primitive = *entry.primitive;
+  if (!primitive.ledger_error.empty() || use_.withholding.is_active(now.mono)) return false;
+  bool has_sent = false;
+  for (const auto& grant : ledger.pending) {
+    auto* known = use_.claims.known(grant.claim, grant.uid);
+    if (known == nullptr) entry.wait_for_newer_view();
+    if (known == nullptr || known->claim.phase != Phase::pending) continue;
+    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
+    const auto write = [&]() -> Outbox::ClaimWrite {
+      const auto term = use_.terms.term_of(known->claim, entry.primitive);
+      return {publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
+    };
+    const auto attempt = use_.outbox.try_write(*known, Urgency::grant, write, now.mono);
+    entry.postpone(*known, attempt);
+    has_sent = has_sent || attempt.sent();
+  }
+  return has_sent;
+}
+
+/// Says on waiting claims that their primitive does not exist. They go on waiting. Claims that do not wait are denied.
+/// The view of the primitives may lag, or the operator may not be allowed to read them. So only a GET that was sent
+/// after the operator saw the claim proves that the primitive does not exist.
+void GrantedPolicy::answer_orphans(Entry& entry, Now now) {
+  if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
+  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+  const auto& names = use_.kind.names;
+  const Ending waits{Phase::pending, names.kind + not_found_suffix,
+                     "there is no " + names.singular + " " + kube::to_string(entry.name)};
+  for (auto* known : use_.claims.of(entry.name)) {
+    const Claim& claim = known->claim;
+    const bool is_explained = claim.wait && claim.acknowledged && claim.reason == waits.reason;
+    if (claim.phase != Phase::pending || claim.deleting || is_explained || claim.crosses_namespaces()) continue;
+    const auto first_seen = known->notes.first_seen;
+    if (now.mono < first_seen + explained_after) {
+      entry.wake_by(first_seen + explained_after);
+    } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
+      return;
+    } else if (claim.wait) {
+      explain_wait(entry, *known, waits, {}, now);
+    } else {
+      const Ending denial{Phase::denied, waits.reason, waits.message};
+      entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
+    }
+  }
+}
+
+Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const Ledger& ledger, bool is_covered, Now now) const {
+  const auto& primitive = *entry.primitive;
+  auto obstacles = use_.decider.obstacles_of(entry, now);
+  obstacles.no_ledger = !primitive.ledger;
+  // If the API server dropped the ledger of a former leader, this one first tries to store one without grants.
+  obstacles.ledger_dropped =
+      use_.status.is_ledger_dropped(entry) || (obstacles.no_ledger && stored_refusal(primitive, ledger_dropped));
+  obstacles.may_try_store = now.mono >= use_.status.store_again(entry);
+  obstacles.old_view = !is_covered;
+  obstacles.bindings_missing = binder_.has_claims(entry);
+  obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
+  return obstacles;
+}
+
+/// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
+/// ledger is more than half full, answers to published grants will soon make room for a larger batch.
+bool GrantedPolicy::is_batch_in_flight(const Ledger& ledger, Now now) const {
+  const auto room = room_in(ledger, use_.settings.batch);
+  if (room == 0) return !use_.withholding.is_active(now.mono);
+  if (room >= use_.settings.batch / 2) return false;
+  return std::ranges::any_of(ledger.pending, [this](const PendingGrant& grant) {
+    const auto* known = use_.claims.known(grant.claim, grant.uid);
+    return known != nullptr && known->notes.busy;
+  });
+}
+
+/// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
+std::optional<PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry) const {
+  if (const auto& until = use_.withholding.announced())
+    return PlanCondition{"Ready", ConditionStatus::false_, grants_withheld, withheld_message(*until)};
+  return namespaces_.why_unknown(entry);
+}
+
+void GrantedPolicy::show_holders(const Entry& entry, const Ledger& ledger, ShownStatus& shown) const {
+  const auto& claims = use_.claims.index(entry.name);
+  shown.with_holders = true;
+  // These come first. No claim shows them, so beside many holders nobody would see what takes the places.
+  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(use_.claims, entry.name, ledger)))
+    shown.holders.push_back({ns + "/deleted", "Pods whose claims were deleted", units, {}});
+  const auto first = first_holders(claims.holders(), ledger, use_.reader.ledger_view(entry));
+  shown.holders.insert(shown.holders.end(), first.begin(), first.end());
+  if (shown.holders.size() > most_holder_lines) shown.holders.resize(most_holder_lines);
+  // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
+  // looked at.
+  if (says_true(*entry.primitive, holder_unreachable))
+    return runtime::show_holders(use_.kind, *entry.primitive, claims.all(), shown);
+  const auto& open = claims.open_claims();
+  runtime::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
+}
+
+/// Writes on the claims what was decided, except grants.
+void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
+  const auto& withheld_until = use_.withholding.announced();
+  for (const auto& [known, verdict] : decision.unserved) {
+    const Claim& claim = known->claim;
+    if (is_refusal(verdict) || (!claim.wait && decision.complete)) {
+      use_.claims.open(*known);
+      entry.postpone(*known, use_.writer.deny(entry, *known, denial_of(verdict), Urgency::end, now));
+    } else if (withheld_until && verdict == nullptr) {
+      explain_wait(entry, *known, {Phase::pending, grants_withheld, withheld_message(*withheld_until)},
+                   entry.primitive->uid, now);
+    } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
+      continue;  // the next decision may grant it
+    } else if (claim.acknowledged && claim.reason == reason_of(verdict)) {
+      if (claim.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
+    } else {
+      explain_wait(entry, *known, waiting_of(verdict), entry.primitive->uid, now);
+    }
+  }
+  for (const auto& verdict : decision.plan.verdicts) {
+    auto* known = decision.claims[verdict.claim];
+    // A recorded grant must be published before it can be revoked. A holder that is already Revoking keeps the grace
+    // period that it was given.
+    if (verdict.kind == VerdictKind::revoke && known != nullptr && known->claim.phase == Phase::granted)
+      ask_back(entry, *known, verdict, now);
+  }
+}
+
+/// Writes on a claim why it waits, but only after it has waited for a moment: most claims are granted sooner.
+void GrantedPolicy::explain_wait(Entry& entry, KnownClaim& known, const Ending& waits, const std::string& primitive_uid,
+                                 Now now) {
+  const Claim& claim = known.claim;
+  if (claim.acknowledged && claim.reason == waits.reason) return;
+  const auto at = known.notes.first_seen + explained_after;
+  if (now.mono < at) return entry.wake_by(at);
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {acknowledge(use_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
+  };
+  entry.postpone(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+}
+
+void GrantedPolicy::ask_back(Entry& entry, KnownClaim& known, const Verdict& verdict, Now now) {
+  const Claim& claim = known.claim;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    const Revocation revocation{verdict.reason.empty() ? "Revoking" : verdict.reason, verdict.message,
+                                Duration{verdict.grace}};
+    return {revoke(use_.kind, claim, revocation, now.server),
+            false,
+            {{subject_of(use_.kind, claim), {true, revocation.reason, revocation.message}}}};
+  };
+  const auto attempt = use_.outbox.try_write(known, Urgency::end, write, now.mono);
+  entry.postpone(known, attempt);
+  if (attempt.sent()) use_.journal.log(Journal::Level::info, claim.key + " is asked to leave: " + verdict.message);
+}
+
+}  // namespace konductor::runtime

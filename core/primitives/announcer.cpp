@@ -1,0 +1,60 @@
+#include "primitives/announcer.hpp"
+
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::runtime {
+namespace {
+
+constexpr std::size_t most_remembered = 64;
+
+/// Returns an Event for a Pod that has lost its place but still runs. It warns people that another holder may work at
+/// the same time.
+Announcement about_working_pod(const KindDeclaration& kind, const Claim& claim, const Ending& ending) {
+  const auto name = claim.crosses_namespaces() ? kube::to_string(claim.primitive) : claim.primitive.name;
+  std::string message = fmt::format("the Pod is still running, but its {} of {} {} has expired: {} was {}",
+                                    kind.claim.singular, kind.names.singular, name, claim.name.name, ending.message);
+  if (kind.offers_lifetime()) message += ". With lifetime Pod it lasts until the Pod has ended";
+  return {{"Pod", {claim.name.ns, claim.pod_name}, claim.pod_uid, {}, "v1"}, {true, ending.reason, message}};
+}
+
+}  // namespace
+
+EventSubject subject_of(const KindDeclaration& kind, const Primitive& primitive) {
+  return {kind.names.kind, primitive.name, primitive.uid, primitive.resource_version};
+}
+
+EventSubject subject_of(const KindDeclaration& kind, const Claim& claim) {
+  return {kind.claim.kind, claim.name, claim.uid, claim.resource_version};
+}
+
+std::vector<Announcement> about_end(const KindDeclaration& kind, const Primitive* primitive, const Claim& claim,
+                                    const Ending& ending, PodState pod) {
+  if (ending.reason == not_now) return {};
+  const bool by_pod = ending.reason == pod_ended;
+  std::vector<Announcement> all = {{subject_of(kind, claim), {!by_pod, ending.reason, ending.message}}};
+  if (!by_pod && holds(claim.phase) && primitive != nullptr) {
+    const std::string who = claim.holder.empty() ? std::string{} : " of " + claim.holder;
+    all.push_back({subject_of(kind, *primitive), {true, ending.reason, claim.key + who + ": " + ending.message}});
+  }
+  if (ending.reason == ttl_expired && holds(claim.phase) && pod == PodState::alive)
+    all.push_back(about_working_pod(kind, claim, ending));
+  return all;
+}
+
+void Announcer::publish(const std::vector<Announcement>& all, Now now) {
+  for (const auto& one : all) {
+    if (!outbox_.has_room(Urgency::best_effort) || !pacer_.take(now.mono)) return;
+    outbox_.send(SentEvent{}, event_write(one, component_, serial_++, now.server));
+  }
+}
+
+void Announcer::publish_new(Published& before, const EventSubject& primitive, const std::vector<PlanEvent>& events,
+                            Now now) {
+  for (const auto& event : events) {
+    if (before.size() >= most_remembered) before.clear();
+    if (before.emplace(event.reason, event.message).second) publish({{primitive, event}}, now);
+  }
+}
+
+}  // namespace konductor::runtime

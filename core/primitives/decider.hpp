@@ -1,0 +1,93 @@
+#pragma once
+
+#include "claims/decision.hpp"
+#include "observe/observed_view.hpp"
+#include "observe/pending_needs.hpp"
+#include "primitives/breaches.hpp"
+#include "primitives/claim_terms.hpp"
+#include "primitives/entry.hpp"
+#include "primitives/kind_settings.hpp"
+#include "primitives/next_step.hpp"
+#include "primitives/primitive_view.hpp"
+#include "primitives/status_writer.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace konductor::runtime {
+
+/// Asks the plugin for decisions, and does what follows from each, whether claims are granted or counted. `ledger` is
+/// null for kinds that have none.
+class Decider {
+ public:
+  /// What a ServingPolicy adds to the input of a decision.
+  struct Scope {
+    const Ledger& ledger;
+    std::function<bool(const Claim&)> is_for;  // whether this very primitive may serve the waiting claim
+    bool withholds_grants = false;
+    std::map<std::string, std::int64_t> kept = {};  // see DecisionInput
+  };
+  /// The numbers of claims by the last decision.
+  struct Counts {
+    std::size_t holding = 0;
+    std::size_t waiting = 0;
+  };
+
+  /// All of these must outlive this object.
+  struct Uses {
+    const KindDeclaration& kind;
+    const KindSettings& settings;
+    const ClaimView& claims;
+    const ClaimTerms& terms;
+    ObservedView& observed;
+    PrimitiveView& primitives;
+    Breaches& breaches;
+    StatusWriter& status;
+    const Outbox& outbox;
+    Journal& journal;
+  };
+  explicit Decider(const Uses& uses) : use_(uses) {}
+
+  /// Returns the obstacles that all kinds know.
+  [[nodiscard]] Obstacles obstacles_of(const Entry& entry, Now now) const;
+  /// Takes the step that next_step() gives for one of these obstacles.
+  void hold_back(Entry& entry, const Ledger* ledger, Step step, Now now);
+  /// Asks the plugin what it decides at `time`.
+  [[nodiscard]] Result<Decision> decide_at(WallTime time, const Entry& entry, const Scope& scope, Now now) const;
+  /// Counts a decision. If the plugin gave none, says why and returns false.
+  bool accept(Entry& entry, const Ledger* ledger, const Result<Decision>& decision, Now now);
+  /// Watches the objects that the plan asks for, and arranges the next decision. Returns false if some of these objects
+  /// are not known yet. The plan must then not be carried out, and the plugin decides again once they are known.
+  bool follow(Entry& entry, const Decision& decision, Now now);
+  /// Call this in each turn of a primitive that is gone or being deleted.
+  void retire(const Entry& entry);
+  /// The round of a standby. `preview` makes the decision that a leader would make.
+  void observe_as_standby(const std::function<Result<Decision>(const Entry&)>& preview, Now now);
+  void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
+
+  [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
+
+ private:
+  struct State {
+    PendingNeeds needs;
+    Counts counts;
+  };
+  /// A standby keeps the last states of deleted objects. It drops those up to `moment` some time after `noted`, because
+  /// the leader has certainly seen them by then.
+  struct Takeover {
+    std::uint64_t moment = 0;
+    MonoTime noted{};
+  };
+
+  bool follow_needs(Entry& entry, const std::vector<Need>& needs, Now now);
+
+  Uses use_;
+  PerPrimitive<State> states_;
+  Takeover takeover_;
+};
+
+}  // namespace konductor::runtime
