@@ -12,11 +12,11 @@ namespace {
 constexpr std::int64_t most_units = std::int64_t{1} << 40U;
 
 std::int64_t units_of(const Claim& claim) noexcept {
-  return std::clamp<std::int64_t>(claim.held_units, 1, most_units);
+  return std::clamp<std::int64_t>(claim.status.held_units, 1, most_units);
 }
 
 bool has_place_of(const Claim& left, const Claim& right) noexcept {
-  return std::tie(left.priority, left.asked_at) == std::tie(right.priority, right.asked_at);
+  return std::tie(left.spec.priority, left.spec.asked_at) == std::tie(right.spec.priority, right.spec.asked_at);
 }
 
 void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {
@@ -36,21 +36,22 @@ bool ClaimIndex::ServedFirst::operator()(const KnownClaim* left, const KnownClai
 }
 
 bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* left, const KnownClaim* right) const noexcept {
-  return std::tie(left->claim.token, left->claim.key) < std::tie(right->claim.token, right->claim.key);
+  return std::tie(left->claim.status.token, left->claim.metadata.key) <
+         std::tie(right->claim.status.token, right->claim.metadata.key);
 }
 
 void ClaimIndex::add(KnownClaim& known) {
   sort();
-  if (known.claim.by_default) known.claim.priority = default_priority_;
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
   insert(all_, known);
-  if (known.claim.phase == Phase::pending) insert(waiting_, known);
+  if (known.claim.status.phase == Phase::pending) insert(waiting_, known);
   enter(known);
 }
 
 void ClaimIndex::append(KnownClaim& known) {
-  if (known.claim.by_default) known.claim.priority = default_priority_;
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
   all_.push_back(&known);
-  if (known.claim.phase == Phase::pending) waiting_.push_back(&known);
+  if (known.claim.status.phase == Phase::pending) waiting_.push_back(&known);
   enter(known);
   sorted_ = false;
 }
@@ -64,21 +65,21 @@ void ClaimIndex::sort() {
 void ClaimIndex::remove(KnownClaim& known) {
   sort();
   leave(known);
-  if (known.claim.phase == Phase::pending) erase(waiting_, known);
+  if (known.claim.status.phase == Phase::pending) erase(waiting_, known);
   erase(all_, known);
 }
 
 void ClaimIndex::change(KnownClaim& known, Claim claim) {
   sort();
-  if (claim.by_default) claim.priority = default_priority_;
+  if (claim.spec.by_default) claim.spec.priority = default_priority_;
   const bool stays = has_place_of(known.claim, claim);
-  const bool waits_on = stays && known.claim.phase == Phase::pending && claim.phase == Phase::pending;
+  const bool waits_on = stays && known.claim.status.phase == Phase::pending && claim.status.phase == Phase::pending;
   leave(known);
   if (!stays) erase(all_, known);
-  if (!waits_on && known.claim.phase == Phase::pending) erase(waiting_, known);
+  if (!waits_on && known.claim.status.phase == Phase::pending) erase(waiting_, known);
   known.claim = std::move(claim);
   if (!stays) insert(all_, known);
-  if (!waits_on && known.claim.phase == Phase::pending) insert(waiting_, known);
+  if (!waits_on && known.claim.status.phase == Phase::pending) insert(waiting_, known);
   enter(known);
 }
 
@@ -87,7 +88,7 @@ void ClaimIndex::set_default_priority(std::int64_t priority) {
   default_priority_ = priority;
   open_.clear();
   for (auto* known : all_) {
-    if (known->claim.by_default) known->claim.priority = priority;
+    if (known->claim.spec.by_default) known->claim.spec.priority = priority;
   }
   sorted_ = false;
   sort();
@@ -109,18 +110,18 @@ void ClaimIndex::open_waiting() {
 
 void ClaimIndex::enter(KnownClaim& known) {
   const Claim& claim = known.claim;
-  if (claim.phase == Phase::pending) open(known);
-  if (!holds(claim.phase)) return;
+  if (claim.status.phase == Phase::pending) open(known);
+  if (!holds(claim.status.phase)) return;
   ++holding_;
   held_units_ += units_of(claim);
   add_elsewhere(claim, units_of(claim));
-  if (claim.held_units > 0) holders_.insert(&known);
-  if (claim.phase == Phase::revoking || !known.notes.reach.trouble.empty()) open(known);
+  if (claim.status.held_units > 0) holders_.insert(&known);
+  if (claim.status.phase == Phase::revoking || !known.notes.reach.trouble.empty()) open(known);
 }
 
 void ClaimIndex::add_elsewhere(const Claim& claim, std::int64_t units) {
-  if (!claim.crosses_namespaces() || !claim.is_for_pods() || claim.held_units <= 0) return;
-  const auto at = held_elsewhere_.try_emplace(claim.name.ns).first;
+  if (!claim.crosses_namespaces() || !claim.is_for_pods() || claim.status.held_units <= 0) return;
+  const auto at = held_elsewhere_.try_emplace(claim.metadata.name.ns).first;
   at->second += units;
   if (at->second == 0) held_elsewhere_.erase(at);
 }
@@ -128,7 +129,7 @@ void ClaimIndex::add_elsewhere(const Claim& claim, std::int64_t units) {
 void ClaimIndex::leave(KnownClaim& known) {
   const Claim& claim = known.claim;
   close(known);
-  if (!holds(claim.phase)) return;
+  if (!holds(claim.status.phase)) return;
   --holding_;
   held_units_ -= units_of(claim);
   add_elsewhere(claim, -units_of(claim));

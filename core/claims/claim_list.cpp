@@ -11,8 +11,8 @@ constexpr std::size_t claims_in_block = 256;
 }  // namespace
 
 void ClaimList::add(Claim claim, const ClaimView& view) {
-  if (const Claim* known = view.find(claim.key); known != nullptr && known->rv >= claim.rv) {
-    unchanged_.push_back(std::move(claim.key));
+  if (const Claim* known = view.find(claim.metadata.key); known != nullptr && known->metadata.rv >= claim.metadata.rv) {
+    unchanged_.push_back(std::move(claim.metadata.key));
     return;
   }
   if (blocks_.empty() || blocks_.back().size() == claims_in_block) blocks_.emplace_back();

@@ -61,12 +61,12 @@ struct KnownClaim {
   bool open = false;  // the next decision has to see this claim; only ClaimIndex changes this
 
   /// Returns whether the claim is over, or will be when the write in flight is stored.
-  [[nodiscard]] bool is_ending() const { return claim.deleting || notes.ending || notes.over; }
+  [[nodiscard]] bool is_ending() const { return claim.metadata.deleting || notes.ending || notes.over; }
   /// Returns when the next request about this claim may be sent. max(): only after the request in flight is answered.
   [[nodiscard]] MonoTime next_request() const {
     if (notes.busy) return MonoTime::max();
     const auto& rv = notes.last_write.conflict_rv;
-    const bool changed = !rv.empty() && rv != claim.resource_version;
+    const bool changed = !rv.empty() && rv != claim.metadata.resource_version;
     return changed ? MonoTime::min() : notes.last_write.retry.not_before;
   }
 };

@@ -13,26 +13,26 @@ ClaimView::Change ClaimView::begin() {
 
 ClaimView::Change ClaimView::apply(Claim claim) {
   // The events of a watch come in the order of their resourceVersions. So the view had everything before this one.
-  const std::uint64_t complete = listing_ ? rv_ : std::max<std::uint64_t>(claim.rv, 1) - 1;
+  const std::uint64_t complete = listing_ ? rv_ : std::max<std::uint64_t>(claim.metadata.rv, 1) - 1;
   if (listing_) {
-    listed_.insert(claim.key);
+    listed_.insert(claim.metadata.key);
   } else {
-    rv_ = std::max(rv_, claim.rv);
+    rv_ = std::max(rv_, claim.metadata.rv);
   }
-  if (tombstones_.contains(claim.uid)) return {};
-  const bool is_first = known(claim.key, claim.uid) == nullptr;
+  if (tombstones_.contains(claim.metadata.uid)) return {};
+  const bool is_first = known(claim.metadata.key, claim.metadata.uid) == nullptr;
   Change change = put(std::move(claim));
   if (is_first && change.applied != nullptr) change.applied->notes.newer_than = complete;
   return change;
 }
 
 ClaimView::Change ClaimView::remove(const Claim& claim) {
-  rv_ = std::max(rv_, claim.rv);
+  rv_ = std::max(rv_, claim.metadata.rv);
   Change change;
   // The primitive may have waited until the view shows that this claim is gone.
-  if (tombstones_.erase(claim.uid) > 0) change.primitives.push_back(claim.primitive);
-  const auto* known = find(claim.key);
-  if (known != nullptr && known->uid == claim.uid) take_out(claim.key, change);
+  if (tombstones_.erase(claim.metadata.uid) > 0) change.primitives.push_back(claim.spec.primitive);
+  const auto* known = find(claim.metadata.key);
+  if (known != nullptr && known->metadata.uid == claim.metadata.uid) take_out(claim.metadata.key, change);
   return change;
 }
 
@@ -40,7 +40,7 @@ ClaimView::Change ClaimView::finish_list(std::uint64_t rv) {
   Change change;
   std::vector<std::string> gone;
   for (const auto& [key, known] : claims_)
-    if (!listed_.contains(key) && known.claim.rv <= rv) gone.push_back(key);
+    if (!listed_.contains(key) && known.claim.metadata.rv <= rv) gone.push_back(key);
   for (const auto& key : gone) take_out(key, change);
   listed_.clear();
   tombstones_.clear();
@@ -56,10 +56,10 @@ void ClaimView::progress(std::uint64_t rv) noexcept {
 }
 
 ClaimView::Change ClaimView::overlay(Claim claim) {
-  if (tombstones_.contains(claim.uid)) return {};
+  if (tombstones_.contains(claim.metadata.uid)) return {};
   // The watch has already shown the end of this claim, and the answer came later.
-  const auto* known = find(claim.key);
-  if (claim.rv <= rv_ && (known == nullptr || known->uid != claim.uid)) return {};
+  const auto* known = find(claim.metadata.key);
+  if (claim.metadata.rv <= rv_ && (known == nullptr || known->metadata.uid != claim.metadata.uid)) return {};
   return put(std::move(claim));
 }
 
@@ -69,11 +69,11 @@ void ClaimView::set_default_priority(const kube::NamespacedName& primitive, std:
 }
 
 void ClaimView::open(KnownClaim& known) {
-  by_primitive_.at(known.claim.primitive).open(known);
+  by_primitive_.at(known.claim.spec.primitive).open(known);
 }
 
 void ClaimView::close(KnownClaim& known) {
-  if (known.open) by_primitive_.at(known.claim.primitive).close(known);
+  if (known.open) by_primitive_.at(known.claim.spec.primitive).close(known);
 }
 
 void ClaimView::open_waiting(const kube::NamespacedName& primitive) {
@@ -84,7 +84,7 @@ void ClaimView::open_waiting(const kube::NamespacedName& primitive) {
 ClaimView::Change ClaimView::tombstone(const std::string& key, const std::string& uid) {
   Change change;
   const auto* known = find(key);
-  if (known == nullptr || known->uid != uid) return change;
+  if (known == nullptr || known->metadata.uid != uid) return change;
   tombstones_.insert(uid);
   take_out(key, change);
   return change;
@@ -107,7 +107,7 @@ const ClaimIndex& ClaimView::index(const kube::NamespacedName& primitive) const 
 
 const KnownClaim* ClaimView::known(const std::string& key, const std::string& uid) const {
   const auto found = claims_.find(key);
-  return found == claims_.end() || (!uid.empty() && found->second.claim.uid != uid) ? nullptr : &found->second;
+  return found == claims_.end() || (!uid.empty() && found->second.claim.metadata.uid != uid) ? nullptr : &found->second;
 }
 
 std::vector<KnownClaim*> ClaimView::of_pod(const std::string& pod_uid) const {
@@ -125,20 +125,20 @@ std::vector<KnownClaim*> ClaimView::crossing_from(const std::string& ns) const {
 
 ClaimView::Change ClaimView::put(Claim claim) {
   Change change;
-  const auto [at, is_new] = claims_.try_emplace(claim.key);
+  const auto [at, is_new] = claims_.try_emplace(claim.metadata.key);
   KnownClaim& known = at->second;
-  const auto primitive = claim.primitive;
+  const auto primitive = claim.spec.primitive;
   if (!is_new) {
-    if (known.claim.rv >= claim.rv) return change;
-    change.primitives.push_back(known.claim.primitive);
+    if (known.claim.metadata.rv >= claim.metadata.rv) return change;
+    change.primitives.push_back(known.claim.spec.primitive);
   }
-  if (!is_new && known.claim.uid == claim.uid && known.claim.primitive == primitive &&
-      known.claim.pod_uid == claim.pod_uid) {
+  if (!is_new && known.claim.metadata.uid == claim.metadata.uid && known.claim.spec.primitive == primitive &&
+      known.claim.spec.pod_uid == claim.spec.pod_uid) {
     by_primitive_.at(primitive).change(known, std::move(claim));
   } else {
     if (!is_new) leave(known);
-    if (!is_new && known.claim.uid != claim.uid) {
-      change.gone.push_back(known.claim.uid);
+    if (!is_new && known.claim.metadata.uid != claim.metadata.uid) {
+      change.gone.push_back(known.claim.metadata.uid);
       known.notes = {};
     }
     known.claim = std::move(claim);
@@ -152,32 +152,32 @@ ClaimView::Change ClaimView::put(Claim claim) {
 void ClaimView::take_out(const std::string& key, Change& change) {
   const auto found = claims_.find(key);
   if (found == claims_.end()) return;
-  change.gone.push_back(found->second.claim.uid);
-  change.primitives.push_back(found->second.claim.primitive);
+  change.gone.push_back(found->second.claim.metadata.uid);
+  change.primitives.push_back(found->second.claim.spec.primitive);
   leave(found->second);
   claims_.erase(found);
 }
 
 void ClaimView::enter(KnownClaim& known) {
-  auto& claims = by_primitive_[known.claim.primitive];
+  auto& claims = by_primitive_[known.claim.spec.primitive];
   if (listing_ && !synced_) {
     claims.append(known);
   } else {
     claims.add(known);
   }
-  if (!known.claim.pod_uid.empty()) by_pod_.emplace(known.claim.pod_uid, &known);
-  if (known.claim.crosses_namespaces()) crossing_[known.claim.name.ns].insert(&known);
+  if (!known.claim.spec.pod_uid.empty()) by_pod_.emplace(known.claim.spec.pod_uid, &known);
+  if (known.claim.crosses_namespaces()) crossing_[known.claim.metadata.name.ns].insert(&known);
 }
 
 void ClaimView::leave(KnownClaim& known) {
-  const auto group = by_primitive_.find(known.claim.primitive);
+  const auto group = by_primitive_.find(known.claim.spec.primitive);
   group->second.remove(known);
   if (group->second.all().empty()) by_primitive_.erase(group);
-  const auto [first, last] = by_pod_.equal_range(known.claim.pod_uid);
+  const auto [first, last] = by_pod_.equal_range(known.claim.spec.pod_uid);
   const auto named = std::find_if(first, last, [&](const auto& pair) { return pair.second == &known; });
   if (named != last) by_pod_.erase(named);
   if (!known.claim.crosses_namespaces()) return;
-  const auto crossing = crossing_.find(known.claim.name.ns);
+  const auto crossing = crossing_.find(known.claim.metadata.name.ns);
   crossing->second.erase(&known);
   if (crossing->second.empty()) crossing_.erase(crossing);
 }

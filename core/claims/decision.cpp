@@ -13,31 +13,31 @@ namespace {
 ClaimFacts facts_of(const KnownClaim& known, const DecisionInput& input) {
   const Claim& claim = known.claim;
   return {.state = ClaimState::waiting,
-          .uid = claim.uid,
-          .key = claim.key,
-          .holder = claim.holder,
-          .units = claim.units,
-          .priority = claim.priority,
-          .created = claim.asked_at,
+          .uid = claim.metadata.uid,
+          .key = claim.metadata.key,
+          .holder = claim.spec.holder,
+          .units = claim.spec.units,
+          .priority = claim.spec.priority,
+          .created = claim.spec.asked_at,
           .deadline = input.deadline(known),
-          .token = claim.token,
-          .no_wait = !claim.wait,
-          .pod = claim.pod_uid.empty() ? PodState::none : known.notes.pod,
+          .token = claim.status.token,
+          .no_wait = !claim.spec.wait,
+          .pod = claim.spec.pod_uid.empty() ? PodState::none : known.notes.pod,
           .controller_kind = {},
           .controller_uid = {},
           .completion_index = -1,
-          .outcome = claim.outcome,
-          .fields = claim.fields,
+          .outcome = claim.status.outcome,
+          .fields = claim.spec.fields,
           .participant = claim.participant,
-          .granted_at = claim.granted_time,
-          .successor = claim.successor,
-          .last_served = last_token_of(claim.name.ns, input.ledger.served)};
+          .granted_at = claim.status.granted_time,
+          .successor = claim.spec.successor,
+          .last_served = last_token_of(claim.metadata.name.ns, input.ledger.served)};
 }
 
 ClaimState state_of(const Claim& claim) {
-  if (is_terminal(claim.phase)) return ClaimState::ended;
-  if (!holds(claim.phase)) return ClaimState::waiting;
-  return claim.phase == Phase::revoking ? ClaimState::revoking : ClaimState::granted;
+  if (is_terminal(claim.status.phase)) return ClaimState::ended;
+  if (!holds(claim.status.phase)) return ClaimState::waiting;
+  return claim.status.phase == Phase::revoking ? ClaimState::revoking : ClaimState::granted;
 }
 
 class Builder {
@@ -55,12 +55,12 @@ class Builder {
     if (!input_.kind.participant_field.empty() && claim.participant.empty()) return;
     ClaimFacts facts = facts_of(known, input_);
     facts.state = state_of(claim);
-    if (const auto* entry = take_pending(claim.uid)) {
+    if (const auto* entry = take_pending(claim.metadata.uid)) {
       hold(facts, *entry);
     } else if (facts.state == ClaimState::ended) {
       if (input_.kind.mode != Mode::counted || !input_.may_be_served(known) || ++spent_ > input_.max_claims) return;
     } else if (facts.state != ClaimState::waiting) {
-      facts.units = claim.held_units;
+      facts.units = claim.status.held_units;
     } else if (!input_.may_be_served(known)) {
       return;
     } else if (known.notes.discarded) {
@@ -89,13 +89,13 @@ class Builder {
     if (next == waiting.size()) return;
     std::size_t hidden = waiting.size() - next;
     for (auto one = claims.open_claims().lower_bound(waiting[next]); one != claims.open_claims().end(); ++one) {
-      if ((*one)->claim.phase != Phase::pending) continue;
+      if ((*one)->claim.status.phase != Phase::pending) continue;
       add(**one);
       --hidden;
     }
     for (const auto& [uid, entry] : pending_) {
       const auto* known = view.known(entry->claim, entry->uid);
-      if (known != nullptr && known->claim.phase == Phase::pending) --hidden;
+      if (known != nullptr && known->claim.status.phase == Phase::pending) --hidden;
     }
     decision_.waiting += hidden;
     left_out_.waiting = static_cast<std::int64_t>(hidden);
@@ -209,19 +209,22 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
                    const ClaimView::Ordered& claims) {
   if (ledger.last_token == 0 && decision.grants > 0) {
     for (const auto* known : claims)
-      if (holds(known->claim.phase) && known->claim.rv > kube::parse_resource_version(ledger.seen).value_or(0))
-        ledger.seen = known->claim.resource_version;
+      if (holds(known->claim.status.phase) &&
+          known->claim.metadata.rv > kube::parse_resource_version(ledger.seen).value_or(0))
+        ledger.seen = known->claim.metadata.resource_version;
   }
   auto token = token_base(ledger, primitive_rv);
   for (const auto& verdict : decision.plan.verdicts) {
     if (!is_grant(verdict) || decision.claims[verdict.claim] == nullptr) continue;
     const Claim& claim = decision.claims[verdict.claim]->claim;
     const bool consumed = verdict.kind == VerdictKind::grant_consume;
-    ledger.pending.push_back({claim.key, claim.uid, consumed ? 0 : claim.units, ++token, claim.resource_version});
+    ledger.pending.push_back({claim.metadata.key, claim.metadata.uid, consumed ? 0 : claim.spec.units, ++token,
+                              claim.metadata.resource_version});
     ledger.last_token = token;
     if (!claim.crosses_namespaces()) continue;
     ledger.across_namespaces = true;
-    if (!consumed && claim.units > 0 && claim.is_for_pods()) ledger.held_elsewhere[claim.name.ns] += claim.units;
+    if (!consumed && claim.spec.units > 0 && claim.is_for_pods())
+      ledger.held_elsewhere[claim.metadata.name.ns] += claim.spec.units;
   }
   return ledger;
 }

@@ -16,7 +16,7 @@ struct Held {
 };
 
 bool is_earlier(const Held& left, const Held& right) {
-  return std::tie(left.token, left.claim->key) < std::tie(right.token, right.claim->key);
+  return std::tie(left.token, left.claim->metadata.key) < std::tie(right.token, right.claim->metadata.key);
 }
 
 }  // namespace
@@ -26,19 +26,21 @@ std::vector<HolderLine> first_holders(const ClaimIndex::Holders& holders, const 
   std::vector<Held> all;
   for (auto known = holders.begin(); known != holders.end() && all.size() < most_holder_lines; ++known) {
     const Claim& claim = (*known)->claim;
-    all.push_back({claim.token, claim.held_units, &claim, true});
+    all.push_back({claim.status.token, claim.status.held_units, &claim, true});
   }
   for (const auto& grant : ledger.pending) {
     const Claim* claim = view.find(grant.claim);
-    const bool there = claim != nullptr && claim->uid == grant.uid;
-    if (there && grant.units > 0 && !holds(claim->phase)) all.push_back({grant.token, grant.units, claim, false});
+    const bool there = claim != nullptr && claim->metadata.uid == grant.uid;
+    if (there && grant.units > 0 && !holds(claim->status.phase))
+      all.push_back({grant.token, grant.units, claim, false});
   }
   const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), most_holder_lines));
   std::partial_sort(all.begin(), end, all.end(), is_earlier);
   std::vector<HolderLine> lines;
   for (auto held = all.begin(); held != end; ++held) {
     const Claim& claim = *held->claim;
-    lines.push_back({claim.key, claim.holder, held->units, held->published ? claim.granted_at : std::string{}});
+    lines.push_back({claim.metadata.key, claim.spec.holder, held->units,
+                     held->published ? claim.status.granted_at : std::string{}});
   }
   return lines;
 }

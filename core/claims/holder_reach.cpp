@@ -34,7 +34,7 @@ struct Holders {
   }
   [[nodiscard]] std::string pod() const {
     const std::string& node = first->notes.reach.node;
-    return "pod " + first->claim.pod_name + (node.empty() ? "" : " on node " + node);
+    return "pod " + first->claim.spec.pod_name + (node.empty() ? "" : " on node " + node);
   }
 };
 
@@ -51,8 +51,8 @@ std::string with_stored_node(const Primitive& primitive, const char* condition, 
 
 std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
   const HolderReach& reach = lost.first->notes.reach;
-  const std::string what = lost.pod() + " holds " + kind.claim.singular + " " + lost.first->claim.key + " and " +
-                           reach.trouble + lost.others() +
+  const std::string what = lost.pod() + " holds " + kind.claim.singular + " " + lost.first->claim.metadata.key +
+                           " and " + reach.trouble + lost.others() +
                            ". Its containers may still run, so the claim does not expire. ";
   if (reach.node.empty()) return what + "If they have stopped, delete the Pod with --force";
   return what + "If the node is permanently lost, delete it (`kubectl delete node " + reach.node +
@@ -60,15 +60,15 @@ std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
 }
 
 std::string about_asked_back(const KindDeclaration& kind, const Holders& asked) {
-  return asked.pod() + " was asked to release " + kind.claim.singular + " " + asked.first->claim.key + asked.others() +
-         ". The claim is held until it is released or the Pod has ended";
+  return asked.pod() + " was asked to release " + kind.claim.singular + " " + asked.first->claim.metadata.key +
+         asked.others() + ". The claim is held until it is released or the Pod has ended";
 }
 
 void show_silence(const KindDeclaration& kind, const Primitive& primitive, const Holders& silent, ShownStatus& shown) {
   if (silent.count > 0) {
     const Claim& claim = silent.first->claim;
     const std::string message =
-        kind.claim.singular + " " + claim.key + " of " + claim.holder + silent.others() + " " +
+        kind.claim.singular + " " + claim.metadata.key + " of " + claim.spec.holder + silent.others() + " " +
         silent.first->notes.reach.trouble + " for " + kube::to_string(controller_silence) +
         ". The claim is held until it is deleted. Start the controller again, for example konductor jobs";
     shown.conditions.push_back({controller_silent, ConditionStatus::true_, "NotRenewed", message});
@@ -110,12 +110,12 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
   bool all_known = true;
   for (const auto* known : claims) {
     const Claim& claim = known->claim;
-    if (!holds(claim.phase)) continue;
+    if (!holds(claim.status.phase)) continue;
     const auto lifetime = lifetime_of(claim, primitive.lifetime);
     if (lifetime == ClaimLifetime::until_released && !known->notes.reach.trouble.empty()) silent.add(*known);
     if (lifetime != ClaimLifetime::pod) continue;
     if (!known->notes.reach.trouble.empty()) lost.add(*known);
-    if (claim.phase == Phase::revoking) asked.add(*known);
+    if (claim.status.phase == Phase::revoking) asked.add(*known);
     all_known = all_known && known->notes.reach.known;
   }
   show_silence(kind, primitive, silent, shown);

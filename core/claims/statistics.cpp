@@ -61,18 +61,18 @@ void Statistics::remove(const kube::NamespacedName& primitive) {
 }
 
 void Statistics::put(const Claim& claim, PodState pod, WallTime now) {
-  const auto [at, is_new] = claims_.try_emplace(claim.uid);
+  const auto [at, is_new] = claims_.try_emplace(claim.metadata.uid);
   Counted& known = at->second;
   if (is_new) {
-    known.object = objects_.try_emplace(claim.primitive).first;
+    known.object = objects_.try_emplace(claim.spec.primitive).first;
     ++known.object->second.claims;
   } else {
     count(known, claim, pod, now);
     leave(known);
   }
   known.stage = stage_of(claim);
-  known.units = claim.held_units;
-  const auto since = known.stage == Stage::holds ? claim.granted_time : claim.asked_at;
+  known.units = claim.status.held_units;
+  const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.asked_at;
   known.since = since == 0 ? now : WallTime{Duration{since}};
   enter(known);
 }
@@ -106,8 +106,8 @@ std::vector<ObjectNumbers> Statistics::numbers(WallTime now) const {
 
 Statistics::Stage Statistics::stage_of(const Claim& claim) {
   // A claim that was granted but holds no units has used them up.
-  if (holds(claim.phase)) return claim.held_units > 0 ? Stage::holds : Stage::ended;
-  return is_terminal(claim.phase) || claim.deleting ? Stage::ended : Stage::waits;
+  if (holds(claim.status.phase)) return claim.status.held_units > 0 ? Stage::holds : Stage::ended;
+  return is_terminal(claim.status.phase) || claim.metadata.deleting ? Stage::ended : Stage::waits;
 }
 
 void Statistics::Gauges::enter(const Counted& claim) {
@@ -135,15 +135,15 @@ void Statistics::leave(const Counted& claim) {
 void Statistics::count(const Counted& before, const Claim& claim, PodState pod, WallTime now) {
   auto* totals = totals_of(before.object->second);
   if (totals == nullptr || before.stage == Stage::ended) return;
-  if (before.stage == Stage::waits && holds(claim.phase)) {
+  if (before.stage == Stage::waits && holds(claim.status.phase)) {
     ++totals->grants;
-    totals->waited.add(Duration{claim.granted_time} - before.since.time_since_epoch());
+    totals->waited.add(Duration{claim.status.granted_time} - before.since.time_since_epoch());
   }
-  if (claim.phase == Phase::denied) ++totals->denials;
-  if (claim.phase == Phase::expired || claim.phase == Phase::revoked) ++totals->expiries;
-  if (before.stage != Stage::holds || !is_terminal(claim.phase)) return;
+  if (claim.status.phase == Phase::denied) ++totals->denials;
+  if (claim.status.phase == Phase::expired || claim.status.phase == Phase::revoked) ++totals->expiries;
+  if (before.stage != Stage::holds || !is_terminal(claim.status.phase)) return;
   totals->held.add(now - before.since);
-  if (claim.reason == ttl_expired && pod == PodState::alive) ++totals->unrenewed;
+  if (claim.status.reason == ttl_expired && pod == PodState::alive) ++totals->unrenewed;
 }
 
 bool Statistics::is_summed(const Object& object) {

@@ -46,17 +46,17 @@ ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims, const std::map<st
   std::int64_t priority = 0;
   for (auto* known : claims) {
     const Claim& claim = known->claim;
-    if (claim.phase != Phase::pending) {
+    if (claim.status.phase != Phase::pending) {
       line.push_back(known);  // the order of holders does not matter
       continue;
     }
-    if (claim.priority != priority) {
+    if (claim.spec.priority != priority) {
       append_in_turn(queues, line);
       places.clear();
-      priority = claim.priority;
+      priority = claim.spec.priority;
     }
-    const auto [place, is_new] = places.try_emplace(claim.name.ns, queues.size());
-    if (is_new) queues.push_back({last_token_of(claim.name.ns, served), {}});
+    const auto [place, is_new] = places.try_emplace(claim.metadata.name.ns, queues.size());
+    if (is_new) queues.push_back({last_token_of(claim.metadata.name.ns, served), {}});
     queues[place->second].claims.push_back(known);
   }
   append_in_turn(queues, line);

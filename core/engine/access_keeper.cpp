@@ -19,12 +19,13 @@ constexpr auto denied_after = std::chrono::seconds{30};       // if the claim wa
 
 /// Returns whether a primitive has served this claim, so that it may have waited for a long time.
 bool was_served(const Claim& claim) {
-  return !claim.bound_uid.empty() && claim.bound_uid != no_primitive;
+  return !claim.status.bound_uid.empty() && claim.status.bound_uid != no_primitive;
 }
 
 Ending unavailable(const KindDeclaration& kind, const Claim& claim) {
-  return {Phase::denied, not_available,
-          kind.names.singular + " " + kube::to_string(claim.primitive) + " " + unavailable_to(claim.name.ns)};
+  return {
+      Phase::denied, not_available,
+      kind.names.singular + " " + kube::to_string(claim.spec.primitive) + " " + unavailable_to(claim.metadata.name.ns)};
 }
 
 }  // namespace
@@ -39,7 +40,7 @@ bool AccessKeeper::enforce(Entry& entry, KnownClaim& known, Now now) {
   if (!since) return false;
   const Claim& claim = known.claim;
   const auto shown_at = *since + shown_after;
-  const auto denied_at = claim.wait ? *since + denied_after : shown_at;
+  const auto denied_at = claim.spec.wait ? *since + denied_after : shown_at;
   const auto why = unavailable(use_.kind, claim);
   if (now.mono >= shown_at && bind_after_conflict(entry, known, now)) return false;
   if (now.mono < denied_at) {
@@ -49,9 +50,9 @@ bool AccessKeeper::enforce(Entry& entry, KnownClaim& known, Now now) {
   }
   // The view lacks the namespaces before their first list, and for a moment each new one. The claim is due again when
   // its namespace appears. The operator may never be allowed to read it, so a claim that does not wait is denied later.
-  const auto unseen_until = claim.wait ? MonoTime::max() : *since + denied_after;
-  if (now.mono < unseen_until && use_.namespaces.labels_of(claim.name.ns) == nullptr) {
-    if (!claim.wait) entry.due.add(known, unseen_until);
+  const auto unseen_until = claim.spec.wait ? MonoTime::max() : *since + denied_after;
+  if (now.mono < unseen_until && use_.namespaces.labels_of(claim.metadata.name.ns) == nullptr) {
+    if (!claim.spec.wait) entry.due.add(known, unseen_until);
     explain(entry, known, why, now);
     return false;
   }
@@ -62,9 +63,10 @@ bool AccessKeeper::enforce(Entry& entry, KnownClaim& known, Now now) {
 
 /// Returns whether the primitive that counted the claim seems to be gone.
 bool AccessKeeper::is_outdated(const Entry& entry, const Claim& claim) const {
-  const bool is_counted = use_.kind.mode == Mode::counted && claim.phase == Phase::pending && !claim.deleting;
-  if (!is_counted || !claim.crosses_namespaces() || claim.bound_uid.empty()) return false;
-  return !entry.primitive || entry.primitive->uid != claim.bound_uid;
+  const bool is_counted =
+      use_.kind.mode == Mode::counted && claim.status.phase == Phase::pending && !claim.metadata.deleting;
+  if (!is_counted || !claim.crosses_namespaces() || claim.status.bound_uid.empty()) return false;
+  return !entry.primitive || entry.primitive->uid != claim.status.bound_uid;
 }
 
 /// Deletes a claim, as the garbage collector does in the primitive's own namespace. The operator's view may lag behind
@@ -82,12 +84,13 @@ void AccessKeeper::note_access(const Entry& entry, KnownClaim& known, Now now) {
   auto& since = known.notes.shut_out_since;
   // This also concerns a claim that is being deleted: a finalizer may keep it, and the first grant waits until it is
   // bound to no primitive.
-  if (claim.phase != Phase::pending || use_.terms.lets_in(claim, entry.primitive ? &*entry.primitive : nullptr)) {
+  if (claim.status.phase != Phase::pending ||
+      use_.terms.lets_in(claim, entry.primitive ? &*entry.primitive : nullptr)) {
     if (std::exchange(since, std::nullopt)) use_.statistics.put(claim, known.notes.pod, now.server);
     return;
   }
   if (!since) since = was_served(claim) ? now.mono : known.notes.first_seen;
-  use_.statistics.forget_claim(claim.uid, now.server);
+  use_.statistics.forget_claim(claim.metadata.uid, now.server);
 }
 
 /// Writes on the claim why it waits. This also binds it to no primitive: a suspended operator may still have a grant
@@ -95,7 +98,7 @@ void AccessKeeper::note_access(const Entry& entry, KnownClaim& known, Now now) {
 void AccessKeeper::explain(Entry& entry, KnownClaim& known, const Ending& why, Now now) {
   const Claim& claim = known.claim;
   if (use_.kind.mode == Mode::counted) return;  // such a claim has no status before it counts
-  if (claim.reason == why.reason && claim.bound_uid == no_primitive) return;
+  if (claim.status.reason == why.reason && claim.status.bound_uid == no_primitive) return;
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {acknowledge(use_.kind, claim, why.reason, why.message, no_primitive, now.server)};
   };
@@ -107,7 +110,7 @@ void AccessKeeper::explain(Entry& entry, KnownClaim& known, const Ending& why, N
 /// it. Returns false if that is not necessary.
 bool AccessKeeper::bind_after_conflict(Entry& entry, KnownClaim& known, Now now) {
   const bool had_conflict = !known.notes.last_write.conflict_rv.empty();
-  if (use_.kind.mode == Mode::counted || !had_conflict || known.claim.bound_uid == no_primitive) return false;
+  if (use_.kind.mode == Mode::counted || !had_conflict || known.claim.status.bound_uid == no_primitive) return false;
   const auto write = [&]() -> Outbox::ClaimWrite { return {bind_to_none(use_.kind, known.claim)}; };
   entry.defer(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
   return true;
@@ -132,7 +135,7 @@ bool AccessKeeper::confirm_primitive(Entry& entry, KnownClaim& known, MonoTime s
     }
     check.asked_at = now.mono;
   }
-  check.claims.push_back(known.claim.key);
+  check.claims.push_back(known.claim.metadata.key);
   return false;
 }
 
@@ -148,7 +151,7 @@ std::shared_ptr<const json> AccessKeeper::on_answer(Entry& entry, const Result<k
   }
   for (const auto& key : std::exchange(check.claims, {})) {
     auto* known = use_.claims.known(key);
-    if (known != nullptr && known->claim.primitive == entry.name) entry.due.add(*known, now.mono);
+    if (known != nullptr && known->claim.spec.primitive == entry.name) entry.due.add(*known, now.mono);
   }
   return object ? std::make_shared<const json>(*object) : nullptr;
 }

@@ -28,7 +28,7 @@ void ClaimKeeper::keep(Entry& entry, Now now) {
 void ClaimKeeper::look_at(Entry& entry, KnownClaim& known, Now now) {
   const Claim& claim = known.claim;
   auto& notes = known.notes;
-  notes.pod = use_.pods.state(claim.pod_uid);
+  notes.pod = use_.pods.state(claim.spec.pod_uid);
   const auto term = use_.terms.term_of(claim, entry.primitive);
   const bool with_pod = use_.kind.claim_lifetime == Lifetime::with_pod;
   const bool by_time = use_.kind.mode == Mode::granted;
@@ -39,7 +39,7 @@ void ClaimKeeper::look_at(Entry& entry, KnownClaim& known, Now now) {
   notes.over = false;
   const bool ends = use_.access.enforce(entry, known, now);
   if (!use_.policy.prepare(entry, known, now) || ends) return;
-  const bool ended = is_terminal(claim.phase);
+  const bool ended = is_terminal(claim.status.phase);
   if (!with_pod && !by_time && !ended) return;
   if (!ended && ends_with_pod) use_.checker.ask_about_pod(entry, known, now);
   const bool ends_by_time = by_time && term.lifetime == ClaimLifetime::ttl;
@@ -47,11 +47,11 @@ void ClaimKeeper::look_at(Entry& entry, KnownClaim& known, Now now) {
   const auto pod = ends_with_pod ? notes.pod : PodState::none;
   const auto due = upkeep(claim, notes.seen, ttl, pod, use_.settings.keep_terminal, now.mono);
   notes.over = due.end.has_value();
-  if (notes.over && claim.phase == Phase::pending) use_.claims.open(known);
+  if (notes.over && claim.status.phase == Phase::pending) use_.claims.open(known);
   if (due.due) entry.due.add(known, *due.due);
   if (due.end) return end(entry, known, *due.end, now);
-  if (holds(claim.phase) && term.lifetime == ClaimLifetime::pod) use_.checker.look_at_holder(entry, known, now);
-  if (holds(claim.phase) && term.lifetime == ClaimLifetime::until_released)
+  if (holds(claim.status.phase) && term.lifetime == ClaimLifetime::pod) use_.checker.look_at_holder(entry, known, now);
+  if (holds(claim.status.phase) && term.lifetime == ClaimLifetime::until_released)
     use_.checker.look_at_controller(entry, known, now);
   if (due.remove) use_.writer.remove(entry, known, now);
 }
@@ -61,7 +61,7 @@ void ClaimKeeper::end(Entry& entry, KnownClaim& known, const Ending& ending, Now
   if (!attempt.sent()) return entry.defer(known, attempt);
   ++use_.journal.counters.expiries;
   use_.journal.log(Journal::Level::info,
-                   known.claim.key + " " + std::string(to_string(ending.phase)) + ": " + ending.message);
+                   known.claim.metadata.key + " " + std::string(to_string(ending.phase)) + ": " + ending.message);
 }
 
 }  // namespace konductor::runtime

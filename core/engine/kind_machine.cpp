@@ -24,7 +24,7 @@ std::uint64_t rv_of(const ViewEvent& event) {
 
 std::uint64_t count_unattended(const ClaimIndex& claims) {
   const auto is_unattended = [](const KnownClaim* known) {
-    return holds(known->claim.phase) && !known->notes.reach.trouble.empty() &&
+    return holds(known->claim.status.phase) && !known->notes.reach.trouble.empty() &&
            lifetime_of(known->claim, ClaimLifetime::unsaid) == ClaimLifetime::until_released;
   };
   return static_cast<std::uint64_t>(std::ranges::count_if(claims.open_claims(), is_unattended));
@@ -102,10 +102,10 @@ void KindMachine::Impl::note(const ClaimView::Change& change, Now now) {
       notes.stamp = clock_stamp(*claim);
       notes.seen.stamp = now.mono;
     }
-    notes.seen.revoking = claim->phase == Phase::revoking;
-    pods_.refer(claim->pod_uid, claim->uid);
-    statistics_.put(*claim, pods_.state(claim->pod_uid), now.server);
-    auto& of = primitives_.entry(claim->primitive);
+    notes.seen.revoking = claim->status.phase == Phase::revoking;
+    pods_.refer(claim->spec.pod_uid, claim->metadata.uid);
+    statistics_.put(*claim, pods_.state(claim->spec.pod_uid), now.server);
+    auto& of = primitives_.entry(claim->spec.primitive);
     of.last_claim = now.mono;
     of.due.add(*change.applied, now.mono);
   }
@@ -135,7 +135,7 @@ void KindMachine::Impl::on_pod(const ViewEvent& event, Now now) {
 
 void KindMachine::Impl::review_claims_of_pod(const std::string& uid, Now now) {
   for (auto* known : claims_.of_pod(uid)) {
-    primitives_.entry(known->claim.primitive).look_at(*known, now.mono);
+    primitives_.entry(known->claim.spec.primitive).look_at(*known, now.mono);
   }
 }
 
@@ -148,8 +148,8 @@ void KindMachine::Impl::on_namespace(const ViewEvent& event, Now now) {
   for (const auto& ns : changed) {
     primitives_.look_again(observed_.on_namespace(ns));
     for (auto* known : claims_.crossing_from(ns)) {
-      if (known->claim.phase == Phase::pending) claims_.open(*known);
-      primitives_.entry(known->claim.primitive).look_at(*known, now.mono);
+      if (known->claim.status.phase == Phase::pending) claims_.open(*known);
+      primitives_.entry(known->claim.spec.primitive).look_at(*known, now.mono);
     }
   }
 }

@@ -60,7 +60,7 @@ void KindMachine::Impl::on_answer(std::uint64_t id, const Result<kube::Response>
       [&](const SentParticipantQuestion&) { policy_->on_answer(*about, answer, now); },
       [&](const SentHolderQuestion& sent) {
         if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
-          checker_.on_holder_answer(primitives_.entry(known->claim.primitive), *known, sent, answer, now);
+          checker_.on_holder_answer(primitives_.entry(known->claim.spec.primitive), *known, sent, answer, now);
       },
       [&](const SentEvent&) {
         if (!answer || answer->status >= 300) ++journal_.counters.failed_events;

@@ -24,7 +24,7 @@ PodState state_of_pod(const json& pod, const std::string& uid) {
 
 /// Returns the Pod that the claim names, as "namespace/name".
 std::string pod_named_by(const Claim& claim) {
-  return claim.name.ns + "/" + claim.pod_name;
+  return claim.metadata.name.ns + "/" + claim.spec.pod_name;
 }
 
 }  // namespace
@@ -32,19 +32,19 @@ std::string pod_named_by(const Claim& claim) {
 void PodChecker::ask_about_pod(Entry& entry, KnownClaim& known, Now now) {
   const Claim& claim = known.claim;
   auto& pods = use_.pods;
-  if (claim.pod_uid.empty() || !pods.is_unresolved(claim.pod_uid)) return;
-  if (known.notes.names_no_pod || !kube::is_dns_subdomain(claim.pod_name)) {
+  if (claim.spec.pod_uid.empty() || !pods.is_unresolved(claim.spec.pod_uid)) return;
+  if (known.notes.names_no_pod || !kube::is_dns_subdomain(claim.spec.pod_name)) {
     // No Pod has this name, so this claim's Pod is gone. Other claims may give the right name for the same UID.
     known.notes.pod = PodState::gone;
     return;
   }
-  if (const auto at = pods.next_question(claim.pod_uid, now.mono); now.mono < at) return entry.due.add(known, at);
+  if (const auto at = pods.next_question(claim.spec.pod_uid, now.mono); now.mono < at) return entry.due.add(known, at);
   const auto attempt = use_.outbox.try_send(Urgency::end, [&]() -> Outbox::Draft {
-    return {SentPodQuestion{pod_named_by(claim), claim.pod_uid},
-            kube::get({"", "v1", "pods"}, {claim.name.ns, claim.pod_name})};
+    return {SentPodQuestion{pod_named_by(claim), claim.spec.pod_uid},
+            kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
   if (!attempt.sent()) return entry.defer(known, attempt);
-  pods.begin_question(claim.pod_uid);
+  pods.begin_question(claim.spec.pod_uid);
 }
 
 /// Notes on the claims with this UID and name that there is no such Pod.
@@ -85,17 +85,17 @@ void PodChecker::look_at_holder(Entry& entry, KnownClaim& known, Now now) {
   const Claim& claim = known.claim;
   auto& reach = known.notes.reach;
   if (reach.asking) return;
-  if (!kube::is_dns_subdomain(claim.pod_name)) {
+  if (!kube::is_dns_subdomain(claim.spec.pod_name)) {
     reach.known = true;  // no Pod can have this name, so there is nothing to read
     return;
   }
   if (!reach.look_at) reach.look_at = now.mono + holder_interval(entry, claim);
   if (now.mono < *reach.look_at) return entry.due.add(known, *reach.look_at);
   const auto attempt = use_.outbox.try_send(Urgency::tidy, [&]() -> Outbox::Draft {
-    const auto& name = reach.node_is_next ? reach.node : claim.pod_name;
-    return {SentHolderQuestion{claim.key, claim.uid, name, reach.node_is_next},
+    const auto& name = reach.node_is_next ? reach.node : claim.spec.pod_name;
+    return {SentHolderQuestion{claim.metadata.key, claim.metadata.uid, name, reach.node_is_next},
             reach.node_is_next ? kube::get({"", "v1", "nodes"}, {"", reach.node})
-                               : kube::get({"", "v1", "pods"}, {claim.name.ns, claim.pod_name})};
+                               : kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
   if (!attempt.sent()) return entry.defer(known, attempt);
   reach.asking = true;
@@ -123,7 +123,7 @@ void PodChecker::on_holder_answer(Entry& entry, KnownClaim& known, const SentHol
   std::string trouble = object || gone ? std::string{} : reach.trouble;
   if (object && about.is_node) {
     if (is_unreachable(*object)) trouble = "its node is unreachable";
-  } else if (object && kube::text_at(*object, "metadata.uid") == known.claim.pod_uid) {
+  } else if (object && kube::text_at(*object, "metadata.uid") == known.claim.spec.pod_uid) {
     reach.node = kube::text_at(*object, "spec.nodeName");
     trouble = why_overdue(*object, interval, now.server);
     reach.node_is_next = trouble.empty() && !reach.node.empty();

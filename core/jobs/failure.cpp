@@ -10,7 +10,7 @@ std::optional<std::string> why_failed(const Need& need, const std::vector<KeptCl
   std::string fact = to_string(need) + " has failed";
   if (is_answered_on_claim(need)) {
     const auto* claim = claim_for(need, claims);
-    return claim != nullptr && claim->claim.served == "False" ? std::optional(fact) : std::nullopt;
+    return claim != nullptr && claim->claim.status.served == "False" ? std::optional(fact) : std::nullopt;
   }
   if (!need.is_current() || need.is_open || !need.passage->state.has_failed) return std::nullopt;
   const auto& words = need.passage->words;

@@ -35,8 +35,8 @@ Error claim_names_no_job(const std::string& doing) {
 /// Returns how long ago this program showed that it takes care of the claim. The time is by the server's clock, so that
 /// another replica can go on.
 runtime::Duration unrenewed_for(const KeptClaim& kept, Now now) {
-  const auto renewed = kube::parse_rfc3339(kept.claim.renew_time);
-  const auto since = renewed ? *renewed : runtime::WallTime{runtime::Duration{kept.claim.created}};
+  const auto renewed = kube::parse_rfc3339(kept.claim.spec.renew_time);
+  const auto since = renewed ? *renewed : runtime::WallTime{runtime::Duration{kept.claim.metadata.created}};
   return std::max(now.server - since, runtime::Duration{0});
 }
 
@@ -62,7 +62,8 @@ void JobMachine::on_claim(std::size_t kind, const runtime::ViewEvent& event) {
   const auto& declared = view_.kinds()[kind];
   const auto claim = parse_stranded_claim(*event.object, declared);
   if (!claim) return;
-  log_.push_back({.is_warning = true, .text = claim_names_no_job(verb_on_claim("watch", declared, claim->key)).detail});
+  log_.push_back(
+      {.is_warning = true, .text = claim_names_no_job(verb_on_claim("watch", declared, claim->metadata.key)).detail});
 }
 
 void JobMachine::lead(bool leading) {
@@ -123,7 +124,7 @@ void JobMachine::look_at(const std::string& key, Now now) {
   }
   if (!known->job && !known->is_gone) {
     const auto& claim = known->claims.front();
-    const kube::NamespacedName job{claim.claim.name.ns, claim.job_name};
+    const kube::NamespacedName job{claim.claim.metadata.name.ns, claim.job_name};
     const auto& resource = claim.type->resource;
     const std::string doing = "get " + resource.plural + " " + to_string(job);
     return send({.what = Sent::job, .job = key, .claim_uid = {}, .doing = doing, .type = claim.type},
@@ -177,8 +178,8 @@ Situation JobMachine::situation_of(const KnownJob& known, const std::string& key
   const auto deadline = job == nullptr ? std::nullopt : deadline_of(*job, needs);
   if (deadline && now.server < *deadline) schedule(key, now.mono + (*deadline - now.server));
   const auto* awaited = awaited_claim(known.claims);
-  if (awaited == nullptr || !awaited->claim.acknowledged) return situation;
-  const auto waited_at = notes_[key].awaited.since(awaited->claim.uid, now.mono) + settings_.patience;
+  if (awaited == nullptr || !awaited->claim.status.acknowledged) return situation;
+  const auto waited_at = notes_[key].awaited.since(awaited->claim.metadata.uid, now.mono) + settings_.patience;
   situation.has_waited = now.mono >= waited_at;
   if (!situation.has_waited && std::ranges::any_of(known.claims, &KeptClaim::holds)) schedule(key, waited_at);
   return situation;
@@ -207,9 +208,9 @@ void JobMachine::carry_out(const KnownJob& known, const Needs& needs, const Step
     last_asked_ = std::max(now.server, last_asked_ + runtime::Duration{1});
     send(std::move(about), create_claim(job, *step.need, needs.terms, last_asked_));
   } else if (step.kind == Step::Kind::reorder) {
-    about.claim_uid = step.claim->claim.uid;
+    about.claim_uid = step.claim->claim.metadata.uid;
     about.kind = index_of(*step.claim);
-    about.doing = verb_on_claim("patch", *step.claim->kind, step.claim->claim.key);
+    about.doing = verb_on_claim("patch", *step.claim->kind, step.claim->claim.metadata.key);
     send(std::move(about), reorder_claim(*step.claim, needs.terms));
   } else if (step.kind == Step::Kind::start) {
     for (const auto& claim : known.claims)
@@ -219,7 +220,7 @@ void JobMachine::carry_out(const KnownJob& known, const Needs& needs, const Step
     send(std::move(about), start_job(job, known.claims, needs.terms));
   } else if (confirm(job, *step.claim)) {
     about.what = Sent::change;
-    about.spent_uid = step.claim->claim.uid;
+    about.spent_uid = step.claim->claim.metadata.uid;
     send(std::move(about), spend_claim(job, *step.claim, step.kind == Step::Kind::give_back));
   }
 }
@@ -229,20 +230,20 @@ void JobMachine::carry_out(const KnownJob& known, const Needs& needs, const Step
 bool JobMachine::confirm(const Job& job, const KeptClaim& claim) {
   auto& notes = notes_[job.key()];
   if (std::exchange(notes.confirmed_for, job.resource_version) != job.resource_version) notes.confirmed.clear();
-  if (notes.confirmed.contains(claim.claim.uid)) return true;
+  if (notes.confirmed.contains(claim.claim.metadata.uid)) return true;
   send({.what = Sent::confirmation,
         .job = job.key(),
-        .claim_uid = claim.claim.uid,
+        .claim_uid = claim.claim.metadata.uid,
         .kind = index_of(claim),
-        .doing = verb_on_claim("get", *claim.kind, claim.claim.key)},
-       kube::get(claim.kind->claim_resource(), claim.claim.name));
+        .doing = verb_on_claim("get", *claim.kind, claim.claim.metadata.key)},
+       kube::get(claim.kind->claim_resource(), claim.claim.metadata.name));
   return false;
 }
 
 /// Deletes a claim. If it holds, this first waits until no Pod of the Job runs any more.
 void JobMachine::remove(const KnownJob& known, const std::string& key, const KeptClaim& claim, Now now) {
   auto& notes = notes_[key];
-  if (claim.holds() && !notes.pods_ended && !notes.never_used.contains(claim.claim.uid)) {
+  if (claim.holds() && !notes.pods_ended && !notes.never_used.contains(claim.claim.metadata.uid)) {
     const bool is_settled = known.job && known.job->finished;
     const auto settled_at = std::max(now.mono + settings_.settle, notes.started + settings_.first_pods);
     if (!notes.look_at_pods) notes.look_at_pods = is_settled ? now.mono : settled_at;
@@ -252,20 +253,20 @@ void JobMachine::remove(const KnownJob& known, const std::string& key, const Kep
       return send({.what = Sent::members, .job = key, .claim_uid = {}, .doing = "list jobs of " + claim.job_name},
                   list_members(claim));
     return send({.what = Sent::pods, .job = key, .claim_uid = {}, .doing = "list pods of " + claim.job_name},
-                runtime::list_running_pod(claim.claim.name.ns, notes.pods));
+                runtime::list_running_pod(claim.claim.metadata.name.ns, notes.pods));
   }
   send({.what = Sent::removal,
         .job = key,
-        .claim_uid = claim.claim.uid,
+        .claim_uid = claim.claim.metadata.uid,
         .kind = index_of(claim),
-        .doing = verb_on_claim("delete", *claim.kind, claim.claim.key)},
+        .doing = verb_on_claim("delete", *claim.kind, claim.claim.metadata.key)},
        runtime::remove_claim(*claim.kind, claim.claim));
 }
 
 /// Renews the claim that needs it first, or looks again when that is due.
 void JobMachine::renew(const KnownJob& known, const std::string& key, Now now) {
   for (const auto& kept : known.claims) {
-    if (kept.kind->mode != runtime::Mode::granted || is_terminal(kept.claim.phase)) continue;
+    if (kept.kind->mode != runtime::Mode::granted || is_terminal(kept.claim.status.phase)) continue;
     const auto age = unrenewed_for(kept, now);
     if (age < settings_.renew) {
       schedule(key, now.mono + settings_.renew - age);
@@ -273,9 +274,9 @@ void JobMachine::renew(const KnownJob& known, const std::string& key, Now now) {
     }
     return send({.what = Sent::renewal,
                  .job = key,
-                 .claim_uid = kept.claim.uid,
+                 .claim_uid = kept.claim.metadata.uid,
                  .kind = index_of(kept),
-                 .doing = verb_on_claim("patch", *kept.kind, kept.claim.key)},
+                 .doing = verb_on_claim("patch", *kept.kind, kept.claim.metadata.key)},
                 renew_claim(kept, now.server));
   }
 }

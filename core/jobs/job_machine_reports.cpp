@@ -16,7 +16,7 @@ constexpr const char* component = "konductor-jobs";  // source of the Events
 /// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
 std::string place_in_line(const JobView& view, const KnownJob& known) {
   const auto waits = std::ranges::find_if(known.claims, [](const KeptClaim& one) {
-    return one.kind->mode == runtime::Mode::granted && one.claim.phase == runtime::Phase::pending;
+    return one.kind->mode == runtime::Mode::granted && one.claim.status.phase == runtime::Phase::pending;
   });
   const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits);
   if (ahead == 0) return {};

@@ -61,7 +61,7 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
     Keys changed;
     for (auto& [key, known] : jobs_) {
       const auto lost = std::erase_if(known.claims, [&](const KeptClaim& claim) {
-        return claim.kind == &kinds_[kind] && marks.shows_gone(claim.list, claim.claim.rv);
+        return claim.kind == &kinds_[kind] && marks.shows_gone(claim.list, claim.claim.metadata.rv);
       });
       if (lost > 0) changed.push_back(key);
     }
@@ -74,7 +74,7 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
   const std::string key = claim->job_key();
   if (event.kind == ViewEvent::Kind::remove) {
     // The watch selects by a label. A claim that has only lost its label can return.
-    lose_claim_up_to(key, claim->claim.uid, claim->claim.rv);
+    lose_claim_up_to(key, claim->claim.metadata.uid, claim->claim.metadata.rv);
   } else {
     claim->list = marks.number();
     see(std::move(*claim));
@@ -156,20 +156,21 @@ void JobView::forget(const std::string& key) {
 
 void JobView::see(KeptClaim claim) {
   auto& job = jobs_[claim.job_key()];
-  const auto lost = job.lost.find(claim.claim.uid);
-  if (lost != job.lost.end() && claim.claim.rv <= lost->second) return;
+  const auto lost = job.lost.find(claim.claim.metadata.uid);
+  if (lost != job.lost.end() && claim.claim.metadata.rv <= lost->second) return;
   auto& claims = job.claims;
-  const auto known = std::ranges::find_if(
-      claims, [&claim](const KeptClaim& one) { return one.kind == claim.kind && one.claim.name == claim.claim.name; });
+  const auto known = std::ranges::find_if(claims, [&claim](const KeptClaim& one) {
+    return one.kind == claim.kind && one.claim.metadata.name == claim.claim.metadata.name;
+  });
   if (known == claims.end()) {
     claims.push_back(std::move(claim));
     std::ranges::sort(claims, {}, [](const KeptClaim& one) {
-      return std::tie(one.kind->names.singular, one.claim.primitive.ns, one.claim.primitive.name);
+      return std::tie(one.kind->names.singular, one.claim.spec.primitive.ns, one.claim.spec.primitive.name);
     });
     return;
   }
   const std::uint64_t list = std::max(known->list, claim.list);
-  if (known->claim.rv <= claim.claim.rv) *known = std::move(claim);
+  if (known->claim.metadata.rv <= claim.claim.metadata.rv) *known = std::move(claim);
   known->list = list;
 }
 
@@ -218,7 +219,7 @@ bool JobView::put_claim(std::size_t kind, const json& object) {
   auto claim = parse_kept_claim(object, kinds_[kind]);
   if (!claim) return false;
   // The view has every claim up to the last list, unless it is gone.
-  if (!claim_marks_[kind].covers(claim->claim.rv)) see(std::move(*claim));
+  if (!claim_marks_[kind].covers(claim->claim.metadata.rv)) see(std::move(*claim));
   return true;
 }
 
@@ -248,7 +249,8 @@ void JobView::lose_claim_up_to(const std::string& job, const std::string& claim_
   if (known == jobs_.end()) return;
   auto& past = known->second.lost[claim_uid];
   past = std::max(past, rv);
-  std::erase_if(known->second.claims, [&claim_uid](const KeptClaim& one) { return one.claim.uid == claim_uid; });
+  std::erase_if(known->second.claims,
+                [&claim_uid](const KeptClaim& one) { return one.claim.metadata.uid == claim_uid; });
 }
 
 const KnownJob* JobView::find(const std::string& key) const {
@@ -274,8 +276,8 @@ Needs JobView::needs_of(const Job& job) const {
 
 std::size_t JobView::jobs_before(const KeptClaim& claim) const {
   const auto is_before = [&claim](const KeptClaim& other) {
-    return other.kind == claim.kind && other.claim.primitive == claim.claim.primitive &&
-           other.claim.phase == runtime::Phase::pending && served_before(other.claim, claim.claim);
+    return other.kind == claim.kind && other.claim.spec.primitive == claim.claim.spec.primitive &&
+           other.claim.status.phase == runtime::Phase::pending && served_before(other.claim, claim.claim);
   };
   return static_cast<std::size_t>(std::ranges::count_if(
       jobs_, [&is_before](const auto& known) { return std::ranges::any_of(known.second.claims, is_before); }));

@@ -27,8 +27,8 @@ kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, co
   std::string mark(job.annotation(started_annotation));
   std::string tokens;
   for (const auto& kept : claims) {
-    add_to_list(mark, kept.claim.uid);
-    if (kept.holds()) add_to_list(tokens, std::to_string(kept.claim.token));
+    add_to_list(mark, kept.claim.metadata.uid);
+    if (kept.holds()) add_to_list(tokens, std::to_string(kept.claim.status.token));
   }
   // The mark differs at each start. The admission policy for Jobs tells by this who starts a Job.
   if (claims.empty()) add_to_list(mark, "at-" + job.resource_version);
@@ -43,7 +43,7 @@ kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, co
 
 kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
   std::string mark(job.annotation(started_annotation));
-  add_to_list(mark, claim.claim.uid);
+  add_to_list(mark, claim.claim.metadata.uid);
   json annotations = {{started_annotation, mark}};
   if (counts) annotations[gave_back_annotation] = std::to_string(times_given_back(job) + 1);
   return patch_job(job, {{"metadata", {{"annotations", std::move(annotations)}}}});

@@ -44,7 +44,7 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const runtime::Kin
   const json* uid = labels == nullptr ? nullptr : kube::member(*labels, job_uid_label);
   if (!claim || uid == nullptr || !uid->is_string()) return std::nullopt;
   // Only controllers may create claims with this lifetime. So nobody else can make one that looks like ours.
-  if (kind.offers_lifetime() && claim->lifetime != runtime::ClaimLifetime::until_released) return std::nullopt;
+  if (kind.offers_lifetime() && claim->spec.lifetime != runtime::ClaimLifetime::until_released) return std::nullopt;
   KeptClaim kept{
       .kind = &kind, .claim = std::move(*claim), .job_uid = uid->get<std::string>(), .job_name = {}, .message = {}};
   const auto annotations = annotations_of(object);
@@ -66,20 +66,20 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const runtime::Kin
 std::optional<runtime::Claim> parse_stranded_claim(const json& object, const runtime::KindDeclaration& kind) {
   if (!job_name_in(annotations_of(object)).empty()) return std::nullopt;
   auto claim = runtime::parse_claim(object, kind);
-  if (!claim || claim->lifetime != runtime::ClaimLifetime::until_released) return std::nullopt;
+  if (!claim || claim->spec.lifetime != runtime::ClaimLifetime::until_released) return std::nullopt;
   return std::move(*claim);
 }
 
 std::string primitive_of(const KeptClaim& kept) {
-  const auto& primitive = kept.claim.primitive;
+  const auto& primitive = kept.claim.spec.primitive;
   return kept.kind->names.singular + " " + (kept.claim.crosses_namespaces() ? to_string(primitive) : primitive.name);
 }
 
 bool is_for(const KeptClaim& kept, const Need& need) {
-  const auto& primitive = kept.claim.primitive;
+  const auto& primitive = kept.claim.spec.primitive;
   const bool is_there = need.ns.empty() ? !kept.claim.crosses_namespaces() : primitive.ns == need.ns;
-  return kept.kind == need.kind && is_there && primitive.name == need.primitive && kept.claim.units == need.units &&
-         kept.round == need.round;
+  return kept.kind == need.kind && is_there && primitive.name == need.primitive &&
+         kept.claim.spec.units == need.units && kept.round == need.round;
 }
 
 const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims) {
@@ -119,15 +119,16 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
 }
 
 kube::Request renew_claim(const KeptClaim& kept, runtime::WallTime server_now) {
-  const json patch = {{"metadata", {{"uid", kept.claim.uid}}},
+  const json patch = {{"metadata", {{"uid", kept.claim.metadata.uid}}},
                       {"spec", {{"renewTime", kube::to_rfc3339_micro(server_now)}}}};
-  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.name, patch);
+  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
 }
 
 kube::Request reorder_claim(const KeptClaim& kept, const Terms& terms) {
-  json patch = {{"metadata", {{"uid", kept.claim.uid}, {"resourceVersion", kept.claim.resource_version}}}};
+  json patch = {
+      {"metadata", {{"uid", kept.claim.metadata.uid}, {"resourceVersion", kept.claim.metadata.resource_version}}}};
   set_priority(patch, terms.priority);
-  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.name, patch);
+  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
 }
 
 }  // namespace konductor::jobs

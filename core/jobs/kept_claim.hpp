@@ -37,11 +37,12 @@ struct KeptClaim {
   std::uint64_t list = 0;                         // number of the list or watch that showed the claim last
 
   /// Returns Job::key() of its Job.
-  [[nodiscard]] std::string job_key() const { return claim.name.ns + "/" + job_uid; }
-  [[nodiscard]] bool holds() const { return runtime::holds(claim.phase); }
+  [[nodiscard]] std::string job_key() const { return claim.metadata.name.ns + "/" + job_uid; }
+  [[nodiscard]] bool holds() const { return runtime::holds(claim.status.phase); }
   /// Returns whether the operator has answered on this claim that the Job may go on.
   [[nodiscard]] bool lets_pass() const {
-    return kind->mode == runtime::Mode::granted ? claim.phase == runtime::Phase::granted : claim.served == "True";
+    return kind->mode == runtime::Mode::granted ? claim.status.phase == runtime::Phase::granted
+                                                : claim.status.served == "True";
   }
 };
 

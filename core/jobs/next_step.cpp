@@ -27,9 +27,9 @@ Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kub
   for (const auto& kept : claims) {
     const auto& claim = kept.claim;
     const bool is_needed = std::ranges::any_of(needs.all, [&kept](const Need& need) { return is_for(kept, need); });
-    const bool is_refused = claim.phase == Phase::denied && claim.reason == runtime::not_available &&
-                            now >= kube::WallTime{kube::Duration{claim.created}} + shortest_refused_claim;
-    if (!is_needed || is_refused || claim.phase == Phase::revoking) return drop(kept);
+    const bool is_refused = claim.status.phase == Phase::denied && claim.status.reason == runtime::not_available &&
+                            now >= kube::WallTime{kube::Duration{claim.metadata.created}} + shortest_refused_claim;
+    if (!is_needed || is_refused || claim.status.phase == Phase::revoking) return drop(kept);
   }
   return {};
 }
@@ -47,15 +47,15 @@ Step wait_to_pass(const Need& need, const std::vector<KeptClaim>& claims) {
 
 /// Returns whether the claim is granted when its turn comes.
 bool has_prospects(const runtime::Claim& claim) {
-  return claim.phase == Phase::pending && claim.reason != runtime::exceeds_limit &&
-         claim.reason != runtime::not_available && !claim.reason.ends_with(runtime::not_found_suffix);
+  return claim.status.phase == Phase::pending && claim.status.reason != runtime::exceeds_limit &&
+         claim.status.reason != runtime::not_available && !claim.status.reason.ends_with(runtime::not_found_suffix);
 }
 
 /// A Job that waits for one grant gives back the others. One that insists keeps those that come before all that it
 /// lacks, in the order of the needs. That order is the same for all Jobs, so no two wait for each other.
 Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
                     const Situation& situation) {
-  if (awaited.claim.phase == Phase::pending && awaited.job_priority != needs.terms.priority)
+  if (awaited.claim.status.phase == Phase::pending && awaited.job_priority != needs.terms.priority)
     return {Step::Kind::reorder, nullptr, &awaited};
   if (!situation.has_waited) return {};
   bool keeps = situation.insists && has_prospects(awaited.claim);
@@ -82,14 +82,15 @@ Step go_on_waiting(const std::vector<KeptClaim>& claims, const Needs& needs, con
 }  // namespace
 
 bool was_started_with(const Job& job, const KeptClaim& claim) {
-  return fmt::format(",{},", job.annotation(started_annotation)).find("," + claim.claim.uid + ",") != std::string::npos;
+  return fmt::format(",{},", job.annotation(started_annotation)).find("," + claim.claim.metadata.uid + ",") !=
+         std::string::npos;
 }
 
 bool is_met(const Need& need, const std::vector<KeptClaim>& claims) {
   if (need.kind->mode == Mode::observed) return need.is_open;
   const auto* claim = claim_for(need, claims);
-  if (claim == nullptr || claim->claim.deleting) return false;
-  return is_answered_on_claim(need) ? claim->lets_pass() : need.is_open && !is_terminal(claim->claim.phase);
+  if (claim == nullptr || claim->claim.metadata.deleting) return false;
+  return is_answered_on_claim(need) ? claim->lets_pass() : need.is_open && !is_terminal(claim->claim.status.phase);
 }
 
 const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {

@@ -12,7 +12,7 @@ kube::Request list_members(const KeptClaim& claim) {
   kube::ListOptions options;
   options.label_selector = claim.type->name_label + "=" + claim.job_name;
   options.limit = 0;
-  return kube::list(workload_types().front().resource, claim.claim.name.ns, options);
+  return kube::list(workload_types().front().resource, claim.claim.metadata.name.ns, options);
 }
 
 std::string selector_of_pods(const KeptClaim& claim, const nlohmann::json& members) {

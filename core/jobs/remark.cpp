@@ -19,7 +19,7 @@ bool was_started_with_any(const Job& job, const std::vector<KeptClaim>& claims) 
 }
 
 std::string words_for(const KeptClaim& claim) {
-  return primitive_of(claim) + ": " + (claim.message.empty() ? claim.claim.reason : claim.message);
+  return primitive_of(claim) + ": " + (claim.message.empty() ? claim.claim.status.reason : claim.message);
 }
 
 PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs) {
@@ -63,13 +63,13 @@ Remark on_absent(const Job& job, const Need& need) {
 /// Says what the operator has answered on a claim that has not passed.
 Remark on_claim(const Need& need, const KeptClaim& kept) {
   const auto& claim = kept.claim;
-  if (!claim.acknowledged) return on_silence(need);
-  if (claim.reason.empty()) return {};
-  if (is_terminal(claim.phase) || claim.reason == runtime::exceeds_limit)
-    return {{true, claim.reason, words_for(kept)}};
+  if (!claim.status.acknowledged) return on_silence(need);
+  if (claim.status.reason.empty()) return {};
+  if (is_terminal(claim.status.phase) || claim.status.reason == runtime::exceeds_limit)
+    return {{true, claim.status.reason, words_for(kept)}};
   const PlanEvent waits{false, waiting_reason, words_for(kept)};
-  if (claim.reason == runtime::not_available) return {waits, {true, claim.reason, waits.message}};
-  if (claim.reason.ends_with(runtime::not_found_suffix)) return {waits, {true, "NotFound", waits.message}};
+  if (claim.status.reason == runtime::not_available) return {waits, {true, claim.status.reason, waits.message}};
+  if (claim.status.reason.ends_with(runtime::not_found_suffix)) return {waits, {true, "NotFound", waits.message}};
   return {waits};
 }
 
@@ -87,10 +87,10 @@ PlanEvent on_complaint(const Need& need, const Passage::Complaint& complaint) {
 
 /// Says why the Job cannot pass a primitive that grants nothing.
 Remark on_passage(const Job& job, const Need& need, const KeptClaim* claim) {
-  if (claim != nullptr && is_terminal(claim->claim.phase)) return on_claim(need, *claim);
+  if (claim != nullptr && is_terminal(claim->claim.status.phase)) return on_claim(need, *claim);
   // The operator records the primitive on a claim that counts. Before that, nobody may learn whether it exists.
   if (is_answered_on_claim(need))
-    return claim == nullptr || claim->claim.bound_uid.empty() ? Remark{} : Remark{on_closed(need)};
+    return claim == nullptr || claim->claim.status.bound_uid.empty() ? Remark{} : Remark{on_closed(need)};
   if (!need.is_current()) return on_absent(job, need);
   const auto& state = need.passage->state;
   if (state.is_unanswered) return on_silence(need);
@@ -143,8 +143,8 @@ PlanEvent remark_on_start(const std::vector<KeptClaim>& claims) {
   std::string held;
   for (const auto& claim : claims) {
     if (!claim.holds()) continue;
-    held +=
-        (held.empty() ? " with " : ", ") + primitive_of(claim) + " (token " + std::to_string(claim.claim.token) + ")";
+    held += (held.empty() ? " with " : ", ") + primitive_of(claim) + " (token " +
+            std::to_string(claim.claim.status.token) + ")";
   }
   return {false, "Started", "started" + held};
 }

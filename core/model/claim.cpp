@@ -87,19 +87,19 @@ std::int64_t asked_at(const json& object, std::int64_t created) {
 }
 
 void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
-  claim.units = kind.units_field.empty() ? 1 : kube::integer_at(object, "spec." + kind.units_field).value_or(1);
-  claim.pod_name = kube::text_at(object, "spec.pod.name");
-  claim.pod_uid = kube::text_at(object, "spec.pod.uid");
-  claim.holder = kube::text_at(object, "spec.holder");
+  claim.spec.units = kind.units_field.empty() ? 1 : kube::integer_at(object, "spec." + kind.units_field).value_or(1);
+  claim.spec.pod_name = kube::text_at(object, "spec.pod.name");
+  claim.spec.pod_uid = kube::text_at(object, "spec.pod.uid");
+  claim.spec.holder = kube::text_at(object, "spec.holder");
   if (kind.mode != Mode::granted) return;  // Other kinds have no such fields of the host.
   const auto priority = kube::integer_at(object, "spec.priority");
-  claim.priority = priority.value_or(0);
-  claim.by_default = !priority;
-  claim.wait = kube::boolean_at(object, "spec.wait").value_or(true);
-  claim.ttl = duration_at(object, "spec.ttl");
-  claim.renew_time = kube::text_at(object, "spec.renewTime");
-  if (kind.offers_lifetime()) claim.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
-  if (!kind.own_successor) claim.successor = kube::text_at(object, "spec.successor");
+  claim.spec.priority = priority.value_or(0);
+  claim.spec.by_default = !priority;
+  claim.spec.wait = kube::boolean_at(object, "spec.wait").value_or(true);
+  claim.spec.ttl = duration_at(object, "spec.ttl");
+  claim.spec.renew_time = kube::text_at(object, "spec.renewTime");
+  if (kind.offers_lifetime()) claim.spec.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
+  if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");
 }
 
 /// Reads whom the claim stands for: as its spec says, as the operator found out, or itself if it names no Pod.
@@ -110,40 +110,44 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
   // Workloads of two namespaces may choose the same name, and a name may look like "NAMESPACE/NAME". So the blank at
   // the start marks the names of other namespaces. Tables do not show it.
   if (claim.names_itself && claim.crosses_namespaces())
-    claim.participant = " " + claim.name.ns + "/" + claim.participant;
+    claim.participant = " " + claim.metadata.name.ns + "/" + claim.participant;
   if (claim.participant.empty()) claim.participant = kube::text_at(object, "status.participant");
-  if (claim.participant.empty() && claim.pod_uid.empty()) claim.participant = claim.uid;
+  if (claim.participant.empty() && claim.spec.pod_uid.empty()) claim.participant = claim.metadata.uid;
   if (const json* condition = kube::condition_of(object, participant_condition))
-    claim.participant_reason = kube::text_at(*condition, "reason");
+    claim.status.participant_reason = kube::text_at(*condition, "reason");
 }
 
 /// Reads what a claim that is only counted has of its primitive's decision.
 void read_counted(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (!kind.wait.round_field.empty())
-    claim.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
+    claim.spec.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
   if (const json* served = kube::condition_of(object, served_condition))
-    claim.served = kube::text_at(*served, "status");
+    claim.status.served = kube::text_at(*served, "status");
   const json* all = kube::find_path(object, "status.conditions");
-  if (all != nullptr && all->is_array() && !all->empty()) claim.conditions = all->dump();
+  if (all != nullptr && all->is_array() && !all->empty()) claim.status.conditions = all->dump();
 }
 
 void read_status(const json& object, const KindDeclaration& kind, Claim& claim) {
   const auto phase = kube::text_at(object, "status.phase");
-  claim.phase = phase_of(phase);
+  claim.status.phase = phase_of(phase);
   // A claim that is only counted holds nothing, whatever its status says.
-  if (kind.mode != Mode::granted && !is_terminal(claim.phase)) claim.phase = Phase::pending;
-  claim.acknowledged = !phase.empty();
-  claim.token = kube::integer_at(object, "status.token").value_or(0);
-  claim.held_units = holds(claim.phase) ? kube::integer_at(object, "status.units").value_or(claim.units) : 0;
-  claim.granted_ttl = duration_at(object, "status.ttl");
-  if (kind.offers_lifetime()) claim.granted_lifetime = parse_claim_lifetime(kube::text_at(object, "status.lifetime"));
-  if (const auto grace = kube::parse_duration(kube::text_at(object, "status.grace"))) claim.grace = grace->count();
-  claim.granted_at = kube::text_at(object, "status.grantedAt");
-  if (const auto time = kube::parse_rfc3339(claim.granted_at); time && holds(claim.phase))
-    claim.granted_time = time->time_since_epoch().count();
-  claim.bound_uid = kube::text_at(object, "status.primitiveUID");
-  claim.outcome = kube::text_at(object, "status.outcome");
-  if (const json* granted = kube::condition_of(object, "Granted")) claim.reason = kube::text_at(*granted, "reason");
+  if (kind.mode != Mode::granted && !is_terminal(claim.status.phase)) claim.status.phase = Phase::pending;
+  claim.status.acknowledged = !phase.empty();
+  claim.status.token = kube::integer_at(object, "status.token").value_or(0);
+  claim.status.held_units =
+      holds(claim.status.phase) ? kube::integer_at(object, "status.units").value_or(claim.spec.units) : 0;
+  claim.status.granted_ttl = duration_at(object, "status.ttl");
+  if (kind.offers_lifetime())
+    claim.status.granted_lifetime = parse_claim_lifetime(kube::text_at(object, "status.lifetime"));
+  if (const auto grace = kube::parse_duration(kube::text_at(object, "status.grace")))
+    claim.status.grace = grace->count();
+  claim.status.granted_at = kube::text_at(object, "status.grantedAt");
+  if (const auto time = kube::parse_rfc3339(claim.status.granted_at); time && holds(claim.status.phase))
+    claim.status.granted_time = time->time_since_epoch().count();
+  claim.status.bound_uid = kube::text_at(object, "status.primitiveUID");
+  claim.status.outcome = kube::text_at(object, "status.outcome");
+  if (const json* granted = kube::condition_of(object, "Granted"))
+    claim.status.reason = kube::text_at(*granted, "reason");
 }
 
 }  // namespace
@@ -166,39 +170,40 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   auto meta = kube::parse_meta(object);
   if (!meta) return meta.error();
   Claim claim;
-  claim.name = {meta->ns, meta->name};
-  claim.key = kube::to_string(claim.name);
-  claim.uid = meta->uid;
-  claim.resource_version = meta->resource_version;
-  claim.rv = kube::parse_resource_version(meta->resource_version).value_or(0);
-  claim.deleting = meta->deleting;
-  claim.created = meta->creation.time_since_epoch().count();
-  claim.asked_at = asked_at(object, claim.created);
+  claim.metadata.name = {meta->ns, meta->name};
+  claim.metadata.key = kube::to_string(claim.metadata.name);
+  claim.metadata.uid = meta->uid;
+  claim.metadata.resource_version = meta->resource_version;
+  claim.metadata.rv = kube::parse_resource_version(meta->resource_version).value_or(0);
+  claim.metadata.deleting = meta->deleting;
+  claim.metadata.created = meta->creation.time_since_epoch().count();
+  claim.spec.asked_at = asked_at(object, claim.metadata.created);
   const auto primitive_ns = primitive_namespace(object, kind, meta->ns);
   if (!primitive_ns) {
-    const auto what = kube::to_string(kind.claim_resource()) + " " + claim.key + ": ";
+    const auto what = kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + ": ";
     return Error{Errc::invalid, what + primitive_ns.error().detail, 0};
   }
-  claim.primitive = {*primitive_ns, kube::text_at(object, "spec." + kind.primitive_field)};
-  if (claim.primitive.name.empty()) {
+  claim.spec.primitive = {*primitive_ns, kube::text_at(object, "spec." + kind.primitive_field)};
+  if (claim.spec.primitive.name.empty()) {
     return Error{Errc::invalid,
-                 kube::to_string(kind.claim_resource()) + " " + claim.key + " names no " + kind.names.singular +
-                     " in spec." + kind.primitive_field,
+                 kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + " names no " +
+                     kind.names.singular + " in spec." + kind.primitive_field,
                  0};
   }
   for (const auto& owner : meta->owner_references)
-    if (owner.kind == kind.names.kind && owner.api_version.starts_with(api_group)) claim.owner_uid = owner.uid;
+    if (owner.kind == kind.names.kind && owner.api_version.starts_with(api_group)) claim.metadata.owner_uid = owner.uid;
   read_spec(object, kind, claim);
   read_status(object, kind, claim);
   read_participant(object, kind, claim);
   if (kind.mode == Mode::counted) read_counted(object, kind, claim);
-  claim.fields.reserve(kind.claim_fields.size());
-  for (const auto& declared : kind.claim_fields) claim.fields.push_back(field_at(object, declared));
+  claim.spec.fields.reserve(kind.claim_fields.size());
+  for (const auto& declared : kind.claim_fields) claim.spec.fields.push_back(field_at(object, declared));
   return claim;
 }
 
 bool served_before(const Claim& left, const Claim& right) noexcept {
-  return std::tie(right.priority, left.asked_at, left.key) < std::tie(left.priority, right.asked_at, right.key);
+  return std::tie(right.spec.priority, left.spec.asked_at, left.metadata.key) <
+         std::tie(left.spec.priority, right.spec.asked_at, right.metadata.key);
 }
 
 }  // namespace konductor::runtime

@@ -29,53 +29,63 @@ std::string_view to_string(Phase phase) noexcept;
 
 /// A claim object, reduced to what the host and decisions read. Durations and times are microseconds.
 struct Claim {
-  kube::NamespacedName name;
-  std::string key;  // "namespace/name"
-  std::string uid;
-  std::string resource_version;
-  std::uint64_t rv = 0;  // resource_version as a number; 0 if it is not one
-  kube::NamespacedName primitive;
-  Phase phase = Phase::pending;
-  bool acknowledged = false;  // the operator has written a phase
-  bool deleting = false;
-  bool wait = true;
-  std::int64_t units = 1;                                  // units that the claim asks for
-  std::int64_t held_units = 0;                             // status.units while it holds, else 0
-  std::int64_t priority = 0;                               // its own, or else its primitive's default
-  bool by_default = false;                                 // the spec has no priority
-  std::int64_t created = 0;                                // whole seconds, in microseconds
-  std::int64_t asked_at = 0;                               // spec.requestedAt, limited to the second of `created`
-  std::int64_t ttl = 0;                                    // spec.ttl; 0: not given
-  std::int64_t granted_ttl = 0;                            // status.ttl; 0: not given
-  ClaimLifetime lifetime = ClaimLifetime::unsaid;          // spec.lifetime
-  ClaimLifetime granted_lifetime = ClaimLifetime::unsaid;  // status.lifetime, which was promised with the grant
-  std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
-  std::int64_t token = 0;
-  std::string bound_uid;  // status.primitiveUID
-  std::string owner_uid;  // from the owner reference to its primitive
-  std::string pod_name;
-  std::string pod_uid;
-  std::string holder;
-  std::string renew_time;  // spec.renewTime as text, only compared with earlier values
-  std::string granted_at;
-  std::int64_t granted_time = 0;  // granted_at as a time; 0 if the claim does not hold
-  std::string successor;          // spec.successor: the claim that a holder gives its place to
-  std::string reason;             // reason of its condition Granted
-  std::string outcome;
-  std::string participant;         // whom it stands for; empty: not known yet, or its kind has no participants
-  bool names_itself = false;       // `participant` comes from its spec
-  std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
-  std::string conditions;          // of a claim that is only counted: all its conditions, as JSON, or empty
-  std::string served;              // status of its condition Served; empty: it has no such condition
-  std::int64_t round = 0;          // the round that it counts in; 0: none
-  std::vector<FieldValue> fields;
+  struct Metadata {
+    kube::NamespacedName name;
+    std::string key;  // "namespace/name"
+    std::string uid;
+    std::string resource_version;
+    std::uint64_t rv = 0;  // resource_version as a number; 0 if it is not one
+    bool deleting = false;
+    std::int64_t created = 0;  // whole seconds, in microseconds
+    std::string owner_uid;     // from the owner reference to its primitive
+  };
+  struct Spec {
+    kube::NamespacedName primitive;
+    bool wait = true;
+    std::int64_t units = 1;                          // units that the claim asks for
+    std::int64_t priority = 0;                       // its own, or else its primitive's default
+    bool by_default = false;                         // the spec has no priority
+    std::int64_t asked_at = 0;                       // spec.requestedAt, limited to the second of `created`
+    std::int64_t ttl = 0;                            // spec.ttl; 0: not given
+    ClaimLifetime lifetime = ClaimLifetime::unsaid;  // spec.lifetime
+    std::string pod_name;
+    std::string pod_uid;
+    std::string holder;
+    std::string renew_time;  // spec.renewTime as text, only compared with earlier values
+    std::string successor;   // spec.successor: the claim that a holder gives its place to
+    std::int64_t round = 0;  // the round that it counts in; 0: none
+    std::vector<FieldValue> fields;
+  };
+  struct Status {
+    Phase phase = Phase::pending;
+    bool acknowledged = false;                               // the operator has written a phase
+    std::int64_t held_units = 0;                             // status.units while it holds, else 0
+    std::int64_t granted_ttl = 0;                            // status.ttl; 0: not given
+    ClaimLifetime granted_lifetime = ClaimLifetime::unsaid;  // status.lifetime, which was promised with the grant
+    std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
+    std::int64_t token = 0;
+    std::string bound_uid;  // status.primitiveUID
+    std::string granted_at;
+    std::int64_t granted_time = 0;  // granted_at as a time; 0 if the claim does not hold
+    std::string reason;             // reason of its condition Granted
+    std::string outcome;
+    std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
+    std::string conditions;          // of a claim that is only counted: all its conditions, as JSON, or empty
+    std::string served;              // status of its condition Served; empty: it has no such condition
+  };
+
+  Metadata metadata;
+  Spec spec;
+  Status status;
+  std::string participant;    // whom it stands for; empty: not known yet, or its kind has no participants
+  bool names_itself = false;  // `participant` comes from its spec
 
   /// Returns whether the claim asks a primitive of another namespace.
-  [[nodiscard]] bool crosses_namespaces() const noexcept { return primitive.ns != name.ns; }
+  [[nodiscard]] bool crosses_namespaces() const noexcept { return spec.primitive.ns != metadata.name.ns; }
   /// Returns whether Pods work while it holds: its own one, or those of the controller that keeps the claim. If their
   /// namespace is deleted, they end later than the claim.
   [[nodiscard]] bool is_for_pods() const noexcept {
-    return !pod_uid.empty() || lifetime == ClaimLifetime::until_released;
+    return !spec.pod_uid.empty() || spec.lifetime == ClaimLifetime::until_released;
   }
 };
 

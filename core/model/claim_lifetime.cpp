@@ -30,12 +30,12 @@ ClaimLifetime parse_claim_lifetime(std::string_view text) noexcept {
 }
 
 ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexcept {
-  for (const auto said : {claim.lifetime, claim.granted_lifetime})
+  for (const auto said : {claim.spec.lifetime, claim.status.granted_lifetime})
     if (said == ClaimLifetime::until_released) return said;
-  if (claim.pod_uid.empty()) return ClaimLifetime::ttl;
-  if (claim.granted_lifetime == ClaimLifetime::pod) return ClaimLifetime::pod;
+  if (claim.spec.pod_uid.empty()) return ClaimLifetime::ttl;
+  if (claim.status.granted_lifetime == ClaimLifetime::pod) return ClaimLifetime::pod;
   if (of_primitive == ClaimLifetime::ttl) return ClaimLifetime::ttl;
-  const auto asked = claim.lifetime == ClaimLifetime::unsaid ? of_primitive : claim.lifetime;
+  const auto asked = claim.spec.lifetime == ClaimLifetime::unsaid ? of_primitive : claim.spec.lifetime;
   return asked == ClaimLifetime::pod ? ClaimLifetime::pod : ClaimLifetime::ttl;
 }
 

@@ -36,8 +36,8 @@ json conditions_of(const KindDeclaration& kind, Phase phase, const std::string& 
 /// must repeat the others.
 json conditions_but(const Claim& claim, const std::string& type) {
   auto others = json::array();
-  if (claim.conditions.empty()) return others;
-  for (auto& one : json::parse(claim.conditions, nullptr, false))
+  if (claim.status.conditions.empty()) return others;
+  for (auto& one : json::parse(claim.status.conditions, nullptr, false))
     if (kube::text_at(one, "type") != type) others.push_back(std::move(one));
   return others;
 }
@@ -49,9 +49,9 @@ json conditions_with(const Claim& claim, json own) {
 }
 
 kube::Request status_patch(const KindDeclaration& kind, const Claim& claim, json status) {
-  const json patch = {{"metadata", {{"resourceVersion", claim.resource_version}, {"uid", claim.uid}}},
+  const json patch = {{"metadata", {{"resourceVersion", claim.metadata.resource_version}, {"uid", claim.metadata.uid}}},
                       {"status", std::move(status)}};
-  return kube::merge_patch(kind.claim_resource(), claim.name, patch, "status");
+  return kube::merge_patch(kind.claim_resource(), claim.metadata.name, patch, "status");
 }
 
 }  // namespace
@@ -79,8 +79,8 @@ kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const
 }
 
 kube::Request bind_to_none(const KindDeclaration& kind, const Claim& claim) {
-  const json patch = {{"metadata", {{"uid", claim.uid}}}, {"status", {{"primitiveUID", no_primitive}}}};
-  return kube::merge_patch(kind.claim_resource(), claim.name, patch, "status");
+  const json patch = {{"metadata", {{"uid", claim.metadata.uid}}}, {"status", {{"primitiveUID", no_primitive}}}};
+  return kube::merge_patch(kind.claim_resource(), claim.metadata.name, patch, "status");
 }
 
 kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, const std::string& primitive_uid) {
@@ -117,7 +117,7 @@ kube::Request resolve_participant(const KindDeclaration& kind, const Claim& clai
   if (!who.why_by_pod.empty()) {
     status["conditions"] = conditions_with(claim, condition(participant_condition, "False", "PodIsParticipant",
                                                             by_pod_message(kind, who.why_by_pod), server_now));
-  } else if (!claim.participant_reason.empty()) {
+  } else if (!claim.status.participant_reason.empty()) {
     status["conditions"] = conditions_but(claim, participant_condition);
   }
   return status_patch(kind, claim, std::move(status));
@@ -130,7 +130,8 @@ kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim
 }
 
 kube::Request remove_claim(const KindDeclaration& kind, const Claim& claim) {
-  return kube::delete_object(kind.claim_resource(), claim.name, {claim.uid, claim.resource_version});
+  return kube::delete_object(kind.claim_resource(), claim.metadata.name,
+                             {claim.metadata.uid, claim.metadata.resource_version});
 }
 
 }  // namespace konductor::runtime

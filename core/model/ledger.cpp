@@ -45,9 +45,9 @@ struct Fate {
 
 Fate fate_of(const PendingGrant& entry, const LedgerView& view) {
   const Claim* claim = view.find(entry.claim);
-  if (claim != nullptr && claim->uid == entry.uid) {
-    const bool visible = holds(claim->phase) || is_terminal(claim->phase);
-    return {visible, visible ? claim->resource_version : std::string{}};
+  if (claim != nullptr && claim->metadata.uid == entry.uid) {
+    const bool visible = holds(claim->status.phase) || is_terminal(claim->status.phase);
+    return {visible, visible ? claim->metadata.resource_version : std::string{}};
   }
   // The claim is absent, or another claim has its name. Only a view that is newer than the recorded claim can prove
   // that.

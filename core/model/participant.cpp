@@ -82,7 +82,7 @@ std::string how_to_name(const KindDeclaration& kind) {
 }  // namespace
 
 bool is_unresolved(const KindDeclaration& kind, const Claim& claim) noexcept {
-  return !kind.participant_field.empty() && claim.participant.empty() && !is_terminal(claim.phase);
+  return !kind.participant_field.empty() && claim.participant.empty() && !is_terminal(claim.status.phase);
 }
 
 std::variant<Participant, OwningJob, GonePod> participant_of(const NamedPod& pod, const json* object) {

@@ -31,7 +31,7 @@ WallTime plan_time(const Primitive& primitive, WallTime server_now) noexcept {
 }
 
 bool may_count(const Primitive& primitive, const Claim& claim) noexcept {
-  return claim.crosses_namespaces() ? claim.bound_uid == primitive.uid : is_made_for(claim, primitive);
+  return claim.crosses_namespaces() ? claim.status.bound_uid == primitive.uid : is_made_for(claim, primitive);
 }
 
 bool may_be_held_elsewhere(const Primitive& primitive) noexcept {
@@ -45,7 +45,8 @@ bool may_be_held_elsewhere(const json& primitive) {
 }
 
 bool is_made_for(const Claim& claim, const Primitive& primitive) noexcept {
-  return claim.owner_uid.empty() ? claim.created >= primitive.created : claim.owner_uid == primitive.uid;
+  return claim.metadata.owner_uid.empty() ? claim.metadata.created >= primitive.created
+                                          : claim.metadata.owner_uid == primitive.uid;
 }
 
 Result<Primitive> parse_primitive(std::shared_ptr<const json> object) {

@@ -11,12 +11,12 @@ constexpr const char* waiting_stamp = "waiting";  // how the stamp of a waiting 
 
 /// Returns Revoked for a claim that ends after it was asked back. The reason of its end then says what ended it.
 Phase end_phase(const Claim& claim) {
-  return claim.phase == Phase::revoking ? Phase::revoked : Phase::expired;
+  return claim.status.phase == Phase::revoking ? Phase::revoked : Phase::expired;
 }
 
 std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
   const auto with = [&](const char* how) {
-    return Ending{end_phase(claim), pod_ended, "its pod " + claim.pod_name + how};
+    return Ending{end_phase(claim), pod_ended, "its pod " + claim.spec.pod_name + how};
   };
   if (pod == PodState::succeeded) return with(" has succeeded");
   if (pod == PodState::failed) return with(" has failed");
@@ -27,34 +27,36 @@ std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
 Ending ended_by_time(const Claim& claim, Duration ttl) {
   const auto time = " its TTL of " + kube::to_string(ttl);
   return {end_phase(claim), ttl_expired,
-          claim.phase == Phase::revoking ? "asked to leave, and not released within" + time : "not renewed for" + time};
+          claim.status.phase == Phase::revoking ? "asked to leave, and not released within" + time
+                                                : "not renewed for" + time};
 }
 
 }  // namespace
 
 Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept {
-  if (claim.granted_ttl > 0) return Duration{claim.granted_ttl};
+  if (claim.status.granted_ttl > 0) return Duration{claim.status.granted_ttl};
   return asked_ttl(claim, primitive_ttl, default_ttl);
 }
 
 Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept {
   const Duration bound = primitive_ttl > 0 ? Duration{primitive_ttl} : Duration::max();
   const Duration wanted =
-      claim.ttl > 0 ? Duration{claim.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);
+      claim.spec.ttl > 0 ? Duration{claim.spec.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);
   return std::min(wanted, bound);
 }
 
 std::string clock_stamp(const Claim& claim) {
-  if (is_terminal(claim.phase)) return "ended";
-  return (holds(claim.phase) ? std::to_string(claim.token) : waiting_stamp) + "/" + claim.renew_time;
+  if (is_terminal(claim.status.phase)) return "ended";
+  return (holds(claim.status.phase) ? std::to_string(claim.status.token) : waiting_stamp) + "/" + claim.spec.renew_time;
 }
 
 bool was_granted_since(const std::string& earlier_stamp, const Claim& claim) {
-  return earlier_stamp.starts_with(waiting_stamp) && holds(claim.phase);
+  return earlier_stamp.starts_with(waiting_stamp) && holds(claim.status.phase);
 }
 
 bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool seen_revoking) {
-  if (claim.phase == Phase::revoking && seen_revoking && earlier_stamp.starts_with(std::to_string(claim.token) + "/"))
+  if (claim.status.phase == Phase::revoking && seen_revoking &&
+      earlier_stamp.starts_with(std::to_string(claim.status.token) + "/"))
     return false;
   return earlier_stamp != clock_stamp(claim);
 }
@@ -62,8 +64,8 @@ bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool s
 Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration> ttl, PodState pod,
               Duration keep_terminal, MonoTime now) {
   Upkeep result;
-  if (is_terminal(claim.phase)) {
-    if (claim.deleting) return result;
+  if (is_terminal(claim.status.phase)) {
+    if (claim.metadata.deleting) return result;
     result.remove = now - seen.stamp >= keep_terminal;
     if (!result.remove) result.due = seen.stamp + keep_terminal;
     return result;
@@ -71,7 +73,7 @@ Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration>
   result.end = ended_by_pod(claim, pod);
   if (result.end) return result;
   // A waiting claim with a Pod lives as long as the Pod. One without a Pod must be renewed, like a holder.
-  if (!ttl || (!holds(claim.phase) && !claim.pod_uid.empty())) return result;
+  if (!ttl || (!holds(claim.status.phase) && !claim.spec.pod_uid.empty())) return result;
   const MonoTime expiry = seen.stamp + *ttl;
   if (now < expiry) {
     result.due = expiry;

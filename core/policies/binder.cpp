@@ -9,14 +9,15 @@ namespace konductor::runtime {
 namespace {
 
 bool lacks_binding(const KnownClaim* known, const Primitive& primitive, const Ledger& ledger) {
-  return known != nullptr && known->claim.primitive == primitive.name && known->claim.phase == Phase::pending &&
+  return known != nullptr && known->claim.spec.primitive == primitive.name &&
+         known->claim.status.phase == Phase::pending &&
          needs_binding(known->claim, primitive.uid, primitive.created, ledger);
 }
 
 }  // namespace
 
 void Binder::add(const Entry& entry, const Claim& claim) {
-  if (entry.primitive && may_need_binding(claim, *entry.primitive)) states_[entry].claims.insert(claim.key);
+  if (entry.primitive && may_need_binding(claim, *entry.primitive)) states_[entry].claims.insert(claim.metadata.key);
 }
 
 bool Binder::bind_claims(Entry& entry, const Ledger& ledger, Now now) {
@@ -29,7 +30,7 @@ bool Binder::bind_claims(Entry& entry, const Ledger& ledger, Now now) {
     // AccessKeeper binds this claim to no primitive. The first grant has to wait for that if the claim may be older.
     // New claims must not delay it: a namespace that is not served could create them all the time.
     if (!use_.terms.lets_in(known->claim, &*entry.primitive))
-      return ledger.last_token != 0 || known->claim.bound_uid == no_primitive ||
+      return ledger.last_token != 0 || known->claim.status.bound_uid == no_primitive ||
              is_certainly_newer(known->notes.newer_than, ledger);
     bind(entry, *known, now);
     all_refused = all_refused && known->notes.last_write.refused;

@@ -12,18 +12,18 @@ constexpr auto longest_lag = std::chrono::seconds{30};  // normally a view lags 
 }  // namespace
 
 bool belongs_to(const Claim& claim, const std::string& primitive_uid, std::int64_t primitive_created) noexcept {
-  if (claim.bound_uid.empty()) return claim.created > primitive_created;
-  return claim.bound_uid == primitive_uid;
+  if (claim.status.bound_uid.empty()) return claim.metadata.created > primitive_created;
+  return claim.status.bound_uid == primitive_uid;
 }
 
 bool needs_binding(const Claim& claim, const std::string& primitive_uid, std::int64_t primitive_created,
                    const Ledger& ledger) {
   if (!belongs_to(claim, primitive_uid, primitive_created)) return true;
-  if (ledger.last_token != 0 || claim.bound_uid == primitive_uid) return false;
+  if (ledger.last_token != 0 || claim.status.bound_uid == primitive_uid) return false;
   // Until the first grant, `seen` is the primitive's own first resourceVersion. If somebody has written to the claim
   // since it was created, its resourceVersion no longer shows when that was.
-  const bool written_since = claim.acknowledged || !claim.renew_time.empty();
-  return claim.rv <= kube::parse_resource_version(ledger.seen).value_or(0) || written_since;
+  const bool written_since = claim.status.acknowledged || !claim.spec.renew_time.empty();
+  return claim.metadata.rv <= kube::parse_resource_version(ledger.seen).value_or(0) || written_since;
 }
 
 bool is_certainly_newer(std::uint64_t newer_than, const Ledger& ledger) {
@@ -33,13 +33,13 @@ bool is_certainly_newer(std::uint64_t newer_than, const Ledger& ledger) {
 }
 
 bool may_need_binding(const Claim& claim, const Primitive& primitive) {
-  if (claim.phase != Phase::pending) return false;
+  if (claim.status.phase != Phase::pending) return false;
   const bool none_granted = !primitive.ledger || primitive.ledger->last_token == 0;
   return none_granted || !belongs_to(claim, primitive.uid, primitive.created);
 }
 
 bool may_bind(const Claim& claim, std::uint64_t confirmed) noexcept {
-  return claim.bound_uid.empty() || claim.rv <= confirmed;
+  return claim.status.bound_uid.empty() || claim.metadata.rv <= confirmed;
 }
 
 MonoTime wait_for_bindings(const Ledger& ledger, bool all_refused, MonoTime since) noexcept {

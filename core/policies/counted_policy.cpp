@@ -23,7 +23,7 @@ void CountedPolicy::serve(Entry& entry, Now now) {
   finder_.drop_resolved(entry);
   std::erase_if(unrecorded_[entry], [this](const std::string& key) {
     const auto* known = use_.claims.known(key);
-    return known == nullptr || known->is_ending() || !known->claim.bound_uid.empty();
+    return known == nullptr || known->is_ending() || !known->claim.status.bound_uid.empty();
   });
   if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
@@ -58,8 +58,9 @@ bool CountedPolicy::prepare(Entry& entry, KnownClaim& known, Now now) {
   if (claim.crosses_namespaces()) record_primitive_on(entry, known, now);
   // The claim may have been meant for an earlier primitive of this name. It has no owner that would show this, so it
   // can never be counted.
-  if (entry.primitive && claim.phase == Phase::pending && !claim.deleting && claim.owner_uid.empty() &&
-      !claim.crosses_namespaces() && claim.created < entry.primitive->created) {
+  if (entry.primitive && claim.status.phase == Phase::pending && !claim.metadata.deleting &&
+      claim.metadata.owner_uid.empty() && !claim.crosses_namespaces() &&
+      claim.metadata.created < entry.primitive->created) {
     deny_as_too_old(entry, known, now);
     return false;
   }
@@ -72,9 +73,9 @@ bool CountedPolicy::prepare(Entry& entry, KnownClaim& known, Now now) {
 /// counts.
 void CountedPolicy::record_primitive_on(Entry& entry, KnownClaim& known, Now now) {
   const Claim& claim = known.claim;
-  if (!entry.is_served() || claim.phase != Phase::pending || claim.deleting) return;
-  if (!claim.bound_uid.empty() || !use_.terms.lets_in(claim, &*entry.primitive)) return;
-  unrecorded_[entry].insert(claim.key);
+  if (!entry.is_served() || claim.status.phase != Phase::pending || claim.metadata.deleting) return;
+  if (!claim.status.bound_uid.empty() || !use_.terms.lets_in(claim, &*entry.primitive)) return;
+  unrecorded_[entry].insert(claim.metadata.key);
   const auto write = [&]() -> Outbox::ClaimWrite { return {record_primitive(use_.kind, claim, entry.primitive->uid)}; };
   entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
 }
@@ -110,7 +111,7 @@ WallTime CountedPolicy::decision_time(const Entry& entry, Now now) const {
   for (const auto& key : unrecorded_[entry]) {
     const auto* known = use_.claims.known(key);
     if (known == nullptr || now.mono >= known->notes.first_seen + longest_record) continue;
-    time = std::min(time, WallTime{Duration{known->claim.asked_at - 1}});
+    time = std::min(time, WallTime{Duration{known->claim.spec.asked_at - 1}});
   }
   return plan_time(*entry.primitive, time);
 }
@@ -179,9 +180,10 @@ void CountedPolicy::answer(Entry& entry, const Decision& decision, bool state_ch
   if (state_changes || use_.status.is_writing(entry)) return;
   for (const auto& [known, verdict] : decision.unserved) {
     const bool discarded = verdict != nullptr && verdict->kind == VerdictKind::discard;
-    if (discarded) use_.statistics.forget_claim(known->claim.uid, now.server);  // a discarded claim no longer waits
+    if (discarded)
+      use_.statistics.forget_claim(known->claim.metadata.uid, now.server);  // a discarded claim no longer waits
     if (std::exchange(known->notes.discarded, discarded) != discarded) entry.due.add(*known, now.mono);
-    if (known->claim.crosses_namespaces() && known->claim.served.empty()) publish_verdict_on(entry, *known, now);
+    if (known->claim.crosses_namespaces() && known->claim.status.served.empty()) publish_verdict_on(entry, *known, now);
   }
 }
 
@@ -190,7 +192,7 @@ void CountedPolicy::publish_verdict_on(Entry& entry, KnownClaim& known, Now now)
   const auto& wait = use_.kind.wait;
   if (wait.open_phase.empty()) return;
   const auto& primitive = *entry.primitive->object;
-  const auto round = has_rounds(primitive, wait) ? Round(known.claim.round) : Round();
+  const auto round = has_rounds(primitive, wait) ? Round(known.claim.spec.round) : Round();
   const auto verdict = wait_verdict(primitive, wait, round);
   if (verdict.kind == WaitVerdict::Kind::waiting) return;
   const auto write = [&]() -> Outbox::ClaimWrite {

@@ -19,7 +19,7 @@ constexpr auto explained_after = std::chrono::milliseconds{250};  // a waiting c
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
 bool is_explained_by(const Claim& claim, const Primitive& primitive) {
-  return claim.acknowledged && claim.bound_uid == primitive.uid;
+  return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ bool GrantedPolicy::publish_grants(Entry& entry, const Ledger& ledger, Now now) 
   for (const auto& grant : ledger.pending) {
     auto* known = use_.claims.known(grant.claim, grant.uid);
     if (known == nullptr) entry.wait_for_newer_view();
-    if (known == nullptr || known->claim.phase != Phase::pending) continue;
+    if (known == nullptr || known->claim.status.phase != Phase::pending) continue;
     if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
     const auto write = [&]() -> Outbox::ClaimWrite {
       const auto term = use_.terms.term_of(known->claim, entry.primitive);
@@ -168,14 +168,15 @@ void GrantedPolicy::answer_orphans(Entry& entry, Now now) {
                      "there is no " + names.singular + " " + kube::to_string(entry.name)};
   for (auto* known : use_.claims.of(entry.name)) {
     const Claim& claim = known->claim;
-    const bool is_explained = claim.wait && claim.acknowledged && claim.reason == waits.reason;
-    if (claim.phase != Phase::pending || claim.deleting || is_explained || claim.crosses_namespaces()) continue;
+    const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
+    if (claim.status.phase != Phase::pending || claim.metadata.deleting || is_explained || claim.crosses_namespaces())
+      continue;
     const auto first_seen = known->notes.first_seen;
     if (now.mono < first_seen + explained_after) {
       entry.wake_by(first_seen + explained_after);
     } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
       return;
-    } else if (claim.wait) {
+    } else if (claim.spec.wait) {
       explain_wait(entry, *known, waits, {}, now);
     } else {
       const Ending denial{Phase::denied, waits.reason, waits.message};
@@ -239,7 +240,7 @@ void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
   const auto& withheld_until = use_.withholding.announced();
   for (const auto& [known, verdict] : decision.unserved) {
     const Claim& claim = known->claim;
-    if (is_refusal(verdict) || (!claim.wait && decision.complete)) {
+    if (is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
       entry.postpone(*known, use_.writer.deny(entry, *known, denial_of(verdict), Urgency::end, now));
     } else if (withheld_until && verdict == nullptr) {
@@ -247,8 +248,8 @@ void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
                    entry.primitive->uid, now);
     } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
       continue;  // the next decision may grant it
-    } else if (claim.acknowledged && claim.reason == reason_of(verdict)) {
-      if (claim.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
+    } else if (claim.status.acknowledged && claim.status.reason == reason_of(verdict)) {
+      if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
     } else {
       explain_wait(entry, *known, waiting_of(verdict), entry.primitive->uid, now);
     }
@@ -257,7 +258,7 @@ void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
     auto* known = decision.claims[verdict.claim];
     // A recorded grant must be published before it can be revoked. A holder that is already Revoking keeps the grace
     // period that it was given.
-    if (verdict.kind == VerdictKind::revoke && known != nullptr && known->claim.phase == Phase::granted)
+    if (verdict.kind == VerdictKind::revoke && known != nullptr && known->claim.status.phase == Phase::granted)
       ask_back(entry, *known, verdict, now);
   }
 }
@@ -266,7 +267,7 @@ void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
 void GrantedPolicy::explain_wait(Entry& entry, KnownClaim& known, const Ending& waits, const std::string& primitive_uid,
                                  Now now) {
   const Claim& claim = known.claim;
-  if (claim.acknowledged && claim.reason == waits.reason) return;
+  if (claim.status.acknowledged && claim.status.reason == waits.reason) return;
   const auto at = known.notes.first_seen + explained_after;
   if (now.mono < at) return entry.wake_by(at);
   const auto write = [&]() -> Outbox::ClaimWrite {
@@ -286,7 +287,8 @@ void GrantedPolicy::ask_back(Entry& entry, KnownClaim& known, const Verdict& ver
   };
   const auto attempt = use_.outbox.try_write(known, Urgency::end, write, now.mono);
   entry.postpone(known, attempt);
-  if (attempt.sent()) use_.journal.log(Journal::Level::info, claim.key + " is asked to leave: " + verdict.message);
+  if (attempt.sent())
+    use_.journal.log(Journal::Level::info, claim.metadata.key + " is asked to leave: " + verdict.message);
 }
 
 }  // namespace konductor::runtime

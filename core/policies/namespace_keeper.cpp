@@ -37,7 +37,7 @@ UnitsByNamespace held_elsewhere(const ClaimView& claims, const kube::NamespacedN
   for (const auto& grant : ledger.pending) {
     const auto ns = grant.claim.substr(0, grant.claim.find('/'));
     const auto* known = claims.known(grant.claim, grant.uid);
-    const bool is_in_view = known != nullptr && (holds(known->claim.phase) || !known->claim.is_for_pods());
+    const bool is_in_view = known != nullptr && (holds(known->claim.status.phase) || !known->claim.is_for_pods());
     if (ns != primitive.ns && grant.units > 0 && !is_in_view) held[ns] += grant.units;
   }
   return held;

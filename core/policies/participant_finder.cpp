@@ -33,11 +33,11 @@ constexpr std::size_t most_jobs = 1000;
 /// Anybody can create a Pod that names any Job's UID. So a result counts only for Pods of the same namespace that name
 /// the Job in the same way, with its name and its UID.
 std::string key_of(const Claim& claim, const OwningJob& job) {
-  return kube::to_string(claim.primitive) + "/" + claim.name.ns + "/" + job.name + "/" + job.uid;
+  return kube::to_string(claim.spec.primitive) + "/" + claim.metadata.name.ns + "/" + job.name + "/" + job.uid;
 }
 
 NamedPod pod_of(const Claim& claim) {
-  return {claim.pod_name, claim.pod_uid};
+  return {claim.spec.pod_name, claim.spec.pod_uid};
 }
 
 /// Returns the object, or null if the server has none of that name.
@@ -54,7 +54,9 @@ Result<std::unique_ptr<const json>> found(const Result<kube::Response>& answer, 
 /// claim.
 std::optional<Participant> shown_by_another(const std::vector<KnownClaim*>& of_pod, const Claim& claim) {
   for (const auto* other : of_pod) {
-    if (other->claim.name.ns != claim.name.ns || other->claim.uid == claim.uid || other->claim.names_itself) continue;
+    if (other->claim.metadata.name.ns != claim.metadata.name.ns || other->claim.metadata.uid == claim.metadata.uid ||
+        other->claim.names_itself)
+      continue;
     if (!other->claim.participant.empty()) return Participant{other->claim.participant, {}};
     if (other->notes.participant.found) return other->notes.participant.found;
   }
@@ -68,7 +70,7 @@ enum class CountedBy { job, controller };
 std::string counted_as(const std::vector<KnownClaim*>& of_primitive, const std::string& ns, const std::string& job_name,
                        CountedBy by) {
   for (const auto* other : of_primitive) {
-    if (other->claim.name.ns != ns || other->claim.names_itself || other->claim.participant.empty()) continue;
+    if (other->claim.metadata.name.ns != ns || other->claim.names_itself || other->claim.participant.empty()) continue;
     auto id = identity_shown(job_name, pod_of(other->claim), other->claim.participant);
     const bool by_controller = id.find('/') != std::string::npos;
     if (!id.empty() && by_controller == (by == CountedBy::controller)) return id;
@@ -80,9 +82,10 @@ std::string counted_as(const std::vector<KnownClaim*>& of_primitive, const std::
 /// participants are known. If the Job is created again, its new Pods are counted in the same way.
 std::optional<Participant> without_job(const std::vector<KnownClaim*>& of_primitive, const Claim& claim,
                                        const OwningJob& job) {
-  auto id = counted_as(of_primitive, claim.name.ns, job.name, CountedBy::controller);
+  auto id = counted_as(of_primitive, claim.metadata.name.ns, job.name, CountedBy::controller);
   const bool job_counts = std::ranges::any_of(of_primitive, [&](const KnownClaim* other) {
-    return other->claim.participant == job.uid && !other->claim.names_itself && other->claim.name.ns == claim.name.ns;
+    return other->claim.participant == job.uid && !other->claim.names_itself &&
+           other->claim.metadata.name.ns == claim.metadata.name.ns;
   });
   if (id.empty() && (job_counts || !job.index.empty())) id = job.uid;
   return id.empty() ? std::nullopt : std::optional(participant_of(pod_of(claim), job, {id, {}}));
@@ -93,7 +96,7 @@ bool is_final(const std::string& reason) {
 }
 
 bool is_lost(const KnownClaim& known) {
-  return !known.notes.participant.gone.empty() || is_final(known.claim.participant_reason);
+  return !known.notes.participant.gone.empty() || is_final(known.claim.status.participant_reason);
 }
 
 bool is_countable(const KnownClaim& known, const Primitive& primitive) {
@@ -103,11 +106,11 @@ bool is_countable(const KnownClaim& known, const Primitive& primitive) {
 }  // namespace
 
 void ParticipantFinder::find(Entry& entry, KnownClaim& known, Now now) {
-  unresolved_[entry].insert(known.claim.key);
+  unresolved_[entry].insert(known.claim.metadata.key);
   if (!entry.is_served() || !is_countable(known, *entry.primitive)) return;
   auto& search = known.notes.participant;
   const Claim& claim = known.claim;
-  if (is_final(claim.participant_reason)) return;
+  if (is_final(claim.status.participant_reason)) return;
   if (search.job && !search.found) look_up_job(entry, known);
   if (const auto at = known.next_request(); now.mono < at) return entry.due.add(known, at);
   if (search.found) {
@@ -116,7 +119,7 @@ void ParticipantFinder::find(Entry& entry, KnownClaim& known, Now now) {
     };
     return entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
   }
-  if (!search.job && !kube::is_dns_subdomain(claim.pod_name))
+  if (!search.job && !kube::is_dns_subdomain(claim.spec.pod_name))
     search.gone = "spec.pod.name is not a valid name of a Pod";
   if (search.gone.empty()) return ask(entry, known, now);
   explain(entry, known, search.job ? job_lost : pod_lost, gone_message(use_.kind, search.gone), now);
@@ -127,7 +130,7 @@ void ParticipantFinder::look_up_job(const Entry& entry, KnownClaim& known) const
   auto& search = known.notes.participant;
   if (const auto job = jobs_.find(key_of(known.claim, *search.job)); job != jobs_.end()) {
     search.found = participant_of(pod_of(known.claim), *search.job, job->second);
-  } else if (!search.job->index.empty() && !jobs_refused_.words(known.claim.name.ns).empty()) {
+  } else if (!search.job->index.empty() && !jobs_refused_.words(known.claim.metadata.name.ns).empty()) {
     // The operator may not read this Job. The completion index still identifies the Pod, unless somebody creates the
     // Job again.
     search.found = without_job(use_.claims.of(entry.name), known.claim, *search.job);
@@ -138,7 +141,7 @@ void ParticipantFinder::look_up_job(const Entry& entry, KnownClaim& known) const
 void ParticipantFinder::ask(Entry& entry, KnownClaim& known, Now now) {
   const auto& job = known.notes.participant.job;
   auto& refusals = job ? jobs_refused_ : pods_refused_;
-  const auto& ns = known.claim.name.ns;
+  const auto& ns = known.claim.metadata.name.ns;
   if (!refusals.may_send(ns, now.mono)) {
     entry.due.add(known, refusals.ask_again(ns, now.mono));
     return explain(entry, known, job ? jobs_forbidden : pods_forbidden,
@@ -149,9 +152,10 @@ void ParticipantFinder::ask(Entry& entry, KnownClaim& known, Now now) {
   }
   const auto attempt = use_.outbox.try_send(Urgency::end, [&]() -> Outbox::Draft {
     const Claim& claim = known.claim;
-    const kube::NamespacedName name{ns, job ? job->name : claim.pod_name};
-    return {SentParticipantQuestion{claim.primitive, claim.key, claim.uid, name, job.has_value()},
-            job ? kube::get({"batch", "v1", "jobs"}, name) : kube::get_metadata({"", "v1", "pods"}, name)};
+    const kube::NamespacedName name{ns, job ? job->name : claim.spec.pod_name};
+    return {
+        SentParticipantQuestion{claim.spec.primitive, claim.metadata.key, claim.metadata.uid, name, job.has_value()},
+        job ? kube::get({"batch", "v1", "jobs"}, name) : kube::get_metadata({"", "v1", "pods"}, name)};
   });
   if (!attempt.sent()) return entry.defer(known, attempt);
   refusals.begin_attempt(ns);
@@ -162,7 +166,7 @@ void ParticipantFinder::explain(Entry& entry, KnownClaim& known, const std::stri
                                 Now now) {
   auto& search = known.notes.participant;
   if (std::exchange(search.reason, reason) != reason) search.explained = false;
-  if (search.explained || known.claim.participant_reason == reason) return;
+  if (search.explained || known.claim.status.participant_reason == reason) return;
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {explain_unresolved(use_.kind, known.claim, reason, message, now.server)};
   };
@@ -211,11 +215,11 @@ void ParticipantFinder::on_answer(const SentParticipantQuestion& about, const Re
 
 void ParticipantFinder::learn_from_pod(KnownClaim& known, const std::string& pod_name, const json* pod) const {
   auto& search = known.notes.participant;
-  auto who = participant_of({pod_name, known.claim.pod_uid}, pod);
+  auto who = participant_of({pod_name, known.claim.spec.pod_uid}, pod);
   if (auto* job = std::get_if<OwningJob>(&who)) search.job = std::move(*job);
   if (auto* participant = std::get_if<Participant>(&who)) search.found = std::move(*participant);
   if (auto* gone = std::get_if<GonePod>(&who)) {
-    search.found = shown_by_another(use_.claims.of_pod(known.claim.pod_uid), known.claim);
+    search.found = shown_by_another(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
     if (!search.found) search.gone = std::move(gone->why);
   }
 }
@@ -225,7 +229,7 @@ void ParticipantFinder::learn_from_job(const Entry& entry, KnownClaim& known, co
   const auto& owner = *search.job;
   const auto& claims = use_.claims.of(entry.name);
   if (auto gone = why_job_is_gone(owner, job); !gone.empty()) {
-    search.found = shown_by_another(use_.claims.of_pod(known.claim.pod_uid), known.claim);
+    search.found = shown_by_another(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
     if (!search.found) search.found = without_job(claims, known.claim, owner);
     if (!search.found) search.gone = std::move(gone);
     return;
@@ -234,7 +238,7 @@ void ParticipantFinder::learn_from_job(const Entry& entry, KnownClaim& known, co
   if (identity.id != owner.uid) {
     // If a controller creates a Job again, earlier releases counted it by the Job's own UID. A Job that was counted in
     // this way keeps that identity.
-    auto before = counted_as(claims, known.claim.name.ns, owner.name, CountedBy::job);
+    auto before = counted_as(claims, known.claim.metadata.name.ns, owner.name, CountedBy::job);
     if (!before.empty()) identity.id = std::move(before);
   }
   search.found = participant_of(pod_of(known.claim), owner, identity);
@@ -247,12 +251,13 @@ std::string ParticipantFinder::why_unresolved(const KnownClaim& known) const {
   const auto& search = known.notes.participant;
   if (known.notes.last_write.in_vain()) return known.notes.last_write.trouble;
   if (!search.gone.empty()) return search.gone;
-  const auto& reason = search.reason.empty() ? known.claim.participant_reason : search.reason;
+  const auto& reason = search.reason.empty() ? known.claim.status.participant_reason : search.reason;
   if (reason == pod_lost)
-    return fmt::format("its pod {} was deleted before the operator could read it", known.claim.pod_name);
+    return fmt::format("its pod {} was deleted before the operator could read it", known.claim.spec.pod_name);
   if (reason == job_lost)
-    return fmt::format("the Job of its pod {} was deleted before the operator could read it", known.claim.pod_name);
-  const auto words = (reason == jobs_forbidden ? jobs_refused_ : pods_refused_).words(known.claim.name.ns);
+    return fmt::format("the Job of its pod {} was deleted before the operator could read it",
+                       known.claim.spec.pod_name);
+  const auto words = (reason == jobs_forbidden ? jobs_refused_ : pods_refused_).words(known.claim.metadata.name.ns);
   return words.empty() ? "the API server refused the lookup; the operator tries again" : words;
 }
 
@@ -262,7 +267,7 @@ std::vector<const KnownClaim*> ParticipantFinder::unresolved(const Entry& entry)
   std::vector<const KnownClaim*> all;
   for (const auto& key : unresolved_[entry]) {
     const auto* known = use_.claims.known(key);
-    if (known != nullptr && known->claim.primitive == entry.name && is_unresolved(use_.kind, known->claim) &&
+    if (known != nullptr && known->claim.spec.primitive == entry.name && is_unresolved(use_.kind, known->claim) &&
         is_countable(*known, *entry.primitive))
       all.push_back(known);
   }
@@ -275,11 +280,12 @@ std::optional<PlanCondition> ParticipantFinder::why_not_counted(const Entry& ent
   std::string example;
   const auto claims = unresolved(entry);
   for (const auto* known : claims) {
-    const auto unwritable = use_.outbox.writes_refused().words(known->claim.name.ns);
-    const bool explained = !known->notes.participant.reason.empty() || !known->claim.participant_reason.empty();
+    const auto unwritable = use_.outbox.writes_refused().words(known->claim.metadata.name.ns);
+    const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
     if (!explained && !known->notes.last_write.in_vain() && unwritable.empty()) continue;
     if (is_lost(*known)) ++gone;
-    if (unknown++ == 0) example = known->claim.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
+    if (unknown++ == 0)
+      example = known->claim.metadata.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
   }
   if (unknown == 0) {
     const bool is_searching = !claims.empty() && now.mono < use_.led_since + patience;
@@ -300,7 +306,7 @@ WallTime ParticipantFinder::decision_time(const Entry& entry, Now now) const {
   for (const auto* known : unresolved(entry)) {
     const auto since = std::max(known->notes.first_seen, use_.led_since);
     if (is_lost(*known) || now.mono >= since + patience) continue;
-    present = std::min(present, WallTime{Duration{known->claim.asked_at - 1}});
+    present = std::min(present, WallTime{Duration{known->claim.spec.asked_at - 1}});
   }
   return plan_time(*entry.primitive, present);
 }

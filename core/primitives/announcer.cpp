@@ -11,11 +11,13 @@ constexpr std::size_t most_remembered = 64;
 /// Returns an Event for a Pod that has lost its place but still runs. It warns people that another holder may work at
 /// the same time.
 Announcement about_working_pod(const KindDeclaration& kind, const Claim& claim, const Ending& ending) {
-  const auto name = claim.crosses_namespaces() ? kube::to_string(claim.primitive) : claim.primitive.name;
-  std::string message = fmt::format("the Pod is still running, but its {} of {} {} has expired: {} was {}",
-                                    kind.claim.singular, kind.names.singular, name, claim.name.name, ending.message);
+  const auto name = claim.crosses_namespaces() ? kube::to_string(claim.spec.primitive) : claim.spec.primitive.name;
+  std::string message =
+      fmt::format("the Pod is still running, but its {} of {} {} has expired: {} was {}", kind.claim.singular,
+                  kind.names.singular, name, claim.metadata.name.name, ending.message);
   if (kind.offers_lifetime()) message += ". With lifetime Pod it lasts until the Pod has ended";
-  return {{"Pod", {claim.name.ns, claim.pod_name}, claim.pod_uid, {}, "v1"}, {true, ending.reason, message}};
+  return {{"Pod", {claim.metadata.name.ns, claim.spec.pod_name}, claim.spec.pod_uid, {}, "v1"},
+          {true, ending.reason, message}};
 }
 
 }  // namespace
@@ -25,7 +27,7 @@ EventSubject subject_of(const KindDeclaration& kind, const Primitive& primitive)
 }
 
 EventSubject subject_of(const KindDeclaration& kind, const Claim& claim) {
-  return {kind.claim.kind, claim.name, claim.uid, claim.resource_version};
+  return {kind.claim.kind, claim.metadata.name, claim.metadata.uid, claim.metadata.resource_version};
 }
 
 std::vector<Announcement> about_end(const KindDeclaration& kind, const Primitive* primitive, const Claim& claim,
@@ -33,11 +35,12 @@ std::vector<Announcement> about_end(const KindDeclaration& kind, const Primitive
   if (ending.reason == not_now) return {};
   const bool by_pod = ending.reason == pod_ended;
   std::vector<Announcement> all = {{subject_of(kind, claim), {!by_pod, ending.reason, ending.message}}};
-  if (!by_pod && holds(claim.phase) && primitive != nullptr) {
-    const std::string who = claim.holder.empty() ? std::string{} : " of " + claim.holder;
-    all.push_back({subject_of(kind, *primitive), {true, ending.reason, claim.key + who + ": " + ending.message}});
+  if (!by_pod && holds(claim.status.phase) && primitive != nullptr) {
+    const std::string who = claim.spec.holder.empty() ? std::string{} : " of " + claim.spec.holder;
+    all.push_back(
+        {subject_of(kind, *primitive), {true, ending.reason, claim.metadata.key + who + ": " + ending.message}});
   }
-  if (ending.reason == ttl_expired && holds(claim.phase) && pod == PodState::alive)
+  if (ending.reason == ttl_expired && holds(claim.status.phase) && pod == PodState::alive)
     all.push_back(about_working_pod(kind, claim, ending));
   return all;
 }

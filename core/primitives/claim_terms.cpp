@@ -8,7 +8,7 @@ namespace konductor::runtime {
 
 GrantTerm ClaimTerms::term_of(const Claim& claim, const std::optional<Primitive>& primitive) const {
   // A primitive that does not serve the waiting claim must not show in its TTL: that would reveal that it exists.
-  const bool is_known = primitive && (claim.phase != Phase::pending || lets_in(claim, &*primitive));
+  const bool is_known = primitive && (claim.status.phase != Phase::pending || lets_in(claim, &*primitive));
   const bool offered = kind_.offers_lifetime() && is_known;
   const auto lifetime = lifetime_of(claim, offered ? primitive->lifetime : ClaimLifetime::unsaid);
   if (lifetime != ClaimLifetime::ttl) return {lifetime, longest_ttl};
@@ -17,10 +17,10 @@ GrantTerm ClaimTerms::term_of(const Claim& claim, const std::optional<Primitive>
 
 bool ClaimTerms::lets_in(const Claim& claim, const Primitive* primitive) const {
   if (!claim.crosses_namespaces()) return true;
-  if (kind_.mode == Mode::counted && !claim.bound_uid.empty()) return true;  // it is counted, and stays so
+  if (kind_.mode == Mode::counted && !claim.status.bound_uid.empty()) return true;  // it is counted, and stays so
   if (primitive == nullptr) return false;
-  if (primitive->allowed.includes(namespaces_.labels_of(claim.name.ns))) return true;
-  const auto is_recorded = [&claim](const PendingGrant& grant) { return grant.uid == claim.uid; };
+  if (primitive->allowed.includes(namespaces_.labels_of(claim.metadata.name.ns))) return true;
+  const auto is_recorded = [&claim](const PendingGrant& grant) { return grant.uid == claim.metadata.uid; };
   return primitive->ledger && std::ranges::any_of(primitive->ledger->pending, is_recorded);
 }
 

@@ -12,7 +12,7 @@ Attempt ClaimWriter::end(const Entry& entry, KnownClaim& known, const Ending& en
   const auto write = [&]() -> Outbox::ClaimWrite {
     const auto* primitive = entry.primitive ? &*entry.primitive : nullptr;
     return {end_claim(use_.kind, claim, ending, now.server), true,
-            about_end(use_.kind, primitive, claim, ending, use_.pods.state(claim.pod_uid))};
+            about_end(use_.kind, primitive, claim, ending, use_.pods.state(claim.spec.pod_uid))};
   };
   return use_.outbox.try_write(known, urgency, write, now.mono);
 }
@@ -29,7 +29,7 @@ void ClaimWriter::remove(Entry& entry, KnownClaim& known, Now now) {
 }
 
 std::string ClaimWriter::why_unwritten(const KnownClaim& known) const {
-  const auto forbidden = use_.outbox.writes_refused().words(known.claim.name.ns);
+  const auto forbidden = use_.outbox.writes_refused().words(known.claim.metadata.name.ns);
   if (!forbidden.empty()) return fmt::format("{}. Fix the cause of the refusal", forbidden);
   const auto& write = known.notes.last_write;
   return write.in_vain() ? fmt::format("{}. Fix the cause of the refusal, or delete the claim", write.trouble)

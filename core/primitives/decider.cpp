@@ -51,7 +51,7 @@ Result<Decision> Decider::decide_at(WallTime time, const Entry& entry, const Sco
       .kept = scope.kept,
       .may_be_served = [&](const KnownClaim& known) { return !known.is_ending() && scope.is_for(known.claim); },
       .deadline = [&](const KnownClaim& known) -> std::int64_t {
-        if (!holds(known.claim.phase)) return 0;
+        if (!holds(known.claim.status.phase)) return 0;
         const auto left = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
         return (now.server + left).time_since_epoch().count();
       }};

@@ -12,14 +12,14 @@ void DueQueue::add_all() {
 void DueQueue::add(KnownClaim& known, MonoTime at) {
   if (all_ || at >= known.notes.due) return;
   known.notes.due = at;
-  deadlines_.emplace(at, known.claim.key);
+  deadlines_.emplace(at, known.claim.metadata.key);
 }
 
 void DueQueue::defer(KnownClaim& known, Urgency urgency) {
   if (std::exchange(known.notes.deferred, true)) return;
   // Claims that may free a place, or that can now be counted, come before others that end.
-  const bool first = holds(known.claim.phase) || known.notes.over || known.notes.participant.found;
-  (urgency == Urgency::tidy ? removals_ : first ? first_ : ends_).push_back(known.claim.key);
+  const bool first = holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
+  (urgency == Urgency::tidy ? removals_ : first ? first_ : ends_).push_back(known.claim.metadata.key);
 }
 
 bool DueQueue::take_all(ClaimView& claims) {
@@ -38,7 +38,7 @@ void DueQueue::skip_old(const ClaimView& claims, MonoTime now) {
   while (is_due(now)) {
     const auto& [at, key] = deadlines_.top();
     const auto* known = claims.known(key);
-    if (known != nullptr && known->claim.primitive == primitive_ && known->notes.due == at) return;
+    if (known != nullptr && known->claim.spec.primitive == primitive_ && known->notes.due == at) return;
     deadlines_.pop();
   }
 }
@@ -61,7 +61,7 @@ KnownClaim* DueQueue::take_deferred(ClaimView& claims) {
   auto& keys = !first_.empty() ? first_ : !ends_.empty() ? ends_ : removals_;
   auto* known = claims.known(keys.front());
   keys.pop_front();
-  if (known == nullptr || known->claim.primitive != primitive_) return nullptr;
+  if (known == nullptr || known->claim.spec.primitive != primitive_) return nullptr;
   return std::exchange(known->notes.deferred, false) ? known : nullptr;
 }
 

@@ -32,7 +32,8 @@ bool FreshReader::ask_for_primitive(Entry& entry, Urgency urgency, Now now) {
   if (state.asking) return true;
   const auto attempt = use_.outbox.try_send(urgency, [&]() -> Outbox::Draft {
     SentReread about{entry.name, entry.primitive ? entry.primitive->uid : std::string{}};
-    for (const auto* known : use_.claims.of(entry.name)) about.claims_rv = std::max(about.claims_rv, known->claim.rv);
+    for (const auto* known : use_.claims.of(entry.name))
+      about.claims_rv = std::max(about.claims_rv, known->claim.metadata.rv);
     return {std::move(about), kube::get(use_.kind.primitive_resource(), entry.name)};
   });
   if (!attempt.sent()) {
@@ -110,8 +111,8 @@ void FreshReader::on_answer(SentPage page, const Result<kube::Response>& answer,
   if (!page.list.take(*list)) return unlisted({Errc::protocol_violation, page_again, 0});
   for (const auto& item : *items) {
     auto claim = parse_claim(item, use_.kind);
-    if (!claim || claim->primitive != entry.name) continue;
-    state.listed.insert(claim->uid);
+    if (!claim || claim->spec.primitive != entry.name) continue;
+    state.listed.insert(claim->metadata.uid);
     changed(use_.claims.overlay(std::move(*claim)));
   }
   if (page.list.has_more()) return ask_for_page(entry, page);
@@ -125,8 +126,8 @@ void FreshReader::finish_list(const Entry& entry, const SentPage& page, std::uin
   std::vector<std::pair<std::string, std::string>> gone;
   for (const auto* one : use_.claims.of(entry.name)) {
     const bool in_scope = page.everywhere || !one->claim.crosses_namespaces();
-    if (in_scope && !listed.contains(one->claim.uid) && one->claim.rv <= rv)
-      gone.emplace_back(one->claim.key, one->claim.uid);
+    if (in_scope && !listed.contains(one->claim.metadata.uid) && one->claim.metadata.rv <= rv)
+      gone.emplace_back(one->claim.metadata.key, one->claim.metadata.uid);
   }
   for (const auto& [key, uid] : gone) changed(use_.claims.tombstone(key, uid));
   // The primitive may have begun to serve other namespaces since the list was sent. Then this list is not complete.

@@ -78,7 +78,7 @@ Attempt Outbox::try_send(Urgency urgency, const std::function<Draft()>& compose)
 
 Attempt Outbox::try_write(KnownClaim& known, Urgency urgency, const std::function<ClaimWrite()>& compose,
                           MonoTime now) {
-  const auto& ns = known.claim.name.ns;
+  const auto& ns = known.claim.metadata.name.ns;
   if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, urgency, at};
   if (!writes_refused_.may_send(ns, now))
     return {Attempt::Result::not_before, urgency, writes_refused_.ask_again(ns, now)};
@@ -100,11 +100,11 @@ void Outbox::write(KnownClaim& known, bool removes, ClaimWrite write) {
   known.notes.busy = true;
   known.notes.ending = write.ending;
   // If claims are only counted, one write serves them all. Other writes must leave room for it.
-  const bool ends = !removes && (write.ending || holds(claim.phase) || mode_ != Mode::granted);
-  send(SentClaimWrite{.primitive = claim.primitive,
-                      .claim_key = claim.key,
-                      .claim_uid = claim.uid,
-                      .resource_version = claim.resource_version,
+  const bool ends = !removes && (write.ending || holds(claim.status.phase) || mode_ != Mode::granted);
+  send(SentClaimWrite{.primitive = claim.spec.primitive,
+                      .claim_key = claim.metadata.key,
+                      .claim_uid = claim.metadata.uid,
+                      .resource_version = claim.metadata.resource_version,
                       .removes = removes,
                       .ends = ends,
                       .announce = std::move(write.announce)},

@@ -92,7 +92,7 @@ void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives)
 }
 
 void PrimitiveView::review_namespace(const std::string& ns) {
-  const auto is_there = [&ns](const KnownClaim* known) { return known->claim.name.ns == ns; };
+  const auto is_there = [&ns](const KnownClaim* known) { return known->claim.metadata.name.ns == ns; };
   for (auto& [name, known] : entries_)
     if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) known.review();
 }

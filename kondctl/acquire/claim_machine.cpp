@@ -40,22 +40,22 @@ constexpr Duration until_second_look(Duration patience) {
 ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWish& wish) {
   using Use = ExistingClaim::Use;
   const runtime::Claim& claim = view.claim;
-  if (runtime::is_terminal(claim.phase)) return {Use::replace, {}, {}};
+  if (runtime::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
   const std::string other = other_container(object, wish.container);
   if (!other.empty()) {
     return {
         Use::refuse, ExitCode::usage,
         fmt::format(
             "the claim {} belongs to the container {} of this Pod: use --as SLOT to give each container its own claim",
-            kube::to_string(claim.name), other)};
+            kube::to_string(claim.metadata.name), other)};
   }
   const std::string differs = difference(object, wish);
   if (differs.empty()) return {Use::adopt, {}, {}};
-  if (!runtime::holds(claim.phase)) return {Use::replace, {}, {}};
+  if (!runtime::holds(claim.status.phase)) return {Use::replace, {}, {}};
   return {Use::refuse, ExitCode::failed,
           fmt::format("this holder already holds {} with claim {}, which has a different {}: release that claim first, "
                       "or use another --as or --holder",
-                      subject_of(wish), claim.name.name, differs)};
+                      subject_of(wish), claim.metadata.name.name, differs)};
 }
 
 }  // namespace
@@ -206,7 +206,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
     return advance(waiting_.begin(*claim, asked.at));
   }
   if (const auto* ask = std::get_if<NextAsk>(&next)) {
-    if (ask->ask == Ask::remove) context_.step.claim = establishing_.old().uid;
+    if (ask->ask == Ask::remove) context_.step.claim = establishing_.old().metadata.uid;
     return context_.plan(slot_, *ask);
   }
   if (auto* refused = std::get_if<Establishing::Refused>(&next)) {
@@ -323,7 +323,8 @@ void ClaimMachine::Impl::give_up(ClaimOutcome verdict, MonoTime until) {
                                              : context_.started + settings.patience;
   // Leave a moment to withdraw the claim, even if that time is over already.
   const MonoTime least = context_.now.mono + settings.deadline_grace;
-  withdrawal_ = {verdict, known != nullptr ? known->claim.uid : std::string{}, std::max(std::min(until, last), least)};
+  withdrawal_ = {verdict, known != nullptr ? known->claim.metadata.uid : std::string{},
+                 std::max(std::min(until, last), least)};
   stage_ = Stage::withdrawing;
   waiting_.end();
   slot_.drop_plan();

@@ -58,7 +58,7 @@ std::string why_silent(const ClaimContext& known) {
 }
 
 std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
-  if (view.claim.phase == Phase::granted) return "it was granted, but no renewal was answered in time";
+  if (view.claim.status.phase == Phase::granted) return "it was granted, but no renewal was answered in time";
   if (is_held_up(known, view)) return why_silent(known);
   if (!view.why().empty()) return view.why();
   return view.answered ? "its turn has not come" : why_silent(known);
@@ -66,8 +66,8 @@ std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
 
 std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& place) {
   const std::string why = why_waiting(known, view);
-  if (view.claim.reason.ends_with("NotFound")) return why + "; waiting for it to be created";
-  if (view.claim.reason == runtime::not_available) return why + "; waiting for that to change";
+  if (view.claim.status.reason.ends_with("NotFound")) return why + "; waiting for it to be created";
+  if (view.claim.status.reason == runtime::not_available) return why + "; waiting for that to change";
   return "waiting for " + subject_of(known.wish) + ": " + why + (place.empty() ? "" : "; " + place);
 }
 
@@ -77,7 +77,7 @@ std::string how_to_release(const ClaimWish& wish) {
 
 std::string what_stays(const ClaimWish& wish, const ClaimSnapshot& view) {
   return fmt::format("the claim {} existed before and stays {}: {}", kube::to_string(wish.claim),
-                     to_string(view.claim.phase), how_to_release(wish));
+                     to_string(view.claim.status.phase), how_to_release(wish));
 }
 
 ClaimOutcome failure(const Error& error) {
@@ -88,25 +88,25 @@ ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
   const runtime::Claim& claim = view.claim;
   const std::string subject = subject_of(wish);
   const std::string why = view.because();
-  if (claim.phase != Phase::denied) {
+  if (claim.status.phase != Phase::denied) {
     return {ExitCode::refused,
-            "the claim " + claim.name.name + " became " + std::string(to_string(claim.phase)) + " while waiting for " +
-                subject + why,
+            "the claim " + claim.metadata.name.name + " became " + std::string(to_string(claim.status.phase)) +
+                " while waiting for " + subject + why,
             std::nullopt};
   }
-  if (claim.reason == wish.kind->names.kind + runtime::not_found_suffix) {
+  if (claim.status.reason == wish.kind->names.kind + runtime::not_found_suffix) {
     return {ExitCode::no_such_object, fmt::format("{}; create it, or check the name and the namespace", view.why()),
             std::nullopt};
   }
-  if (claim.reason == runtime::not_available) {
+  if (claim.status.reason == runtime::not_available) {
     return {ExitCode::no_such_object,
             fmt::format("{}; check the name, or ask the owner of namespace {}", view.why(), wish.primitive.ns),
             std::nullopt};
   }
-  if (!wish.wait && claim.reason == runtime::not_now) {
+  if (!wish.wait && claim.status.reason == runtime::not_now) {
     return {ExitCode::not_available, subject + " is not available now" + why + " (--wait waits for it)", std::nullopt};
   }
-  const std::string advice = claim.reason == runtime::exceeds_limit ? std::string("; ") + exceeding_advice : "";
+  const std::string advice = claim.status.reason == runtime::exceeds_limit ? std::string("; ") + exceeding_advice : "";
   return {ExitCode::refused, subject + " refused the claim" + why + advice, std::nullopt};
 }
 
@@ -119,7 +119,7 @@ ClaimOutcome deleted_by_somebody(const ClaimWish& wish) {
 ClaimOutcome out_of_patience(const ClaimContext& known, const ClaimSnapshot* view) {
   const std::string span = kube::to_string(known.settings.patience);
   const std::string subject = subject_of(known.wish);
-  if (view != nullptr && view->claim.phase == Phase::granted) {
+  if (view != nullptr && view->claim.status.phase == Phase::granted) {
     return {ExitCode::unreachable, "no answer within " + span + ": " + why_not_yet(known, view, false), std::nullopt};
   }
   if (view != nullptr && view->answered && !is_held_up(known, *view)) {

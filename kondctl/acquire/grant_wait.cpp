@@ -34,14 +34,14 @@ GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
   if (claim.origin == Origin::created) claim_.not_granted_at = sent;
   if (claim.origin == Origin::adopted) {
     claim_.adopted = true;
-    claim_.found_holding = runtime::holds(view().claim.phase);
-    claim_.replace_when_over = view().claim.phase == Phase::revoking;
+    claim_.found_holding = runtime::holds(view().claim.status.phase);
+    claim_.replace_when_over = view().claim.status.phase == Phase::revoking;
   }
-  context_.step.claim = view().claim.uid;
+  context_.step.claim = view().claim.metadata.uid;
   watch_.look_at(context_.now.mono);
   // An adopted claim may end soon, because the earlier process has stopped renewing it.
   if (!context_.wish.pod) renewal_.plan(Ask::renew, claim_.adopted ? context_.now.mono : sent + ttl() / 3);
-  if (!view().claim.resource_version.empty()) watch();
+  if (!view().claim.metadata.resource_version.empty()) watch();
   return observe(claim.view, sent);
 }
 
@@ -66,7 +66,7 @@ GrantWait::Next GrantWait::resume(const DialogueEvent& event) {
 }
 
 GrantWait::Next GrantWait::on_answer(const Answered& event) {
-  if (line_.take(event, context_, view().claim.uid)) return {};
+  if (line_.take(event, context_, view().claim.metadata.uid)) return {};
   if (const auto renewal = renewal_.take(event.id)) return on_renewal(context_.read(event, Ask::renew), renewal->at);
   const auto asked = slot_.take(event.id);
   if (!asked) return {};
@@ -109,7 +109,7 @@ GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent)
   const auto view = view_of_claim(*answer, *context_.wish.kind);
   if (!view) return GiveUp{failure(view.error())};
   const runtime::Claim& before = claim_.view.claim;
-  if (!view->is_granted(before.uid, before.token)) return observe(*view, std::nullopt);
+  if (!view->is_granted(before.metadata.uid, before.status.token)) return observe(*view, std::nullopt);
   claim_.view = *view;
   return on_grant(sent);
 }
@@ -120,7 +120,8 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
     renewal_.plan(Ask::renew, sent + third);
     const auto view = view_of_claim(*answer, *context_.wish.kind);
     if (!view) return {};
-    const bool granted = view->claim.phase == Phase::granted && view->claim.uid == claim_.view.claim.uid;
+    const bool granted =
+        view->claim.status.phase == Phase::granted && view->claim.metadata.uid == claim_.view.claim.metadata.uid;
     if (!granted) return observe(*view, sent);
     claim_.view = *view;
     return on_grant(sent);
@@ -156,11 +157,12 @@ void GrantWait::on_second_look(const Result<json>& answer) {
 GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<MonoTime> sent) {
   const runtime::Claim& claim = view.claim;
   const ClaimWish& wish = context_.wish;
-  if (claim.uid != claim_.view.claim.uid) return deleted_by_somebody(wish);
+  if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(wish);
   claim_.view = view;
-  if (runtime::is_terminal(claim.phase)) {
+  if (runtime::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over) return AskAgain{};
-    const bool silent = wish.wait && claim.phase == Phase::expired && claim.reason == runtime::ttl_expired;
+    const bool silent =
+        wish.wait && claim.status.phase == Phase::expired && claim.status.reason == runtime::ttl_expired;
     if (!silent) return decided_against(wish, view);
     const std::string how = wish.is_elsewhere()
                                 ? "the claim expired" + view.because()
@@ -171,13 +173,13 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   }
   // A revoked claim with the lifetime Pod holds until its Pod has ended. This process runs in that Pod, in a container
   // that was restarted. If it waited for the claim to end, it would wait for ever.
-  const bool kept = claim_.adopted && claim.phase == Phase::revoking && lasts_with_pod();
-  if (claim.phase == Phase::granted || kept) return hold();
-  if (claim.deleting) return deleted_by_somebody(wish);
-  if (claim.phase == Phase::revoking) return on_revocation();
-  if (claim.phase != Phase::pending) return {};
+  const bool kept = claim_.adopted && claim.status.phase == Phase::revoking && lasts_with_pod();
+  if (claim.status.phase == Phase::granted || kept) return hold();
+  if (claim.metadata.deleting) return deleted_by_somebody(wish);
+  if (claim.status.phase == Phase::revoking) return on_revocation();
+  if (claim.status.phase != Phase::pending) return {};
   if (sent) claim_.not_granted_at = sent;
-  if (claim.reason == runtime::exceeds_limit) {
+  if (claim.status.reason == runtime::exceeds_limit) {
     return GiveUp{{ExitCode::refused,
                    subject_of(wish) + " can't grant this: " + why_waiting(context_, view) + "; " + exceeding_advice,
                    std::nullopt}};
@@ -244,9 +246,9 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
   const bool refuses_pod =
       context_.wish.is_elsewhere() && context_.wish.lifetime == ClaimLifetime::pod && !lasts_with_pod();
   ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
-  outcome.grant = {.uid = claim.uid,
-                   .token = claim.token,
-                   .units = claim.units,
+  outcome.grant = {.uid = claim.metadata.uid,
+                   .token = claim.status.token,
+                   .units = claim.spec.units,
                    .ttl = ttl(),
                    .lifetime = lasts_with_pod() ? ClaimLifetime::pod : ClaimLifetime::ttl,
                    .of_primitive = refuses_pod ? ClaimLifetime::ttl : context_.primitive->lifetime,
@@ -264,12 +266,12 @@ GrantWait::Next GrantWait::retry(Ask ask, const Error& error) {
 
 Duration GrantWait::ttl() const {
   runtime::Claim claim = view().claim;
-  if (claim.ttl == 0 && context_.wish.ttl) claim.ttl = context_.wish.ttl->count();
+  if (claim.spec.ttl == 0 && context_.wish.ttl) claim.spec.ttl = context_.wish.ttl->count();
   return runtime::effective_ttl(claim, context_.primitive->ttl, context_.settings.default_ttl);
 }
 
 bool GrantWait::lasts_with_pod() const {
-  return view().claim.granted_lifetime == runtime::ClaimLifetime::pod;
+  return view().claim.status.granted_lifetime == runtime::ClaimLifetime::pod;
 }
 
 // ---- what to send
@@ -290,7 +292,7 @@ void GrantWait::look_again() {
 
 void GrantWait::watch() {
   const ClaimWish& wish = context_.wish;
-  context_.watch(watch_, wish.kind->claim_resource(), wish.claim, view().claim.resource_version);
+  context_.watch(watch_, wish.kind->claim_resource(), wish.claim, view().claim.metadata.resource_version);
 }
 
 void GrantWait::send_due() {
@@ -305,14 +307,15 @@ kube::Request GrantWait::compose_request(Ask ask) {
   const ClaimWish& wish = context_.wish;
   if (ask == Ask::look_again) return kube::get(wish.kind->primitive_resource(), wish.primitive);
   if (ask == Ask::refresh) return kube::get(wish.kind->claim_resource(), wish.claim);
-  renew_time_ = renewal_time(view().claim.renew_time, renew_time_, context_.now.server);
-  return kube::merge_patch(wish.kind->claim_resource(), wish.claim, compose_renewal(view().claim.uid, renew_time_));
+  renew_time_ = renewal_time(view().claim.spec.renew_time, renew_time_, context_.now.server);
+  return kube::merge_patch(wish.kind->claim_resource(), wish.claim,
+                           compose_renewal(view().claim.metadata.uid, renew_time_));
 }
 
 void GrantWait::tell_progress() {
-  const bool waits = context_.wish.wait && view().answered && view().claim.phase == Phase::pending;
+  const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
   if (!waits) return progress_.nothing();
-  progress_.about(view().claim.reason, progress_words(context_, view(), line_.words()));
+  progress_.about(view().claim.status.reason, progress_words(context_, view(), line_.words()));
   if (auto words = progress_.take_due(context_.now.mono)) context_.note(with_holders(std::move(*words)));
 }
 

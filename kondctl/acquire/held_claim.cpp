@@ -8,13 +8,13 @@ namespace konductor::kondctl {
 std::optional<Loss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now, MonoTime lost_at) {
   const runtime::Claim& claim = seen.claim;
   const std::string name = "the claim " + kube::to_string(held.claim);
-  if (claim.uid != held.grant.uid)
+  if (claim.metadata.uid != held.grant.uid)
     return Loss{fmt::format("{} was deleted, and a new claim has its name", name), now, true};
-  if (claim.deleting) return Loss{name + " is being deleted", now, true};
-  if (runtime::is_terminal(claim.phase)) {
-    return Loss{name + " became " + std::string(to_string(claim.phase)) + seen.because(), now, true};
+  if (claim.metadata.deleting) return Loss{name + " is being deleted", now, true};
+  if (runtime::is_terminal(claim.status.phase)) {
+    return Loss{name + " became " + std::string(to_string(claim.status.phase)) + seen.because(), now, true};
   }
-  if (claim.phase == runtime::Phase::revoking) {
+  if (claim.status.phase == runtime::Phase::revoking) {
     // The end of the grace period frees no place. The operator gives the place away after the release or after
     // `lost_at`.
     return Loss{.why = fmt::format("{} {} asks this holder to leave{}", held.kind->names.singular,
@@ -22,7 +22,8 @@ std::optional<Loss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& he
                 .stop_by = std::min(lost_at, now + seen.grace()),
                 .is_planned = true};
   }
-  const bool is_held = seen.is_granted(held.grant.uid, held.grant.token) || claim.phase == runtime::Phase::unknown;
+  const bool is_held =
+      seen.is_granted(held.grant.uid, held.grant.token) || claim.status.phase == runtime::Phase::unknown;
   return is_held ? std::nullopt : std::optional(Loss{name + " no longer shows this grant", now});
 }
 

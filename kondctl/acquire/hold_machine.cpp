@@ -98,7 +98,7 @@ void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
   }
   const auto seen = view_of_claim(*answer, *held_.kind);
   if (!seen) return renewals_.on_failure(seen.error(), state_);
-  if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.deleting) {
+  if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.metadata.deleting) {
     renewals_.plan_after(sent, state_.delay);
     return observe(*seen);
   }
@@ -119,7 +119,7 @@ void HoldMachine::on_look(const Result<json>& answer) {
   if (!seen) return watch_.look_at(now + state_.delay.next());
   observe(*seen);
   if (stage_ != Stage::holding) return;
-  state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.resource_version);
+  state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.metadata.resource_version);
 }
 
 void HoldMachine::on_removal(const Result<json>& answer) {
@@ -138,10 +138,10 @@ void HoldMachine::on_news(const WatchTurn::News& news) {
   const auto seen = view_of_claim(*news.object, *held_.kind);
   if (!seen) return;
   const runtime::Claim& claim = seen->claim;
-  const bool holds_ours = runtime::holds(claim.phase) && claim.token == held_.grant.token;
-  const bool is_ours = claim.uid == held_.grant.uid;
+  const bool holds_ours = runtime::holds(claim.status.phase) && claim.status.token == held_.grant.token;
+  const bool is_ours = claim.metadata.uid == held_.grant.uid;
   // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
-  if (is_ours && !holds_ours && !runtime::is_terminal(claim.phase)) return look_now();
+  if (is_ours && !holds_ours && !runtime::is_terminal(claim.status.phase)) return look_now();
   observe(*seen);
 }
 

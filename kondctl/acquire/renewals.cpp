@@ -34,7 +34,7 @@ void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
 void Renewals::on_success(const runtime::Claim& claim, MonoTime sent, HoldState& state) {
   state.delay.reset();
   if (std::exchange(problem_, std::nullopt)) state.note("the claim is renewed again");
-  shown_ = claim.renew_time;
+  shown_ = claim.spec.renew_time;
   plan_after(sent, state.delay);
   lost_at_ = std::max(lost_at_, sent + ttl_);
   state.step.lost_at = lost_at_;

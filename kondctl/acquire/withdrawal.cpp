@@ -13,7 +13,7 @@ std::optional<NextAsk> Withdrawal::on_answer(Ask asked, const Result<nlohmann::j
     const auto view = view_of_claim(*answer, *wish.kind);
     const bool ours = view && (asked == Ask::create || establishing.may_have_created(*answer, *view, wish));
     if (!ours) return end(Left::nothing);
-    uid_ = view->claim.uid;
+    uid_ = view->claim.metadata.uid;
     return NextAsk{Ask::withdraw, {}};
   }
   const Error& error = answer.error();

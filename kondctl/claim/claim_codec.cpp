@@ -133,17 +133,17 @@ Result<ClaimSnapshot> view_of_claim(const json& object, const runtime::KindDecla
     view.verdict = text_at(*served, "message");
   view.requested_at = text_at(object, "spec.requestedAt");
   const json* granted = kube::condition_of(object, "Granted");
-  view.answered = view.claim.acknowledged || granted != nullptr;
+  view.answered = view.claim.status.acknowledged || granted != nullptr;
   // A claim that is Revoking still holds. So its condition Granted is True, but the message says why it is revoked.
-  const bool says_why =
-      granted != nullptr && (text_at(*granted, "status") != "True" || view.claim.phase == runtime::Phase::revoking);
+  const bool says_why = granted != nullptr &&
+                        (text_at(*granted, "status") != "True" || view.claim.status.phase == runtime::Phase::revoking);
   if (says_why) view.message = text_at(*granted, "message");
   return view;
 }
 
 bool is_of(const runtime::Claim& claim, const kube::ObjectMeta& primitive) {
-  if (!claim.owner_uid.empty()) return claim.owner_uid == primitive.uid;
-  return claim.created >= primitive.creation.time_since_epoch().count();
+  if (!claim.metadata.owner_uid.empty()) return claim.metadata.owner_uid == primitive.uid;
+  return claim.metadata.created >= primitive.creation.time_since_epoch().count();
 }
 
 std::string why_unresolved(const json& claim) {

@@ -47,16 +47,16 @@ void ClaimSearch::judge(std::shared_ptr<const json> claim) {
     return;
   }
   if (const std::string owner = other_owner(*claim, wish_); !owner.empty()) {
-    const std::string& name = view->claim.name.name;
+    const std::string& name = view->claim.metadata.name.name;
     if (found_) return;
     found_ = Error{Errc::not_found,
-                   "the claim " + kube::to_string(view->claim.name) + " belongs to " + owner +
+                   "the claim " + kube::to_string(view->claim.metadata.name) + " belongs to " + owner +
                        "; if you mean it, use --claim " + name,
                    0};
     return;
   }
   // A claim that is over does not end the search, because the Pod may have made another one under its other name.
-  if (!runtime::is_terminal(view->claim.phase)) next_.reset();
+  if (!runtime::is_terminal(view->claim.status.phase)) next_.reset();
   found_ = Found{std::move(claim), std::move(*view)};
 }
 

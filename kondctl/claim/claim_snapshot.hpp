@@ -20,23 +20,23 @@ struct ClaimSnapshot {
 
   /// Returns the claim's name, with its namespace if the primitive is in another one.
   [[nodiscard]] std::string shown_name() const {
-    return claim.crosses_namespaces() ? kube::to_string(claim.name) : claim.name.name;
+    return claim.crosses_namespaces() ? kube::to_string(claim.metadata.name) : claim.metadata.name.name;
   }
   /// Returns why the claim is in its phase, for people: `message`, or else the reason of that condition.
-  [[nodiscard]] const std::string& why() const { return message.empty() ? claim.reason : message; }
+  [[nodiscard]] const std::string& why() const { return message.empty() ? claim.status.reason : message; }
   /// Returns why() as the end of a sentence: ": WHY". Empty if there is no reason.
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
   /// Returns whether the claim still has this grant.
   [[nodiscard]] bool is_granted(const std::string& uid, std::int64_t token) const {
-    return claim.phase == runtime::Phase::granted && claim.uid == uid && claim.token == token;
+    return claim.status.phase == runtime::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;
   }
   /// Returns whether the operator may have bound the claim to its primitive, and not decided on it yet. A decision soon
   /// grants or denies a claim that does not wait. A claim that waits also looks like this far back in a long line.
   [[nodiscard]] bool may_be_undecided() const {
-    return answered && claim.phase == runtime::Phase::pending && claim.reason == runtime::queued;
+    return answered && claim.status.phase == runtime::Phase::pending && claim.status.reason == runtime::queued;
   }
   /// Returns how long the work may go on after a revocation.
-  [[nodiscard]] runtime::Duration grace() const { return runtime::Duration{claim.grace.value_or(0)}; }
+  [[nodiscard]] runtime::Duration grace() const { return runtime::Duration{claim.status.grace.value_or(0)}; }
 };
 
 }  // namespace konductor::kondctl

@@ -25,7 +25,8 @@ Ask Establishing::first(const ClaimWish& wish) {
 
 kube::Request Establishing::request_for(Ask ask, const ClaimWish& wish) const {
   if (ask != Ask::remove) return reading(ask, wish);
-  return kube::delete_object(wish.kind->claim_resource(), wish.claim, {existing_.uid, existing_.resource_version});
+  return kube::delete_object(wish.kind->claim_resource(), wish.claim,
+                             {existing_.metadata.uid, existing_.metadata.resource_version});
 }
 
 Establishing::Next Establishing::on_answer(Ask asked, const Result<json>& answer, ClaimWish& wish, const Judge& judge) {
@@ -59,8 +60,8 @@ Establishing::Next Establishing::on_answer(Ask asked, const Result<json>& answer
 Establishing::Next Establishing::on_search(const Result<json>& answer, ClaimWish& wish, const Judge& judge) {
   if (!answer && is_retryable(answer.error().code)) return Failed{Ask::search, answer.error()};
   const Result<ClaimSnapshot> view = answer ? view_of_claim(*answer, *wish.kind) : answer.error();
-  const bool goes_on =
-      view && other_owner(*answer, wish).empty() && !view->claim.deleting && !runtime::is_terminal(view->claim.phase);
+  const bool goes_on = view && other_owner(*answer, wish).empty() && !view->claim.metadata.deleting &&
+                       !runtime::is_terminal(view->claim.status.phase);
   if (!goes_on) return NextAsk{Ask::create, {}};
   wish.claim.name = wish.reserved_name;
   return on_existing(*answer, *view, wish, judge);
@@ -78,8 +79,9 @@ Establishing::Next Establishing::on_existing(const json& object, const ClaimSnap
     unsure_ = false;  // it was another's, so no request of this process has created it
     return NextAsk{Ask::create, pause};
   }
-  if (claim.deleting) return NextAsk{Ask::inspect, Error{}};
-  if (!owner.empty() && !runtime::is_terminal(claim.phase)) return Refused{ExitCode::usage, taken_by(owner, wish)};
+  if (claim.metadata.deleting) return NextAsk{Ask::inspect, Error{}};
+  if (!owner.empty() && !runtime::is_terminal(claim.status.phase))
+    return Refused{ExitCode::usage, taken_by(owner, wish)};
   if (may_have_created(object, view, wish)) return EstablishedClaim{view, EstablishedClaim::Origin::recovered};
   ExistingClaim existing = judge(object, view);
   switch (existing.use) {

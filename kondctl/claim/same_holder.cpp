@@ -8,9 +8,9 @@ std::string claims_shown_with(std::span<const ClaimSnapshot> claims, const std::
                               const std::string& own_name) {
   std::string flags;
   for (const ClaimSnapshot& view : claims) {
-    if (view.claim.holder != holder || runtime::is_terminal(view.claim.phase)) continue;
-    if (view.claim.name.name == own_name) continue;
-    flags += (flags.empty() ? "--claim " : " or --claim ") + view.claim.name.name;
+    if (view.claim.spec.holder != holder || runtime::is_terminal(view.claim.status.phase)) continue;
+    if (view.claim.metadata.name.name == own_name) continue;
+    flags += (flags.empty() ? "--claim " : " or --claim ") + view.claim.metadata.name.name;
   }
   if (flags.empty()) return {};
   return "; " + kube::quoted(holder) + " is the holder of another claim: use " + flags;

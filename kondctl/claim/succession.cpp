@@ -17,11 +17,11 @@ constexpr std::size_t most_shown = 10;
 constexpr std::size_t longest_holder = 60;
 
 bool is_held(const ClaimSnapshot& view) {
-  return runtime::holds(view.claim.phase) && !view.claim.deleting;
+  return runtime::holds(view.claim.status.phase) && !view.claim.metadata.deleting;
 }
 
 bool waits(const ClaimSnapshot& view) {
-  return view.claim.phase == runtime::Phase::pending && !view.claim.deleting;
+  return view.claim.status.phase == runtime::Phase::pending && !view.claim.metadata.deleting;
 }
 
 template <class Predicate>
@@ -35,15 +35,15 @@ Claims those(std::span<const ClaimSnapshot> claims, Predicate is_one) {
 
 // Returns whether the text is NAME or NAMESPACE/NAME.
 bool is_typed_as(const ClaimSnapshot& view, const std::string& name, const std::string& text) {
-  return !text.empty() && (text == name || text == view.claim.name.ns + "/" + name);
+  return !text.empty() && (text == name || text == view.claim.metadata.name.ns + "/" + name);
 }
 
 bool has_claim_name(const ClaimSnapshot& view, const std::string& text) {
-  return is_typed_as(view, view.claim.name.name, text);
+  return is_typed_as(view, view.claim.metadata.name.name, text);
 }
 
 bool has_holder(const ClaimSnapshot& view, const std::string& text) {
-  return is_typed_as(view, view.claim.holder, text);
+  return is_typed_as(view, view.claim.spec.holder, text);
 }
 
 // Returns all claims that are meant by their names. Adds those that are meant by their holders, but only of namespaces
@@ -53,7 +53,9 @@ Claims meant(std::span<const ClaimSnapshot> claims, ByName by_name, ByHolder by_
   Claims found = those(claims, by_name);
   const Claims named = found;
   for (const ClaimSnapshot* view : those(claims, by_holder)) {
-    const auto is_there = [view](const ClaimSnapshot* one) { return one->claim.name.ns == view->claim.name.ns; };
+    const auto is_there = [view](const ClaimSnapshot* one) {
+      return one->claim.metadata.name.ns == view->claim.metadata.name.ns;
+    };
     if (std::ranges::none_of(named, is_there)) found.push_back(view);
   }
   return found;
@@ -66,15 +68,15 @@ std::string listed(const Claims& claims) {
   std::string text;
   for (std::size_t i = 0; i < std::min(claims.size(), most_shown); ++i) {
     const runtime::Claim& claim = claims[i]->claim;
-    text += (i == 0 ? "" : ", ") + (in_full ? kube::to_string(claim.name) : claim.name.name) + " (" +
-            kube::one_line(claim.holder, longest_holder) + ")";
+    text += (i == 0 ? "" : ", ") + (in_full ? kube::to_string(claim.metadata.name) : claim.metadata.name.name) + " (" +
+            kube::one_line(claim.spec.holder, longest_holder) + ")";
   }
   if (claims.size() > most_shown) text += " and " + std::to_string(claims.size() - most_shown) + " more";
   return text;
 }
 
 std::string state_of(const ClaimSnapshot& view) {
-  return view.claim.deleting ? "being deleted" : std::string(to_string(view.claim.phase));
+  return view.claim.metadata.deleting ? "being deleted" : std::string(to_string(view.claim.status.phase));
 }
 
 Error none(const std::string& text) {
@@ -91,7 +93,7 @@ Result<const ClaimSnapshot*> holder_meant(std::span<const ClaimSnapshot> claims,
                                           const std::string& subject) {
   const bool anybody = who.claim.empty() && who.holder.empty();
   const auto has_name = [&who](const ClaimSnapshot& view) {
-    return has_claim_name(view, who.claim) && (who.ns.empty() || who.ns == view.claim.name.ns);
+    return has_claim_name(view, who.claim) && (who.ns.empty() || who.ns == view.claim.metadata.name.ns);
   };
   const Claims holding = meant(
       claims, [&has_name](const ClaimSnapshot& view) { return is_held(view) && has_name(view); },
@@ -112,8 +114,8 @@ Result<const ClaimSnapshot*> holder_meant(std::span<const ClaimSnapshot> claims,
 
 Result<const ClaimSnapshot*> successor_meant(std::span<const ClaimSnapshot> claims, const ClaimSnapshot& holder,
                                              const std::string& to, const std::string& subject) {
-  const std::string& ns = holder.claim.name.ns;
-  const auto may_follow = [&ns](const ClaimSnapshot& view) { return waits(view) && view.claim.name.ns == ns; };
+  const std::string& ns = holder.claim.metadata.name.ns;
+  const auto may_follow = [&ns](const ClaimSnapshot& view) { return waits(view) && view.claim.metadata.name.ns == ns; };
   const Claims found = meant(
       claims, [&to](const ClaimSnapshot& view) { return waits(view) && has_claim_name(view, to); },
       [&to](const ClaimSnapshot& view) { return waits(view) && has_holder(view, to); });
@@ -128,7 +130,7 @@ Result<const ClaimSnapshot*> successor_meant(std::span<const ClaimSnapshot> clai
   if (!found.empty()) {
     return none(
         fmt::format("the claim {} cannot be the successor: it must be in namespace {}, like the holder's claim{}",
-                    kube::to_string(found.front()->claim.name), ns, who));
+                    kube::to_string(found.front()->claim.metadata.name), ns, who));
   }
   const Claims named = those(claims, [&to](const ClaimSnapshot& view) { return has_claim_name(view, to); });
   if (has_claim_name(holder, to) || (named.empty() && has_holder(holder, to))) {

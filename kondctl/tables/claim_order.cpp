@@ -43,7 +43,7 @@ Places decided_places(const runtime::ClaimView::Ordered& claims, const runtime::
   if (!decision) return places;
   for (const runtime::Verdict& verdict : decision->plan.verdicts) {
     const runtime::KnownClaim* known = decision->claims[verdict.claim];
-    if (known != nullptr) places.emplace(known->claim.key, places.size());
+    if (known != nullptr) places.emplace(known->claim.metadata.key, places.size());
   }
   return places;
 }
@@ -61,10 +61,11 @@ void order_as_decided(ShownClaims& claims, const runtime::KindDeclaration& kind,
 
   view.set_default_priority(parsed->name, runtime::default_priority(kind, *parsed));
   for (ShownClaim& shown : claims.waiting)
-    if (const auto* known = view.find(shown.view.claim.key)) shown.view.claim.priority = known->priority;
+    if (const auto* known = view.find(shown.view.claim.metadata.key))
+      shown.view.claim.spec.priority = known->spec.priority;
   const Places places = decided_places(view.of(parsed->name), kind, *parsed, now);
   const auto place = [&places](const ShownClaim& shown) {
-    const auto found = places.find(shown.view.claim.key);
+    const auto found = places.find(shown.view.claim.metadata.key);
     return found == places.end() ? std::numeric_limits<std::size_t>::max() : found->second;
   };
   std::stable_sort(claims.waiting.begin(), claims.waiting.end(),
@@ -77,15 +78,15 @@ std::string place_in_line(const nlohmann::json& list, const runtime::KindDeclara
   if (items == nullptr || !items->is_array() || runtime::may_be_held_elsewhere(primitive)) return {};
   ShownClaims claims = sorted_claims({items->begin(), items->end()}, kind, name_of(primitive));
   order_as_decided(claims, kind, primitive, now);
-  const auto ours =
-      std::ranges::find_if(claims.waiting, [&uid](const ShownClaim& shown) { return shown.view.claim.uid == uid; });
+  const auto ours = std::ranges::find_if(
+      claims.waiting, [&uid](const ShownClaim& shown) { return shown.view.claim.metadata.uid == uid; });
   if (ours == claims.waiting.end()) return {};
   const auto place = std::distance(claims.waiting.begin(), ours) + 1;
   if (claims.holding.empty()) return fmt::format("{} of {} in line", place, claims.waiting.size());
   std::vector<std::string> holders;
   for (const ShownClaim& shown : claims.holding) {
     const runtime::Claim& claim = shown.view.claim;
-    holders.push_back(claim.holder.empty() ? claim.name.name : claim.holder);
+    holders.push_back(claim.spec.holder.empty() ? claim.metadata.name.name : claim.spec.holder);
   }
   return fmt::format("{} of {} in line; {}", place, claims.waiting.size(), held_by(holders, true));
 }

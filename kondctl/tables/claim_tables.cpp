@@ -39,8 +39,8 @@ std::int64_t round_of(const json& claim, const runtime::KindDeclaration& kind) {
 // Returns a remark on a claim of a kind that counts claims: how it ended, or a problem with its participant.
 std::string remark_on(const ShownClaim& shown, const runtime::KindDeclaration& kind) {
   const runtime::Claim& claim = shown.view.claim;
-  if (runtime::is_terminal(claim.phase)) {
-    return kube::one_line(std::string(to_string(claim.phase)) + shown.view.because(), longest_reason);
+  if (runtime::is_terminal(claim.status.phase)) {
+    return kube::one_line(std::string(to_string(claim.status.phase)) + shown.view.because(), longest_reason);
   }
   const std::string why = why_unresolved(*shown.object);
   if (!why.empty()) return kube::one_line(why, longest_reason);
@@ -56,24 +56,24 @@ const std::string& ended_at(const ShownClaim& shown) {
 // Returns when the claim's TTL is over without another renewal. This is only for people: the operator counts on its own
 // clock, from when it saw the grant or the renewal.
 std::string until_when(const runtime::Claim& claim, kube::WallTime now) {
-  if (claim.granted_lifetime == runtime::ClaimLifetime::pod) return "with its Pod";
-  if (claim.granted_lifetime == runtime::ClaimLifetime::until_released) return "on release";
-  if (claim.granted_ttl <= 0) return {};
-  const auto granted = kube::parse_rfc3339(claim.granted_at);
-  const auto renewed = kube::parse_rfc3339(claim.renew_time);
+  if (claim.status.granted_lifetime == runtime::ClaimLifetime::pod) return "with its Pod";
+  if (claim.status.granted_lifetime == runtime::ClaimLifetime::until_released) return "on release";
+  if (claim.status.granted_ttl <= 0) return {};
+  const auto granted = kube::parse_rfc3339(claim.status.granted_at);
+  const auto renewed = kube::parse_rfc3339(claim.spec.renew_time);
   if (!granted && !renewed) return {};
   kube::WallTime from = granted ? *granted : *renewed;
   if (renewed) from = std::max(from, *renewed);
-  const kube::WallTime until = from + kube::Duration{claim.granted_ttl};
+  const kube::WallTime until = from + kube::Duration{claim.status.granted_ttl};
   return until > now ? "in " + human_duration(until - now) : "any moment";
 }
 
 std::string ttl_of(const runtime::Claim& claim) {
   using runtime::ClaimLifetime;
   const bool ends_by_time =
-      claim.granted_lifetime == ClaimLifetime::unsaid || claim.granted_lifetime == ClaimLifetime::ttl;
-  const bool counts = claim.granted_ttl > 0 && ends_by_time;
-  return counts ? kube::to_string(kube::Duration{claim.granted_ttl}) : std::string{};
+      claim.status.granted_lifetime == ClaimLifetime::unsaid || claim.status.granted_lifetime == ClaimLifetime::ttl;
+  const bool counts = claim.status.granted_ttl > 0 && ends_by_time;
+  return counts ? kube::to_string(kube::Duration{claim.status.granted_ttl}) : std::string{};
 }
 
 }  // namespace
@@ -87,19 +87,20 @@ ShownClaims sorted_claims(std::vector<json> objects, const runtime::KindDeclarat
   ShownClaims claims;
   for (json& object : objects) {
     auto view = view_of_claim(object, kind);
-    if (!view || view->claim.primitive != primitive) continue;
-    const runtime::Phase phase = view->claim.phase;
+    if (!view || view->claim.spec.primitive != primitive) continue;
+    const runtime::Phase phase = view->claim.status.phase;
     auto& group = runtime::is_terminal(phase) ? claims.ended : runtime::holds(phase) ? claims.holding : claims.waiting;
     group.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
   std::sort(claims.holding.begin(), claims.holding.end(), [](const ShownClaim& left, const ShownClaim& right) {
-    return left.view.claim.token < right.view.claim.token;
+    return left.view.claim.status.token < right.view.claim.status.token;
   });
   std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ShownClaim& left, const ShownClaim& right) {
     return runtime::served_before(left.view.claim, right.view.claim);
   });
   std::sort(claims.ended.begin(), claims.ended.end(), [](const ShownClaim& left, const ShownClaim& right) {
-    return std::tie(ended_at(right), left.view.claim.key) < std::tie(ended_at(left), right.view.claim.key);
+    return std::tie(ended_at(right), left.view.claim.metadata.key) <
+           std::tie(ended_at(left), right.view.claim.metadata.key);
   });
   return claims;
 }
@@ -109,10 +110,10 @@ std::string holders_of(const ShownClaims& claims, const runtime::KindDeclaration
   std::vector<Row> rows{{"HELD BY", "CLAIM", title_of(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
   for (const ShownClaim& shown : claims.holding) {
     const runtime::Claim& claim = shown.view.claim;
-    rows.push_back({kube::one_line(claim.holder, longest_holder), shown.view.shown_name(),
-                    std::to_string(claim.held_units), age(claim.granted_at, now), until_when(claim, now), ttl_of(claim),
-                    std::to_string(claim.token),
-                    claim.phase == runtime::Phase::granted ? "" : std::string(to_string(claim.phase))});
+    rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
+                    std::to_string(claim.status.held_units), age(claim.status.granted_at, now), until_when(claim, now),
+                    ttl_of(claim), std::to_string(claim.status.token),
+                    claim.status.phase == runtime::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
   }
   return without_units(rows, kind, 2);
 }
@@ -124,10 +125,10 @@ std::string queue_of(const ShownClaims& claims, const runtime::KindDeclaration& 
   for (const ShownClaim& shown : claims.waiting) {
     const runtime::Claim& claim = shown.view.claim;
     // This claim is skipped: the claims after it come first.
-    const bool in_line = claim.reason != runtime::exceeds_limit;
+    const bool in_line = claim.status.reason != runtime::exceeds_limit;
     rows.push_back(
-        {kube::one_line(claim.holder, longest_holder), in_line ? std::to_string(++place) : "-", shown.view.shown_name(),
-         std::to_string(claim.units), std::to_string(claim.priority),
+        {kube::one_line(claim.spec.holder, longest_holder), in_line ? std::to_string(++place) : "-",
+         shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
          age(text_at(*shown.object, "metadata.creationTimestamp"), now),
          shown.view.answered ? kube::one_line(shown.view.why(), longest_reason) : "no operator has answered yet"});
   }
@@ -142,8 +143,8 @@ std::string ended_of(const ShownClaims& claims, kube::WallTime now) {
     if (rows.size() > most_ended) break;
     const runtime::Claim& claim = shown.view.claim;
     const std::string& since = ended_at(shown);
-    rows.push_back({kube::one_line(claim.holder, longest_holder), shown.view.shown_name(),
-                    std::string(to_string(claim.phase)), kube::one_line(claim.reason, longest_reason),
+    rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
+                    std::string(to_string(claim.status.phase)), kube::one_line(claim.status.reason, longest_reason),
                     since.empty() ? std::string{} : age(since, now)});
   }
   const std::size_t more = claims.ended.size() + 1 - rows.size();
@@ -157,12 +158,13 @@ std::vector<ShownClaim> counted_claims(std::vector<json> objects, const runtime:
   if (!meta) return claims;
   for (json& object : objects) {
     auto view = view_of_claim(object, kind);
-    if (!view || view->claim.primitive != meta->key()) continue;
+    if (!view || view->claim.spec.primitive != meta->key()) continue;
     if (!is_of(view->claim, *meta)) continue;
     claims.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
   const auto order = [&kind](const ShownClaim& shown) {
-    return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.asked_at, shown.view.claim.key);
+    return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.spec.asked_at,
+                           shown.view.claim.metadata.key);
   };
   std::sort(claims.begin(), claims.end(),
             [&order](const ShownClaim& left, const ShownClaim& right) { return order(left) < order(right); });
@@ -184,7 +186,7 @@ std::string table_of(const std::vector<ShownClaim>& counted, const runtime::Kind
     const std::int64_t round = round_of(*shown.object, kind);
     if (rounds) row.push_back(round == 0 ? "" : std::to_string(round));
     row.push_back(shown.view.shown_name());
-    row.push_back(kube::one_line(shown.view.claim.holder, longest_holder));
+    row.push_back(kube::one_line(shown.view.claim.spec.holder, longest_holder));
     row.push_back(age(text_at(*shown.object, "metadata.creationTimestamp"), now));
     row.push_back(remark_on(shown, kind));
     rows.push_back(std::move(row));

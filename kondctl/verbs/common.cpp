@@ -88,10 +88,10 @@ Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, runti
 Result<void> check_meant(const Session& session, const ClaimPlace& place, const nlohmann::json& object,
                          const ClaimSnapshot& view) {
   const std::string claim = "the claim " + kube::to_string(place.claim);
-  if (view.claim.primitive != place.primitive) {
+  if (view.claim.spec.primitive != place.primitive) {
     return Error{Errc::bad_config,
                  fmt::format("{} is for {} {}, not for {}", claim, session.invocation.kind->names.singular,
-                             kube::to_string(view.claim.primitive), kube::to_string(place.primitive)),
+                             kube::to_string(view.claim.spec.primitive), kube::to_string(place.primitive)),
                  0};
   }
   if (!session.invocation.claim.claim.empty()) return {};

@@ -119,9 +119,9 @@ class FollowedObject {
       case ViewEvent::Kind::apply: {
         // Objects of other namespaces may have the same name, and claims of their own.
         const auto view = view_of_claim(*event.object, kind_);
-        if (!view || view->claim.primitive != session_.primitive()) break;
-        listed_claims_.insert(view->claim.key);
-        auto& known = claims_[view->claim.key];
+        if (!view || view->claim.spec.primitive != session_.primitive()) break;
+        listed_claims_.insert(view->claim.metadata.key);
+        auto& known = claims_[view->claim.metadata.key];
         const bool same = known && version_of(*known) == version_of(*event.object);
         known = event.object;
         if (!same) show_soon();

@@ -38,7 +38,7 @@ std::string subject_of(const Session& session) {
 
 void keep(std::vector<ClaimSnapshot>& claims, const Session& session, const nlohmann::json& object) {
   auto view = view_of_claim(object, *session.invocation.kind);
-  if (view && view->claim.primitive == session.primitive()) claims.push_back(std::move(*view));
+  if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
 }
 
 // Returns the claims that the command line names. Holders may read single claims, but not list them, and a hand-over
@@ -120,27 +120,29 @@ Result<HolderThere> holder_there(Session& session, runtime::MonoTime until) {
     return HolderThere{{place->claim.name, asked.slot.empty() ? asked.holder.value_or("") : std::string{}}, ns};
   }
   const auto own = find_claim(session, *place, until);
-  if (own) return HolderThere{{own->view.claim.name.name, {}, ns}, ns};
+  if (own) return HolderThere{{own->view.claim.metadata.name.name, {}, ns}, ns};
   const bool none = own.error().code == Errc::not_found;
   return Error{own.error().code, (none ? "nothing to hand over: " : "") + own.error().detail, 0};
 }
 
 void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {
   const runtime::Claim& claim = holder.claim;
-  const nlohmann::json facts = {{"kind", session.invocation.kind->names.kind},
-                                {"name", session.invocation.name},
-                                {"namespace", session.primitive().ns},
-                                {"claim", claim.name.name},
-                                {"uid", claim.uid},
-                                {"holder", claim.holder},
-                                {"token", claim.token},
-                                {"successor", successor == nullptr ? whoever_is_next : successor->claim.name.name}};
-  const std::string to = successor == nullptr ? std::string("the next claim in line")
-                                              : successor->claim.holder + " (claim " + successor->shown_name() + ")";
+  const nlohmann::json facts = {
+      {"kind", session.invocation.kind->names.kind},
+      {"name", session.invocation.name},
+      {"namespace", session.primitive().ns},
+      {"claim", claim.metadata.name.name},
+      {"uid", claim.metadata.uid},
+      {"holder", claim.spec.holder},
+      {"token", claim.status.token},
+      {"successor", successor == nullptr ? whoever_is_next : successor->claim.metadata.name.name}};
+  const std::string to = successor == nullptr
+                             ? std::string("the next claim in line")
+                             : successor->claim.spec.holder + " (claim " + successor->shown_name() + ")";
   ClaimPlace place;
-  place.claim = claim.name;
+  place.claim = claim.metadata.name;
   print_claim(session, place, facts,
-              "asked " + kube::one_line(claim.holder) + " (claim " + holder.shown_name() + ") to hand " +
+              "asked " + kube::one_line(claim.spec.holder) + " (claim " + holder.shown_name() + ") to hand " +
                   subject_of(session) + " over to " + kube::one_line(to) + "\n");
 }
 
@@ -172,11 +174,11 @@ ExitCode hand_over(Session& session) {
       successor = *found;
     }
     const runtime::Claim& claim = (*holder)->claim;
-    const auto change =
-        compose_succession(claim.uid, successor == nullptr ? whoever_is_next : successor->claim.name.name);
+    const auto change = compose_succession(
+        claim.metadata.uid, successor == nullptr ? whoever_is_next : successor->claim.metadata.name.name);
     const auto asked =
-        session.ask(kube::strict(kube::merge_patch(kind.claim_resource(), claim.name, change)),
-                    "patch " + to_string(kind.claim_resource()) + " " + kube::to_string(claim.name), until);
+        session.ask(kube::strict(kube::merge_patch(kind.claim_resource(), claim.metadata.name, change)),
+                    "patch " + to_string(kind.claim_resource()) + " " + kube::to_string(claim.metadata.name), until);
     if (asked) {
       print_asked(session, **holder, successor);
       return ExitCode::done;

@@ -18,7 +18,7 @@ std::string other_claims_of_holder(Session& session, const ClaimPlace& place, ru
   std::vector<ClaimSnapshot> claims;
   for (const nlohmann::json& object : *listed) {
     auto view = view_of_claim(object, kind);
-    if (view && view->claim.primitive == session.primitive()) claims.push_back(std::move(*view));
+    if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
   }
   return claims_shown_with(claims, *session.invocation.claim.holder, place.claim.name);
 }

@@ -52,10 +52,10 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
                           {"namespace", place.primitive.ns},
                           {"claim", place.claim.name}};
   if (kind.mode == runtime::Mode::granted) {
-    facts["phase"] = to_string(view.claim.phase);
-    facts["token"] = view.claim.token;
+    facts["phase"] = to_string(view.claim.status.phase);
+    facts["token"] = view.claim.status.token;
   }
-  print_claim(session, place, facts, sentence(kind, place, view.claim.phase));
+  print_claim(session, place, facts, sentence(kind, place, view.claim.status.phase));
 }
 
 }  // namespace
@@ -74,12 +74,12 @@ ExitCode release(Session& session) {
     }
     if (!found) return give_up(session, found.error(), until);
     ClaimPlace there = *place;
-    there.claim = found->view.claim.name;
+    there.claim = found->view.claim.metadata.name;
     if (const auto meant = check_meant(session, there, *found->object, found->view); !meant) {
       return report(session.console, meant.error());
     }
     const auto gone =
-        session.ask(kube::delete_object(kind.claim_resource(), there.claim, {found->view.claim.uid, {}}),
+        session.ask(kube::delete_object(kind.claim_resource(), there.claim, {found->view.claim.metadata.uid, {}}),
                     "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(there.claim), until);
     // Another claim of this name was created in between. The next attempt shows whose it is.
     if (!gone && gone.error().code == Errc::conflict && io::mono_now() < until) continue;

@@ -18,28 +18,28 @@ constexpr int most_conflicts = 10;  // each comes after five attempts of the API
 
 // Only held claims can be renewed. A claim that is asked back cannot be kept.
 Result<void> check_held(const ClaimSnapshot& view, const std::string& claim, ExitCode& code) {
-  const Phase phase = view.claim.phase;
-  if (phase == Phase::granted && !view.claim.deleting) return {};
+  const Phase phase = view.claim.status.phase;
+  if (phase == Phase::granted && !view.claim.metadata.deleting) return {};
   code = phase == Phase::pending ? ExitCode::not_available : ExitCode::lost;
   if (phase == Phase::pending) return Error{Errc::conflict, "the claim " + claim + " still waits" + view.because(), 0};
   return Error{Errc::conflict,
                "the claim " + claim + " is " +
-                   (view.claim.deleting ? std::string("being deleted") : std::string(to_string(phase))) +
+                   (view.claim.metadata.deleting ? std::string("being deleted") : std::string(to_string(phase))) +
                    view.because(),
                0};
 }
 
 void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
   const runtime::KindDeclaration& kind = *session.invocation.kind;
-  const runtime::Duration ttl{view.claim.granted_ttl};
-  const nlohmann::json facts = {{"kind", kind.names.kind},         {"name", place.primitive.name},
-                                {"namespace", place.primitive.ns}, {"claim", place.claim.name},
-                                {"token", view.claim.token},       {"ttl", kube::to_string(ttl)},
-                                {"uid", view.claim.uid},           {"renewTime", view.claim.renew_time}};
+  const runtime::Duration ttl{view.claim.status.granted_ttl};
+  const nlohmann::json facts = {{"kind", kind.names.kind},          {"name", place.primitive.name},
+                                {"namespace", place.primitive.ns},  {"claim", place.claim.name},
+                                {"token", view.claim.status.token}, {"ttl", kube::to_string(ttl)},
+                                {"uid", view.claim.metadata.uid},   {"renewTime", view.claim.spec.renew_time}};
   print_claim(session, place, facts,
               "renewed " + kind.names.singular + " " + kube::to_string(place.primitive) + ": claim " +
-                  place.claim.name + ", token " + std::to_string(view.claim.token) + ", for " + kube::to_string(ttl) +
-                  "\n");
+                  place.claim.name + ", token " + std::to_string(view.claim.status.token) + ", for " +
+                  kube::to_string(ttl) + "\n");
 }
 
 ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohmann::json& answer) {
@@ -73,20 +73,21 @@ ExitCode renew(Session& session) {
     }
     if (!found) return give_up(session, found.error(), until);
     ClaimPlace there = *place;
-    there.claim = found->view.claim.name;
+    there.claim = found->view.claim.metadata.name;
     if (const auto meant = check_meant(session, there, *found->object, found->view); !meant) {
       return report(session.console, meant.error());
     }
     const runtime::Claim& claim = found->view.claim;
-    if (runtime::is_terminal(claim.phase)) return report_renewed(session, there, *found->object);
-    renewed = renewal_time(claim.renew_time, renewed, session.client->server_now());
-    const auto patch = kube::merge_patch(kind.claim_resource(), there.claim, compose_renewal(claim.uid, renewed));
+    if (runtime::is_terminal(claim.status.phase)) return report_renewed(session, there, *found->object);
+    renewed = renewal_time(claim.spec.renew_time, renewed, session.client->server_now());
+    const auto patch =
+        kube::merge_patch(kind.claim_resource(), there.claim, compose_renewal(claim.metadata.uid, renewed));
     const std::string doing = "renew " + to_string(kind.claim_resource()) + " " + kube::to_string(there.claim);
     const auto answer = session.ask(patch, doing, until);
     if (answer) return report_renewed(session, there, *answer);
     // A new claim may have taken this name in between. The next attempt shows that.
     const Errc problem = answer.error().code;
-    if (problem == Errc::invalid && std::exchange(refused, claim.uid) != claim.uid) continue;
+    if (problem == Errc::invalid && std::exchange(refused, claim.metadata.uid) != claim.metadata.uid) continue;
     if (problem == Errc::conflict && ++conflicts < most_conflicts) continue;
     return give_up(session, answer.error(), until);
   }

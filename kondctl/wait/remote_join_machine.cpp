@@ -70,7 +70,8 @@ void RemoteJoinMachine::on_claim(Ask asked, const Result<json>& answer) {
   Establishing::Next next = establishing_.on_answer(asked, answer, *wish_.join, judge_it);
   if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
     const bool adopted = claim->origin == EstablishedClaim::Origin::adopted;
-    outcome_.joined = WaitOutcome::Joined{claim->view.claim.uid, adopted, claim->view.claim.name.name};
+    outcome_.joined =
+        WaitOutcome::Joined{claim->view.claim.metadata.uid, adopted, claim->view.claim.metadata.name.name};
     return observe(claim->view, {});
   }
   if (const auto* ask = std::get_if<NextAsk>(&next)) return state_.plan(slot_, *ask);
@@ -98,13 +99,13 @@ void RemoteJoinMachine::on_look(const Result<json>& answer) {
 
 /// Ends the machine if the claim counts or was refused. Otherwise plans the next look at it.
 void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& unresolved) {
-  if (runtime::is_terminal(view.claim.phase)) {
+  if (runtime::is_terminal(view.claim.status.phase)) {
     const ClaimOutcome refused = decided_against(*wish_.join, view);
     outcome_.joined.reset();
     return finish(refused.code, refused.message);
   }
   // The operator writes the UID of the primitive before that counts the claim.
-  const bool counts = !view.claim.bound_uid.empty();
+  const bool counts = !view.claim.status.bound_uid.empty();
   if (counts && is_certain(view, wish_, false)) return wish_.wait ? await(view) : finish(ExitCode::done, {});
   if (counts && !unresolved.empty()) {
     return finish(ExitCode::refused, subject_of(wish_) + " does not count this Pod: " + unresolved);
@@ -116,11 +117,11 @@ void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& un
 /// The claim counts. Ends the machine if the claim says how the primitive has decided.
 void RemoteJoinMachine::await(const ClaimSnapshot& view) {
   if (!std::exchange(counts_, true)) state_.note("waiting for " + subject_of(wish_) + ", which counts this claim");
-  if (!turn_.runs()) version_ = view.claim.resource_version;
+  if (!turn_.runs()) version_ = view.claim.metadata.resource_version;
   if (!turn_.is_allowed()) turn_.plan_look(state_.now.mono);
-  if (view.claim.served.empty()) return;
+  if (view.claim.status.served.empty()) return;
   const runtime::WaitDeclaration& wait = wish_.kind->wait;
-  outcome_.served = view.claim.served == "True";
+  outcome_.served = view.claim.status.served == "True";
   outcome_.phase = outcome_.served ? wait.open_phase : wait.failed_phase;
   outcome_.words = view.verdict;
   if (outcome_.served) return finish(ExitCode::done, {});

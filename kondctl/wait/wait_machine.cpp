@@ -261,8 +261,8 @@ void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
 }
 
 void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
-  if (runtime::is_terminal(view.claim.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
-  outcome_.joined = WaitOutcome::Joined{view.claim.uid, adopted, view.claim.name.name};
+  if (runtime::is_terminal(view.claim.status.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
+  outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
   if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return finish(ExitCode::done, {});
   joined_.begin(state_.now.mono);
   if (wish_.wait) judge();

@@ -45,7 +45,7 @@ std::string why_failed(const WaitWish& wish, const runtime::WaitVerdict& verdict
 }
 
 std::string why_refused(const WaitWish& wish, const ClaimSnapshot& view) {
-  return subject_of(wish) + " refused the claim " + view.claim.name.name + view.because();
+  return subject_of(wish) + " refused the claim " + view.claim.metadata.name.name + view.because();
 }
 
 std::string what_stays(const WaitWish& wish, bool joined, bool perhaps) {

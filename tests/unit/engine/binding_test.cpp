@@ -14,34 +14,34 @@ constexpr MonoTime noon{seconds{100}};
 
 TEST(Binding, is_to_this_uid_unless_the_claim_is_strictly_newer) {
   Claim made;
-  made.created = 10;
+  made.metadata.created = 10;
   EXPECT_FALSE(belongs_to(made, "w", 10));
   EXPECT_FALSE(belongs_to(made, "w", 11));
   EXPECT_TRUE(belongs_to(made, "w", 9));
-  made.bound_uid = "other";
+  made.status.bound_uid = "other";
   EXPECT_FALSE(belongs_to(made, "w", 9));
-  made.bound_uid = "w";
+  made.status.bound_uid = "w";
   EXPECT_TRUE(belongs_to(made, "w", 11));
 }
 
 TEST(Binding, is_needed_before_the_first_grant_unless_the_claim_is_shown_to_be_newer) {
   const Ledger none{0, "50", {}};
   Claim made;
-  made.created = 10;
-  made.rv = 51;
+  made.metadata.created = 10;
+  made.metadata.rv = 51;
   EXPECT_FALSE(needs_binding(made, "w", 9, none));
   EXPECT_TRUE(needs_binding(made, "w", 10, none));
-  made.rv = 50;
+  made.metadata.rv = 50;
   EXPECT_TRUE(needs_binding(made, "w", 9, none)) << "it was there before, whatever the clocks say";
   EXPECT_FALSE(needs_binding(made, "w", 9, Ledger{7, "50", {}}));
-  made.bound_uid = "w";
+  made.status.bound_uid = "w";
   EXPECT_FALSE(needs_binding(made, "w", 9, none));
-  made.bound_uid.clear();
-  made.rv = 60;
-  made.renew_time = "2023-11-14T22:13:20.000000Z";
+  made.status.bound_uid.clear();
+  made.metadata.rv = 60;
+  made.spec.renew_time = "2023-11-14T22:13:20.000000Z";
   EXPECT_TRUE(needs_binding(made, "w", 9, none)) << "written since it was created";
-  made.renew_time.clear();
-  made.acknowledged = true;
+  made.spec.renew_time.clear();
+  made.status.acknowledged = true;
   EXPECT_TRUE(needs_binding(made, "w", 9, none));
 }
 
@@ -59,9 +59,9 @@ TEST(Binding, of_a_claim_that_was_created_after_the_primitive_is_not_needed_for_
 
 TEST(Binding, to_another_uid_is_replaced_only_after_a_get_has_found_the_primitive) {
   Claim claim;
-  claim.rv = 50;
+  claim.metadata.rv = 50;
   EXPECT_TRUE(may_bind(claim, 0)) << "it has none";
-  claim.bound_uid = "other";
+  claim.status.bound_uid = "other";
   EXPECT_FALSE(may_bind(claim, 49));
   EXPECT_TRUE(may_bind(claim, 50));
 }
@@ -85,13 +85,13 @@ TEST(Binding, may_be_needed_only_by_waiting_claims) {
   primitive.uid = "w";
   primitive.created = 10;
   Claim claim;
-  claim.created = 11;
+  claim.metadata.created = 11;
   EXPECT_TRUE(may_need_binding(claim, primitive)) << "nothing was granted yet";
   primitive.ledger = Ledger{7, "50", {}};
   EXPECT_FALSE(may_need_binding(claim, primitive)) << "it is newer";
-  claim.created = 10;
+  claim.metadata.created = 10;
   EXPECT_TRUE(may_need_binding(claim, primitive));
-  claim.phase = Phase::granted;
+  claim.status.phase = Phase::granted;
   EXPECT_FALSE(may_need_binding(claim, primitive));
 }
 

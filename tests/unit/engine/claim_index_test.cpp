@@ -33,7 +33,7 @@ class Story {
         if (known != nullptr) change(view_.remove(gone(known->claim)));
         break;
       case 1:
-        if (known != nullptr) change(view_.tombstone("ns/" + name, known->claim.uid));
+        if (known != nullptr) change(view_.tombstone("ns/" + name, known->claim.metadata.uid));
         break;
       case 2: set_default_priority(); break;
       case 3: list_again(); break;
@@ -58,28 +58,28 @@ class Story {
     constexpr Phase phases[] = {Phase::pending, Phase::pending,  Phase::pending, Phase::granted,
                                 Phase::granted, Phase::revoking, Phase::expired, Phase::unknown};
     Claim made;
-    made.key = "ns/" + name;
-    made.name = {"ns", name};
-    made.uid = name + std::to_string(below(8) == 0 ? 1 : 0);
-    made.rv = ++rv_;
-    made.primitive = widgets[below(8) == 0 ? 1 : 0];
-    made.pod_uid = std::string(below(2), 'p');
-    made.phase = phases[below(std::size(phases))];
-    made.held_units = holds(made.phase) ? static_cast<std::int64_t>(below(4)) : 0;
-    made.token = holds(made.phase) ? static_cast<std::int64_t>(below(5)) : 0;
-    made.by_default = below(2) == 0;
-    made.priority = made.by_default ? 0 : static_cast<std::int64_t>(below(3));
-    made.asked_at = static_cast<std::int64_t>(below(4));
+    made.metadata.key = "ns/" + name;
+    made.metadata.name = {"ns", name};
+    made.metadata.uid = name + std::to_string(below(8) == 0 ? 1 : 0);
+    made.metadata.rv = ++rv_;
+    made.spec.primitive = widgets[below(8) == 0 ? 1 : 0];
+    made.spec.pod_uid = std::string(below(2), 'p');
+    made.status.phase = phases[below(std::size(phases))];
+    made.status.held_units = holds(made.status.phase) ? static_cast<std::int64_t>(below(4)) : 0;
+    made.status.token = holds(made.status.phase) ? static_cast<std::int64_t>(below(5)) : 0;
+    made.spec.by_default = below(2) == 0;
+    made.spec.priority = made.spec.by_default ? 0 : static_cast<std::int64_t>(below(3));
+    made.spec.asked_at = static_cast<std::int64_t>(below(4));
     return made;
   }
 
   Claim gone(Claim claim) {
-    claim.rv = ++rv_;
+    claim.metadata.rv = ++rv_;
     return claim;
   }
 
   void change(const ClaimView::Change& change) {
-    if (change.applied != nullptr) closed_.erase(change.applied->claim.key);
+    if (change.applied != nullptr) closed_.erase(change.applied->claim.metadata.key);
   }
 
   void set_default_priority() {
@@ -96,15 +96,15 @@ class Story {
 
   void close(const std::string& name) {
     auto* known = view_.known("ns/" + name);
-    if (known == nullptr || known->claim.phase != Phase::pending) return;
+    if (known == nullptr || known->claim.status.phase != Phase::pending) return;
     view_.close(*known);
-    closed_.insert(known->claim.key);
+    closed_.insert(known->claim.metadata.key);
   }
 
   void open(const std::string& name) {
     auto* known = view_.known("ns/" + name);
     view_.open(*known);
-    closed_.erase(known->claim.key);
+    closed_.erase(known->claim.metadata.key);
   }
 
   void check(const kube::NamespacedName& widget) {
@@ -116,18 +116,18 @@ class Story {
     std::int64_t units = 0;
     for (const auto& name : names) {
       auto* known = view_.known("ns/" + name);
-      if (known == nullptr || known->claim.primitive != widget) continue;
+      if (known == nullptr || known->claim.spec.primitive != widget) continue;
       all.push_back(known);
-      if (known->claim.phase == Phase::pending) {
+      if (known->claim.status.phase == Phase::pending) {
         waiting.push_back(known);
-        EXPECT_EQ(known->open, !closed_.contains(known->claim.key)) << known->claim.key;
+        EXPECT_EQ(known->open, !closed_.contains(known->claim.metadata.key)) << known->claim.metadata.key;
       }
-      EXPECT_EQ(index.open_claims().contains(known), known->open) << known->claim.key;
-      if (!holds(known->claim.phase)) continue;
-      EXPECT_TRUE(known->open || known->claim.phase != Phase::revoking) << known->claim.key;
+      EXPECT_EQ(index.open_claims().contains(known), known->open) << known->claim.metadata.key;
+      if (!holds(known->claim.status.phase)) continue;
+      EXPECT_TRUE(known->open || known->claim.status.phase != Phase::revoking) << known->claim.metadata.key;
       ++holding;
-      units += std::max<std::int64_t>(known->claim.held_units, 1);
-      if (known->claim.held_units > 0) holders.push_back(known);
+      units += std::max<std::int64_t>(known->claim.status.held_units, 1);
+      if (known->claim.status.held_units > 0) holders.push_back(known);
     }
     std::ranges::sort(all, ClaimIndex::ServedFirst{});
     std::ranges::sort(waiting, ClaimIndex::ServedFirst{});
@@ -163,12 +163,12 @@ TEST(ClaimIndex, counts_units_that_no_claim_can_ask_for_without_an_overflow) {
   ClaimView view;
   for (const auto& name : names) {
     Claim claim;
-    claim.key = "ns/" + name;
-    claim.uid = name;
-    claim.rv = 1;
-    claim.primitive = widgets.front();
-    claim.phase = Phase::granted;
-    claim.held_units = std::numeric_limits<std::int64_t>::max();
+    claim.metadata.key = "ns/" + name;
+    claim.metadata.uid = name;
+    claim.metadata.rv = 1;
+    claim.spec.primitive = widgets.front();
+    claim.status.phase = Phase::granted;
+    claim.status.held_units = std::numeric_limits<std::int64_t>::max();
     view.apply(claim);
   }
   EXPECT_GT(view.index(widgets.front()).held_units(), std::int64_t{1} << 31U);

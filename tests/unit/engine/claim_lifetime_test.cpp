@@ -30,18 +30,18 @@ TEST(ClaimLifetime, is_the_claims_own_else_the_primitives_else_ttl) {
        {Case{unsaid, unsaid, ttl}, Case{unsaid, pod, pod}, Case{unsaid, ttl, ttl}, Case{ttl, unsaid, ttl},
         Case{ttl, pod, ttl}, Case{pod, unsaid, pod}, Case{pod, pod, pod}, Case{pod, ttl, ttl}}) {
     runtime::Claim claim;
-    claim.lifetime = own;
-    claim.pod_uid = "p1";
+    claim.spec.lifetime = own;
+    claim.spec.pod_uid = "p1";
     EXPECT_EQ(lifetime_of(claim, primitive), expected) << to_string(own) << ' ' << to_string(primitive);
-    claim.pod_uid.clear();
+    claim.spec.pod_uid.clear();
     EXPECT_EQ(lifetime_of(claim, primitive), ttl) << "nothing but renewals shows that it lives";
   }
 }
 
 TEST(ClaimLifetime, that_was_granted_stays_whatever_the_primitive_says_since) {
   runtime::Claim claim;
-  claim.pod_uid = "p1";
-  claim.granted_lifetime = pod;
+  claim.spec.pod_uid = "p1";
+  claim.status.granted_lifetime = pod;
   for (const auto primitive : {unsaid, ttl, pod}) EXPECT_EQ(lifetime_of(claim, primitive), pod);
 }
 
@@ -49,11 +49,11 @@ TEST(ClaimLifetime, until_released_needs_neither_a_pod_nor_the_primitives_consen
   for (const auto primitive : {unsaid, ttl, pod}) {
     for (const char* of_pod : {"", "p1"}) {
       runtime::Claim claim;
-      claim.pod_uid = of_pod;
-      claim.lifetime = until_released;
+      claim.spec.pod_uid = of_pod;
+      claim.spec.lifetime = until_released;
       EXPECT_EQ(lifetime_of(claim, primitive), until_released);
-      claim.lifetime = unsaid;
-      claim.granted_lifetime = until_released;
+      claim.spec.lifetime = unsaid;
+      claim.status.granted_lifetime = until_released;
       EXPECT_EQ(lifetime_of(claim, primitive), until_released);
     }
   }

@@ -13,18 +13,18 @@ const kube::NamespacedName widget{"ns", "w"};
 
 Claim claim(const std::string& name, std::uint64_t rv, const std::string& uid = {}) {
   Claim made;
-  made.name = {"ns", name};
-  made.key = "ns/" + name;
-  made.uid = uid.empty() ? "uid-" + name : uid;
-  made.rv = rv;
-  made.resource_version = std::to_string(rv);
-  made.primitive = widget;
+  made.metadata.name = {"ns", name};
+  made.metadata.key = "ns/" + name;
+  made.metadata.uid = uid.empty() ? "uid-" + name : uid;
+  made.metadata.rv = rv;
+  made.metadata.resource_version = std::to_string(rv);
+  made.spec.primitive = widget;
   return made;
 }
 
 std::vector<std::string> keys_of(const ClaimView& view) {
   std::vector<std::string> keys;
-  for (const auto* one : view.of(widget)) keys.push_back(one->claim.key);
+  for (const auto* one : view.of(widget)) keys.push_back(one->claim.metadata.key);
   return keys;
 }
 
@@ -73,33 +73,33 @@ TEST(ClaimView, knows_which_claims_were_created_later_than_it_had_seen_everythin
 
 TEST(ClaimView, orders_by_priority_then_age_then_name) {
   auto old = claim("z", 1);
-  old.asked_at = 1;
+  old.spec.asked_at = 1;
   auto young = claim("b", 2);
-  young.asked_at = 2;
+  young.spec.asked_at = 2;
   auto same = claim("a", 3);
-  same.asked_at = 2;
+  same.spec.asked_at = 2;
   auto first = claim("y", 4);
-  first.asked_at = 9;
-  first.priority = 5;
+  first.spec.asked_at = 9;
+  first.spec.priority = 5;
   EXPECT_THAT(keys_of(listed({old, young, same, first}, 10)), ElementsAre("ns/y", "ns/z", "ns/a", "ns/b"));
 }
 
 TEST(ClaimView, puts_in_the_priority_of_the_primitive_where_a_claim_names_none) {
   auto without = claim("a", 1);
-  without.by_default = true;
+  without.spec.by_default = true;
   auto with = claim("b", 2);
-  with.priority = 3;
+  with.spec.priority = 3;
   auto view = listed({without, with}, 10);
   EXPECT_THAT(keys_of(view), ElementsAre("ns/b", "ns/a"));
   view.set_default_priority(widget, 5);
   EXPECT_THAT(keys_of(view), ElementsAre("ns/a", "ns/b"));
-  without.rv = 11;
+  without.metadata.rv = 11;
   view.apply(without);
-  EXPECT_EQ(view.find("ns/a")->priority, 5) << "also when it changes";
+  EXPECT_EQ(view.find("ns/a")->spec.priority, 5) << "also when it changes";
   view.set_default_priority(widget, -1);
   EXPECT_THAT(keys_of(view), ElementsAre("ns/b", "ns/a"));
-  with.rv = 12;
-  with.priority = -2;
+  with.metadata.rv = 12;
+  with.spec.priority = -2;
   view.apply(with);
   EXPECT_THAT(keys_of(view), ElementsAre("ns/a", "ns/b"));
   view.remove(without);
@@ -112,7 +112,7 @@ TEST(ClaimView, keeps_the_newest_state_whichever_way_it_came) {
   view.overlay(claim("a", 70));
   EXPECT_EQ(view.rv(), 60U) << "an own write says nothing about other claims";
   EXPECT_EQ(view.apply(claim("a", 65)).applied, nullptr);
-  EXPECT_EQ(view.find("ns/a")->rv, 70U);
+  EXPECT_EQ(view.find("ns/a")->metadata.rv, 70U);
   EXPECT_EQ(view.apply(claim("a", 70)).applied, nullptr) << "the echo is nothing new";
   EXPECT_EQ(view.rv(), 70U);
 }
@@ -133,7 +133,7 @@ TEST(ClaimView, does_not_revive_what_the_watch_has_told_the_end_of) {
   EXPECT_EQ(view.overlay(claim("a", 70)).applied, nullptr);
   view.apply(claim("a", 90, "next"));
   EXPECT_EQ(view.overlay(claim("a", 70)).applied, nullptr);
-  EXPECT_EQ(view.find("ns/a")->uid, "next");
+  EXPECT_EQ(view.find("ns/a")->metadata.uid, "next");
 }
 
 TEST(ClaimView, does_not_bring_back_a_claim_with_a_tombstone) {
@@ -151,18 +151,18 @@ TEST(ClaimView, replaces_a_claim_that_was_made_again_under_its_name) {
   const auto change = view.apply(claim("a", 70, "next"));
   EXPECT_THAT(change.gone, ElementsAre("uid-a"));
   ASSERT_NE(change.applied, nullptr);
-  EXPECT_EQ(change.applied->claim.uid, "next");
+  EXPECT_EQ(change.applied->claim.metadata.uid, "next");
   EXPECT_THAT(view.remove(claim("a", 69)).gone, IsEmpty()) << "the end of the former one";
 }
 
 TEST(ClaimView, finds_the_claims_of_a_pod) {
   auto with_pod = claim("a", 50);
-  with_pod.pod_uid = "u";
+  with_pod.spec.pod_uid = "u";
   auto other = claim("b", 51);
-  other.pod_uid = "v";
+  other.spec.pod_uid = "v";
   auto view = listed({with_pod, other}, 60);
   ASSERT_EQ(view.of_pod("u").size(), 1U);
-  EXPECT_EQ(view.of_pod("u")[0]->claim.key, "ns/a");
+  EXPECT_EQ(view.of_pod("u")[0]->claim.metadata.key, "ns/a");
   view.remove(claim("a", 61));
   EXPECT_THAT(view.of_pod("u"), IsEmpty());
 }

@@ -21,16 +21,17 @@ struct Table {
     view.finish_list(1000);
   }
   Result<Decision> decide(const Ledger& ledger = {}, std::uint32_t most = 10, std::uint32_t max_claims = 100) {
-    return runtime::decide({.kind = kind,
-                            .primitive = primitive,
-                            .claims = view.of(primitive.name),
-                            .ledger = ledger,
-                            .max_grants = most,
-                            .max_claims = max_claims,
-                            .now = WallTime{std::chrono::seconds{3000}},
-                            .observed = {},
-                            .may_be_served = [this](const KnownClaim& known) { return known.claim.key != left_out; },
-                            .deadline = [](const KnownClaim&) { return std::int64_t{0}; }});
+    return runtime::decide(
+        {.kind = kind,
+         .primitive = primitive,
+         .claims = view.of(primitive.name),
+         .ledger = ledger,
+         .max_grants = most,
+         .max_claims = max_claims,
+         .now = WallTime{std::chrono::seconds{3000}},
+         .observed = {},
+         .may_be_served = [this](const KnownClaim& known) { return known.claim.metadata.key != left_out; },
+         .deadline = [](const KnownClaim&) { return std::int64_t{0}; }});
   }
   KindDeclaration kind = test::widgets();
   Primitive primitive;
@@ -120,7 +121,7 @@ TEST(Decision, names_who_was_not_served_and_what_was_said_of_it) {
   const auto decision = table.decide();
   ASSERT_TRUE(decision);
   ASSERT_EQ(decision->unserved.size(), 1U);
-  EXPECT_EQ(decision->unserved[0].first->claim.key, "ns/b");
+  EXPECT_EQ(decision->unserved[0].first->claim.metadata.key, "ns/b");
   ASSERT_NE(decision->unserved[0].second, nullptr);
   EXPECT_EQ(decision->unserved[0].second->reason, "LimitReached");
 }

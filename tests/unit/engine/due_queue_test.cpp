@@ -22,11 +22,11 @@ struct DueQueueTest : testing::Test {
   DueQueueTest() {
     for (const char* name : {"a", "b", "c"}) {
       Claim claim;
-      claim.name = {"ns", name};
-      claim.key = std::string("ns/") + name;
-      claim.uid = std::string("u-") + name;
-      claim.primitive = primitive;
-      claim.rv = ++rv;
+      claim.metadata.name = {"ns", name};
+      claim.metadata.key = std::string("ns/") + name;
+      claim.metadata.uid = std::string("u-") + name;
+      claim.spec.primitive = primitive;
+      claim.metadata.rv = ++rv;
       claims.overlay(claim);
     }
     EXPECT_TRUE(queue.take_all(claims)) << "at first all are due";
@@ -35,7 +35,7 @@ struct DueQueueTest : testing::Test {
   KnownClaim& known(const char* name) { return *claims.known(std::string("ns/") + name); }
   std::string take(MonoTime now) {
     const auto* taken = queue.take_due(claims, now);
-    return taken == nullptr ? "" : taken->claim.name.name;
+    return taken == nullptr ? "" : taken->claim.metadata.name.name;
   }
 
   ClaimView claims;
@@ -73,7 +73,7 @@ TEST_F(DueQueueTest, forgets_claims_that_are_gone) {
 }
 
 TEST_F(DueQueueTest, gives_deferred_claims_first_that_free_something) {
-  known("c").claim.phase = Phase::granted;
+  known("c").claim.status.phase = Phase::granted;
   queue.defer(known("a"), Urgency::tidy);
   queue.defer(known("b"), Urgency::end);
   queue.defer(known("b"), Urgency::end);

@@ -71,7 +71,7 @@ TEST(Outbox, has_room_again_after_an_answer_and_takes_each_only_once) {
 TEST(Outbox, writes_a_claim_when_its_last_write_is_answered_and_its_pause_is_over) {
   Outbox outbox(16, Mode::granted);
   KnownClaim known;
-  known.claim.resource_version = "5";
+  known.claim.metadata.resource_version = "5";
   const auto write = [&](MonoTime at) {
     return outbox.try_write(known, Urgency::grant, [] { return Outbox::ClaimWrite{}; }, at);
   };
@@ -91,7 +91,7 @@ TEST(Outbox, tries_one_write_where_the_server_refuses_a_namespace) {
   const Error refusal{Errc::forbidden, "you may not", 0};
   outbox.writes_refused().learn("a", &refusal, now + seconds{5});
   KnownClaim known;
-  known.claim.name.ns = "a";
+  known.claim.metadata.name.ns = "a";
   const auto write = [&](MonoTime at) {
     return outbox.try_write(known, Urgency::grant, [] { return Outbox::ClaimWrite{}; }, at);
   };

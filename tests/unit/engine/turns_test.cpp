@@ -20,14 +20,14 @@ std::vector<std::string> served(const std::vector<std::string>& keys, const std:
   ClaimIndex index;
   for (const auto& key : keys) {
     auto& claim = known.emplace_back().claim;
-    claim.key = key;
-    claim.name.ns = key.substr(0, key.find('/'));
-    claim.priority = key.ends_with('!') ? 1 : 0;
-    claim.asked_at = std::ssize(known);
+    claim.metadata.key = key;
+    claim.metadata.name.ns = key.substr(0, key.find('/'));
+    claim.spec.priority = key.ends_with('!') ? 1 : 0;
+    claim.spec.asked_at = std::ssize(known);
     index.add(known.back());
   }
   std::vector<std::string> order;
-  for (const auto* one : in_turn(index.all(), last)) order.push_back(one->claim.key);
+  for (const auto* one : in_turn(index.all(), last)) order.push_back(one->claim.metadata.key);
   return order;
 }
 

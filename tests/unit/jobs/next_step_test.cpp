@@ -26,9 +26,9 @@ std::string step_of(const std::optional<JobObject>& object, const std::vector<Ke
     case jobs::Step::Kind::rest: return "rest";
     case jobs::Step::Kind::ask: return "ask " + step.need->primitive;
     case jobs::Step::Kind::start: return "start";
-    case jobs::Step::Kind::reorder: return "reorder " + step.claim->claim.uid;
-    case jobs::Step::Kind::spend: return "spend " + step.claim->claim.uid;
-    case jobs::Step::Kind::remove: return "remove " + step.claim->claim.uid;
+    case jobs::Step::Kind::reorder: return "reorder " + step.claim->claim.metadata.uid;
+    case jobs::Step::Kind::spend: return "spend " + step.claim->claim.metadata.uid;
+    case jobs::Step::Kind::remove: return "remove " + step.claim->claim.metadata.uid;
     default: return "?";
   }
 }

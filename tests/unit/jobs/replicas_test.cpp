@@ -39,7 +39,7 @@ class Replicas {
     if (jobs_.back().suspended) return false;
     return !std::ranges::all_of(started_with_, [this](const std::string& uid) {
       return std::ranges::any_of(claims_, [&uid](const States& one) {
-        return !one.back().empty() && one.back().front().claim.uid == uid && one.back().front().holds();
+        return !one.back().empty() && one.back().front().claim.metadata.uid == uid && one.back().front().holds();
       });
     });
   }
@@ -72,7 +72,7 @@ class Replicas {
   static void grant(States& states) {
     auto claim = states.back();
     if (claim.empty() || claim.front().holds()) return;
-    claim.front().claim.phase = Phase::granted;
+    claim.front().claim.status.phase = Phase::granted;
     states.push_back(std::move(claim));
   }
 
@@ -100,7 +100,7 @@ class Replicas {
     job.suspended = !starts;
     jobs_.push_back(std::move(job));
     started_with_.clear();
-    for (const auto& claim : one.claims) started_with_.push_back(claim.claim.uid);
+    for (const auto& claim : one.claims) started_with_.push_back(claim.claim.metadata.uid);
   }
 
   void decide() {
@@ -116,7 +116,7 @@ class Replicas {
       auto& states = claims_.at(step.need->primitive == "a" ? 0 : 1);
       if (states.back().empty()) states.push_back({new_claim(step.need->primitive)});
     } else if (step.kind == Step::Kind::remove) {
-      const std::size_t which = step.claim->claim.primitive.name == "a" ? 0 : 1;
+      const std::size_t which = step.claim->claim.spec.primitive.name == "a" ? 0 : 1;
       if (seen.at(which) + 1 == claims_.at(which).size()) claims_.at(which).emplace_back();
     } else if (step.kind != Step::Kind::rest) {
       if (step.kind != Step::Kind::start) claims = {*step.claim};
@@ -128,15 +128,15 @@ class Replicas {
   KeptClaim new_claim(const std::string& widget) {
     KeptClaim kept;
     kept.kind = kinds_.data();
-    kept.claim.uid = "t" + std::to_string(++made_);
-    kept.claim.name = {"ns", widget};
-    kept.claim.primitive = {"ns", widget};
+    kept.claim.metadata.uid = "t" + std::to_string(++made_);
+    kept.claim.metadata.name = {"ns", widget};
+    kept.claim.spec.primitive = {"ns", widget};
     return kept;
   }
 
   [[nodiscard]] bool exists(const KeptClaim& claim) const {
     return std::ranges::any_of(claims_, [&claim](const States& states) {
-      return !states.back().empty() && states.back().front().claim.uid == claim.claim.uid;
+      return !states.back().empty() && states.back().front().claim.metadata.uid == claim.claim.metadata.uid;
     });
   }
 

@@ -26,7 +26,7 @@ std::string step_with(std::string_view phases, const jobs::Situation& situation)
   const auto needs = jobs::needs_of(job, kinds);
   const auto step = jobs::next_step(&job, claims, needs, situation);
   if (step.kind == jobs::Step::Kind::ask) return "ask " + step.need->primitive;
-  if (step.kind == jobs::Step::Kind::give_back) return "give back " + step.claim->claim.uid;
+  if (step.kind == jobs::Step::Kind::give_back) return "give back " + step.claim->claim.metadata.uid;
   return step.kind == jobs::Step::Kind::rest ? "rest" : "other";
 }
 

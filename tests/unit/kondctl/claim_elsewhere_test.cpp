@@ -158,7 +158,7 @@ TEST(ClaimElsewhere, differs_from_a_claim_on_the_same_name_at_home) {
     const json there = compose_claim(one.there, epoch);
     EXPECT_EQ(difference(there, one.wish), one.differs);
     EXPECT_EQ(difference_of_joining(there, one.wish), one.differs);
-    EXPECT_EQ(view_of_claim(there, *one.there.kind)->claim.primitive, one.there.primitive);
+    EXPECT_EQ(view_of_claim(there, *one.there.kind)->claim.spec.primitive, one.there.primitive);
   }
   EXPECT_NE(claim_name({"u-pod", away.wish.primitive, ""}), claim_name({"u-pod", home.wish.primitive, ""}));
 }

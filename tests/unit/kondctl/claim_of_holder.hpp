@@ -10,10 +10,10 @@ namespace konductor::kondctl::test {
 inline ClaimSnapshot claim(const std::string& name, const std::string& holder, runtime::Phase phase,
                            const std::string& ns = "team") {
   ClaimSnapshot view;
-  view.claim.name = {ns, name};
-  view.claim.primitive = {"team", "x"};
-  view.claim.holder = holder;
-  view.claim.phase = phase;
+  view.claim.metadata.name = {ns, name};
+  view.claim.spec.primitive = {"team", "x"};
+  view.claim.spec.holder = holder;
+  view.claim.status.phase = phase;
   return view;
 }
 

@@ -41,7 +41,7 @@ ShownClaims waiting(const runtime::KindDeclaration& kind) {
 
 std::vector<std::string> names(const ShownClaims& claims) {
   std::vector<std::string> all;
-  for (const ShownClaim& shown : claims.waiting) all.push_back(shown.view.claim.name.name);
+  for (const ShownClaim& shown : claims.waiting) all.push_back(shown.view.claim.metadata.name.name);
   return all;
 }
 

@@ -93,7 +93,7 @@ class ClaimOwner : public testing::Test {
   /// Returns how the claim was established, such as "created q-1".
   std::string establish(Server& server) {
     const auto judge = [](const json&, const ClaimSnapshot& view) {
-      const bool over = runtime::is_terminal(view.claim.phase);
+      const bool over = runtime::is_terminal(view.claim.status.phase);
       return ExistingClaim{over ? ExistingClaim::Use::replace : ExistingClaim::Use::adopt, {}, {}};
     };
     Establishing establishing;
@@ -104,7 +104,7 @@ class ClaimOwner : public testing::Test {
                                : establishing.request_for(ask, wish_);
       const auto next = establishing.on_answer(ask, server.execute(request), wish_, judge);
       if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
-        EXPECT_EQ(claim->view.claim.name, wish_.claim);
+        EXPECT_EQ(claim->view.claim.metadata.name, wish_.claim);
         return (claim->origin == EstablishedClaim::Origin::created ? "created " : "adopted ") + wish_.claim.name;
       }
       if (const auto* refused = std::get_if<Establishing::Refused>(&next)) {
@@ -121,7 +121,7 @@ class ClaimOwner : public testing::Test {
   std::string find(Server& server) {
     ClaimSearch search(wish_);
     while (const auto ask = search.next()) search.on_answer(server.execute(reading(*ask, search.wish())));
-    if (search.found()) return search.found()->view.claim.name.name;
+    if (search.found()) return search.found()->view.claim.metadata.name.name;
     EXPECT_EQ(search.found().error().code, Errc::not_found);
     return search.found().error().detail;
   }

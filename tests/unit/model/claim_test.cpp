@@ -30,30 +30,30 @@ TEST(Claim, reads_what_its_object_says) {
   object["status"]["conditions"] = {{{"type", "Other"}, {"reason", "x"}}, {{"type", "Granted"}, {"reason", "Why"}}};
   const auto claim = parse_claim(object, widgets());
   ASSERT_TRUE(claim);
-  EXPECT_EQ(claim->key, "ns/a");
-  EXPECT_EQ(claim->rv, 42U);
-  EXPECT_EQ(claim->primitive, (kube::NamespacedName{"ns", "w"}));
-  EXPECT_EQ(claim->units, 3);
-  EXPECT_EQ(claim->held_units, 2) << "what it holds is what its status says";
-  EXPECT_EQ(claim->priority, 5);
-  EXPECT_FALSE(claim->wait);
-  EXPECT_EQ(claim->pod_uid, "u");
-  EXPECT_EQ(claim->pod_name, "pod-u");
-  EXPECT_EQ(claim->ttl, 90 * second);
-  EXPECT_EQ(claim->granted_ttl, 300 * second);
-  EXPECT_EQ(claim->token, 77);
-  EXPECT_EQ(claim->bound_uid, "w-1");
-  EXPECT_EQ(claim->reason, "Why");
-  EXPECT_TRUE(claim->acknowledged);
+  EXPECT_EQ(claim->metadata.key, "ns/a");
+  EXPECT_EQ(claim->metadata.rv, 42U);
+  EXPECT_EQ(claim->spec.primitive, (kube::NamespacedName{"ns", "w"}));
+  EXPECT_EQ(claim->spec.units, 3);
+  EXPECT_EQ(claim->status.held_units, 2) << "what it holds is what its status says";
+  EXPECT_EQ(claim->spec.priority, 5);
+  EXPECT_FALSE(claim->spec.wait);
+  EXPECT_EQ(claim->spec.pod_uid, "u");
+  EXPECT_EQ(claim->spec.pod_name, "pod-u");
+  EXPECT_EQ(claim->spec.ttl, 90 * second);
+  EXPECT_EQ(claim->status.granted_ttl, 300 * second);
+  EXPECT_EQ(claim->status.token, 77);
+  EXPECT_EQ(claim->status.bound_uid, "w-1");
+  EXPECT_EQ(claim->status.reason, "Why");
+  EXPECT_TRUE(claim->status.acknowledged);
 }
 
 TEST(Claim, reads_a_successor_unless_that_is_a_field_of_the_plugin) {
   auto object = Ticket{}.object();
   object["spec"]["successor"] = "b";
   auto kind = widgets();
-  EXPECT_EQ(parse_claim(object, kind)->successor, "b");
+  EXPECT_EQ(parse_claim(object, kind)->spec.successor, "b");
   kind.own_successor = true;
-  EXPECT_EQ(parse_claim(object, kind)->successor, "");
+  EXPECT_EQ(parse_claim(object, kind)->spec.successor, "");
 }
 
 TEST(Claim, asks_a_primitive_of_the_namespace_that_it_names) {
@@ -61,8 +61,8 @@ TEST(Claim, asks_a_primitive_of_the_namespace_that_it_names) {
   EXPECT_FALSE(parse_claim(object, widgets())->crosses_namespaces());
   object["spec"]["namespace"] = "shared";
   const auto claim = parse_claim(object, widgets());
-  EXPECT_EQ(claim->primitive, (kube::NamespacedName{"shared", "w"}));
-  EXPECT_EQ(claim->key, "ns/a");
+  EXPECT_EQ(claim->spec.primitive, (kube::NamespacedName{"shared", "w"}));
+  EXPECT_EQ(claim->metadata.key, "ns/a");
   EXPECT_TRUE(claim->crosses_namespaces());
   object["spec"]["namespace"] = "ns";
   EXPECT_FALSE(parse_claim(object, widgets())->crosses_namespaces()) << "it is the claim's own";
@@ -89,7 +89,7 @@ TEST(Claim, names_no_namespace_where_that_is_a_field_of_the_plugin) {
   object["spec"]["namespace"] = "shared";
   auto kind = widgets();
   kind.own_namespaces = true;
-  EXPECT_EQ(parse_claim(object, kind)->primitive.ns, "ns");
+  EXPECT_EQ(parse_claim(object, kind)->spec.primitive.ns, "ns");
 }
 
 TEST(Claim, of_a_namespace_that_cannot_exist_is_an_error) {
@@ -103,18 +103,18 @@ TEST(Claim, of_a_namespace_that_cannot_exist_is_an_error) {
 TEST(Claim, without_a_status_is_pending) {
   const auto claim = parse_claim(Ticket{}.object(), widgets());
   ASSERT_TRUE(claim);
-  EXPECT_EQ(claim->phase, Phase::pending);
-  EXPECT_FALSE(claim->acknowledged);
-  EXPECT_EQ(claim->held_units, 0);
-  EXPECT_TRUE(claim->wait);
+  EXPECT_EQ(claim->status.phase, Phase::pending);
+  EXPECT_FALSE(claim->status.acknowledged);
+  EXPECT_EQ(claim->status.held_units, 0);
+  EXPECT_TRUE(claim->spec.wait);
 }
 
 TEST(Claim, of_an_unknown_phase_holds) {
   const auto claim = parse_claim(Ticket{.units = 4, .status = {{"phase", "Frozen"}}}.object(), widgets());
   ASSERT_TRUE(claim);
-  EXPECT_TRUE(holds(claim->phase));
-  EXPECT_FALSE(is_terminal(claim->phase));
-  EXPECT_EQ(claim->held_units, 4);
+  EXPECT_TRUE(holds(claim->status.phase));
+  EXPECT_FALSE(is_terminal(claim->status.phase));
+  EXPECT_EQ(claim->status.held_units, 4);
 }
 
 TEST(Claim, phases_are_either_waiting_holding_or_terminal) {
@@ -134,9 +134,9 @@ TEST(Claim, asks_inside_the_second_of_its_creation) {
                                           Case{"2030-01-01T00:00:00Z", 999'999}, Case{"nonsense", 999'999}}) {
     auto object = Ticket{.created_s = 2000}.object();
     object["spec"]["requestedAt"] = requested;
-    EXPECT_EQ(parse_claim(object, widgets())->asked_at, 2000 * second + micros) << requested;
+    EXPECT_EQ(parse_claim(object, widgets())->spec.asked_at, 2000 * second + micros) << requested;
   }
-  EXPECT_EQ(parse_claim(Ticket{.created_s = 2000}.object(), widgets())->asked_at, 2000 * second + 999'999);
+  EXPECT_EQ(parse_claim(Ticket{.created_s = 2000}.object(), widgets())->spec.asked_at, 2000 * second + 999'999);
 }
 
 TEST(Claim, that_names_no_primitive_is_an_error_that_names_it) {
@@ -155,13 +155,13 @@ TEST(Claim, reads_declared_fields_by_their_type) {
   object["spec"].update({{"mode", "fast"}, {"size", 4}, {"on", true}, {"grace", "2s"}});
   const auto claim = parse_claim(object, kind);
   ASSERT_TRUE(claim);
-  ASSERT_EQ(claim->fields.size(), 6U);
-  EXPECT_EQ(claim->fields[0].text, "fast");
-  EXPECT_EQ(claim->fields[1].integer, 4);
-  EXPECT_EQ(claim->fields[2].integer, 1);
-  EXPECT_EQ(claim->fields[3].integer, 2 * second);
-  EXPECT_FALSE(claim->fields[4].present);
-  EXPECT_FALSE(claim->fields[5].present) << "another type";
+  ASSERT_EQ(claim->spec.fields.size(), 6U);
+  EXPECT_EQ(claim->spec.fields[0].text, "fast");
+  EXPECT_EQ(claim->spec.fields[1].integer, 4);
+  EXPECT_EQ(claim->spec.fields[2].integer, 1);
+  EXPECT_EQ(claim->spec.fields[3].integer, 2 * second);
+  EXPECT_FALSE(claim->spec.fields[4].present);
+  EXPECT_FALSE(claim->spec.fields[5].present) << "another type";
 }
 
 TEST(Claim, takes_a_declared_integer_beyond_64_bits_for_absent) {
@@ -172,10 +172,10 @@ TEST(Claim, takes_a_declared_integer_beyond_64_bits_for_absent) {
   object["spec"]["least"] = std::numeric_limits<std::int64_t>::min();
   const auto claim = parse_claim(object, kind);
   ASSERT_TRUE(claim);
-  EXPECT_FALSE(claim->fields[0].present);
-  EXPECT_EQ(claim->fields[0].integer, 0);
-  EXPECT_TRUE(claim->fields[1].present);
-  EXPECT_EQ(claim->fields[1].integer, std::numeric_limits<std::int64_t>::min());
+  EXPECT_FALSE(claim->spec.fields[0].present);
+  EXPECT_EQ(claim->spec.fields[0].integer, 0);
+  EXPECT_TRUE(claim->spec.fields[1].present);
+  EXPECT_EQ(claim->spec.fields[1].integer, std::numeric_limits<std::int64_t>::min());
 }
 
 }  // namespace

@@ -14,11 +14,11 @@ using nlohmann::json;
 
 Claim claim(const std::string& name, Phase phase, std::uint64_t rv, const std::string& uid = {}) {
   Claim made;
-  made.key = "ns/" + name;
-  made.uid = uid.empty() ? "uid-" + name : uid;
-  made.phase = phase;
-  made.rv = rv;
-  made.resource_version = std::to_string(rv);
+  made.metadata.key = "ns/" + name;
+  made.metadata.uid = uid.empty() ? "uid-" + name : uid;
+  made.status.phase = phase;
+  made.metadata.rv = rv;
+  made.metadata.resource_version = std::to_string(rv);
   return made;
 }
 

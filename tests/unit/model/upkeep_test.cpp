@@ -15,10 +15,10 @@ constexpr Duration keep = minutes{10};
 
 Claim claim(Phase phase, const std::string& pod = {}) {
   Claim made;
-  made.phase = phase;
-  made.pod_uid = pod;
-  made.pod_name = pod;
-  made.token = 7;
+  made.status.phase = phase;
+  made.spec.pod_uid = pod;
+  made.spec.pod_name = pod;
+  made.status.token = 7;
   return made;
 }
 
@@ -29,8 +29,8 @@ TEST(EffectiveTtl, is_the_claims_own_up_to_the_primitives) {
   for (const auto& [granted, own, primitive, expected] : {Case{0, 0, 0, 600}, Case{0, 5, 0, 5}, Case{0, 0, 7, 7},
                                                           Case{0, 5, 7, 5}, Case{0, 9, 7, 7}, Case{50, 9, 7, 50}}) {
     Claim made;
-    made.granted_ttl = granted;
-    made.ttl = own;
+    made.status.granted_ttl = granted;
+    made.spec.ttl = own;
     EXPECT_EQ(effective_ttl(made, primitive, Duration{600}).count(), expected)
         << granted << ' ' << own << ' ' << primitive;
   }
@@ -41,14 +41,14 @@ TEST(ClockStamp, changes_with_grants_and_renewals_only) {
   auto held = claim(Phase::granted);
   EXPECT_TRUE(restarts_clock(clock_stamp(waiting), held, false));
   auto renewed = held;
-  renewed.renew_time = "later";
+  renewed.spec.renew_time = "later";
   EXPECT_TRUE(restarts_clock(clock_stamp(held), renewed, false));
   auto touched = held;
-  touched.priority = 4;
-  touched.resource_version = "9";
+  touched.spec.priority = 4;
+  touched.metadata.resource_version = "9";
   EXPECT_FALSE(restarts_clock(clock_stamp(held), touched, false));
   auto ended = held;
-  ended.phase = Phase::expired;
+  ended.status.phase = Phase::expired;
   EXPECT_TRUE(restarts_clock(clock_stamp(held), ended, false));
 }
 
@@ -65,11 +65,11 @@ TEST(ClockStamp, is_not_changed_by_a_revocation_nor_by_renewals_after_it) {
   auto revoking = claim(Phase::revoking);
   EXPECT_FALSE(restarts_clock(clock_stamp(held), revoking, false));
   EXPECT_FALSE(restarts_clock(clock_stamp(held), revoking, true));
-  revoking.renew_time = "later";
+  revoking.spec.renew_time = "later";
   EXPECT_FALSE(restarts_clock(clock_stamp(held), revoking, true));
   EXPECT_TRUE(restarts_clock(clock_stamp(held), revoking, false)) << "it may have been renewed before";
   EXPECT_TRUE(restarts_clock("", revoking, false)) << "seen for the first time";
-  revoking.token = 77;
+  revoking.status.token = 77;
   EXPECT_TRUE(restarts_clock(clock_stamp(held), revoking, true)) << "another grant";
 }
 
@@ -88,7 +88,7 @@ TEST(Upkeep, ends_a_holder_when_its_ttl_has_passed_and_not_before) {
 TEST(Upkeep, keeps_the_place_of_a_claim_that_was_asked_back_for_its_ttl_whatever_its_grace) {
   for (const auto& grace : {Duration{0}, Duration{seconds{10}}, Duration{minutes{5}}}) {
     auto asked = claim(Phase::revoking, "p");
-    asked.grace = grace.count();
+    asked.status.grace = grace.count();
     const auto before = upkeep(asked, {start, true}, ttl, PodState::alive, keep, start + ttl - Duration{1});
     EXPECT_FALSE(before.end);
     EXPECT_EQ(before.due, start + ttl);
@@ -131,7 +131,7 @@ TEST(Upkeep, removes_a_terminal_claim_after_its_time) {
     EXPECT_EQ(before.due, start + keep);
     EXPECT_TRUE(upkeep(claim(phase, "p"), seen, ttl, PodState::gone, keep, start + keep).remove);
     auto deleting = claim(phase);
-    deleting.deleting = true;
+    deleting.metadata.deleting = true;
     EXPECT_FALSE(upkeep(deleting, seen, ttl, PodState::none, keep, start + keep).remove);
   }
 }
