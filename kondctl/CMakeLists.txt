@@ -5,7 +5,6 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     dialogue/absence.cpp
     dialogue/advice.cpp
     dialogue/exit_codes.cpp
-    dialogue/jitter.cpp
     dialogue/outage.cpp
     dialogue/progress.cpp
     dialogue/request_slot.cpp
@@ -45,7 +44,6 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     dialogue/dialogue.hpp
     dialogue/dialogue_state.hpp
     dialogue/exit_codes.hpp
-    dialogue/jitter.hpp
     dialogue/outage.hpp
     dialogue/progress.hpp
     dialogue/request_slot.hpp

@@ -1,7 +1,7 @@
 #include "kondctl/app.hpp"
 
-#include "host/kind_plugin.hpp"
 #include "host/plugin_call.hpp"
+#include "host/plugin_registry.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
@@ -13,8 +13,8 @@
 #include "kubeconfig/pasted_content.hpp"
 #include "os/clock.hpp"
 #include "os/environment.hpp"
+#include "os/file.hpp"
 #include "os/process.hpp"
-#include "os/standard_file.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
 konductor_library(client
   SOURCES
-    backoff.cpp
     election_record.cpp
     elector.cpp
     pacer.cpp
@@ -8,7 +7,6 @@ konductor_library(client
     retry.cpp
     watch_machine.cpp
   HEADERS
-    backoff.hpp
     clock.hpp
     election_record.hpp
     elector.hpp

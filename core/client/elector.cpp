@@ -1,6 +1,6 @@
 #include "client/elector.hpp"
 
-#include "client/backoff.hpp"
+#include "client/retry.hpp"
 #include "kube/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

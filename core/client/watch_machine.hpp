@@ -1,9 +1,9 @@
 #pragma once
 
 #include "base/error.hpp"
-#include "client/backoff.hpp"
 #include "client/clock.hpp"
 #include "client/paged_list.hpp"
+#include "client/retry.hpp"
 #include "client/view_event.hpp"
 #include "kube/request.hpp"
 #include "kube/resource.hpp"

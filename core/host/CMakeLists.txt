@@ -4,14 +4,12 @@ konductor_library(host
     declaration_check.cpp
     declarations.cpp
     elf_note.cpp
-    kind_plugin.cpp
     need_check.cpp
     path_walk.cpp
     plugin_call.cpp
     plugin_file.cpp
     plugin_library.cpp
     plugin_registry.cpp
-    private_group.cpp
     schema_check.cpp
     sink.cpp
     trial_open.cpp
@@ -21,14 +19,12 @@ konductor_library(host
     declarations.hpp
     elf_note.hpp
     growing.hpp
-    kind_plugin.hpp
     need_check.hpp
     path_walk.hpp
     plugin_call.hpp
     plugin_file.hpp
     plugin_library.hpp
     plugin_registry.hpp
-    private_group.hpp
     schema_check.hpp
     sink.hpp
     trial_open.hpp

@@ -4,7 +4,6 @@
 #include "host/growing.hpp"
 #include "host/path_walk.hpp"
 #include "host/plugin_file.hpp"
-#include "host/private_group.hpp"
 #include "host/trial_open.hpp"
 
 #include <boost/dll/shared_library.hpp>

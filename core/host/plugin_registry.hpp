@@ -4,6 +4,7 @@
 #include "host/plugin_library.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -36,5 +37,10 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, co
 /// also name one of the others.
 std::vector<PluginDirectory> plugin_folders(std::span<const std::string> flags, std::span<const std::string> trusted,
                                             std::string_view environment, const std::filesystem::path& executable);
+
+/// Loads only the plugin that is named for this kind, for programs that need no other kind. Returns nothing if
+/// load_plugins() may find another one for it: there are several directories, or this one has no such plugin.
+std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> folders,
+                                             const MonoClock& clock);
 
 }  // namespace konductor::host

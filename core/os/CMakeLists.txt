@@ -10,9 +10,6 @@ konductor_library(os
     name_lock.cpp
     process.cpp
     signals.cpp
-    standard_file.cpp
-    user_and_host.cpp
-    write_file.cpp
   HEADERS
     asio_results.hpp
     background.hpp
@@ -26,9 +23,6 @@ konductor_library(os
     pipe.hpp
     process.hpp
     signals.hpp
-    standard_file.hpp
-    user_and_host.hpp
-    write_file.hpp
   LINK konductor::kubeconfig konductor::client Boost::headers Threads::Threads
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h> ${konductor_asio_headers})
 

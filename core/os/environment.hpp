@@ -33,4 +33,11 @@ Environment system_environment();
 /// the content of a file.
 Result<std::string> read_file(const std::string& path);
 
+/// Returns the value of the variable USER, or else "uid" and the number of the user.
+[[nodiscard]] std::string user_name(const Environment& environment);
+
+/// Returns the name of this machine. In a container this is normally the name of the Pod. Returns "localhost" if it is
+/// unknown.
+[[nodiscard]] std::string host_name();
+
 }  // namespace konductor::io

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fstream>
+#include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <system_error>
@@ -65,6 +67,24 @@ void TellingFile::remove() {
                     ours.st_ino == there.st_ino;
   if (same) unlink(path_.c_str());
   close(std::exchange(file_, -1));
+}
+
+std::error_code write_file(const std::string& path, std::string_view text) {
+  errno = 0;
+  std::ofstream out(path, std::ios::binary | std::ios::trunc);
+  out << text;
+  out.flush();
+  if (out.good()) return {};
+  return {errno == 0 ? EIO : errno, std::generic_category()};
+}
+
+bool is_terminal(StandardFile file) noexcept {
+  return isatty(static_cast<int>(file)) == 1;
+}
+
+bool has_room(StandardFile file, std::chrono::milliseconds longest) noexcept {
+  pollfd asked{static_cast<int>(file), POLLOUT, 0};
+  return poll(&asked, 1, static_cast<int>(longest.count())) != 0;
 }
 
 }  // namespace konductor::io

@@ -2,8 +2,10 @@
 
 #include "base/error.hpp"
 
+#include <chrono>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 namespace konductor::io {
@@ -30,5 +32,17 @@ class TellingFile {
   std::string path_;
   int file_ = -1;
 };
+
+/// Writes a file, in place of an earlier one. Returns the reason if that failed: half of the text may be written then.
+[[nodiscard]] std::error_code write_file(const std::string& path, std::string_view text);
+
+/// The files that each process has from its start.
+enum class StandardFile { input = 0, output = 1, error = 2 };
+
+[[nodiscard]] bool is_terminal(StandardFile file) noexcept;
+
+/// Returns whether a write to this file does not block. Waits up to `longest` for its reader. Returns true if the file
+/// has a fault, because the write then reports it.
+[[nodiscard]] bool has_room(StandardFile file, std::chrono::milliseconds longest) noexcept;
 
 }  // namespace konductor::io

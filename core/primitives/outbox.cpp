@@ -1,6 +1,6 @@
 #include "primitives/outbox.hpp"
 
-#include "client/backoff.hpp"
+#include "client/retry.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/commands/options.hpp"
-#include "os/standard_file.hpp"
+#include "os/file.hpp"
 
 #include <iosfwd>
 #include <set>

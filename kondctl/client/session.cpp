@@ -7,9 +7,8 @@
 #include "kube/text.hpp"
 #include "os/clock.hpp"
 #include "os/environment.hpp"
+#include "os/file.hpp"
 #include "os/signals.hpp"
-#include "os/standard_file.hpp"
-#include "os/user_and_host.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>

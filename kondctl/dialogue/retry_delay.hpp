@@ -1,13 +1,24 @@
 #pragma once
 
 #include "base/error.hpp"
-#include "client/backoff.hpp"
 #include "client/clock.hpp"
-#include "kondctl/dialogue/jitter.hpp"
+#include "client/retry.hpp"
 
 #include <cstdint>
 
 namespace konductor::kondctl {
+
+/// Random numbers that keep clients apart that began together. The same seed gives the same numbers.
+class Jitter {
+ public:
+  explicit Jitter(std::uint64_t seed) : random_(seed) {}
+
+  /// Returns a number in [0, 1).
+  [[nodiscard]] double next();
+
+ private:
+  std::uint64_t random_;
+};
 
 /// A back-off that makes its jitter from a seed. It respects the pause that a server asks for.
 class RetryDelay {

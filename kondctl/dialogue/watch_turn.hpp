@@ -2,7 +2,6 @@
 
 #include "base/error.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
-#include "kondctl/dialogue/jitter.hpp"
 #include "kondctl/dialogue/retry_delay.hpp"
 
 #include <nlohmann/json_fwd.hpp>

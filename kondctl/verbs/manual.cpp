@@ -2,7 +2,7 @@
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/text.hpp"
-#include "os/write_file.hpp"
+#include "os/file.hpp"
 
 #include <algorithm>
 #include <system_error>

@@ -1,4 +1,4 @@
-#include "client/backoff.hpp"
+#include "client/retry.hpp"
 
 #include <gtest/gtest.h>
 

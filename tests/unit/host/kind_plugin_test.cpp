@@ -1,5 +1,4 @@
-#include "host/kind_plugin.hpp"
-
+#include "host/plugin_registry.hpp"
 #include "plugin_folder.hpp"
 
 #include <gtest/gtest.h>

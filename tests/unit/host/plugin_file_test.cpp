@@ -1,6 +1,6 @@
 #include "host/plugin_file.hpp"
 
-#include "host/private_group.hpp"
+#include "host/path_walk.hpp"
 
 #include <gtest/gtest.h>
 
