@@ -16,7 +16,6 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     claim/claim_search.cpp
     claim/establishing.cpp
     claim/holder_names.cpp
-    claim/json_path.cpp
     claim/same_holder.cpp
     claim/succession.cpp
     acquire/claim_context.cpp
@@ -56,7 +55,6 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     claim/claim_snapshot.hpp
     claim/establishing.hpp
     claim/holder_names.hpp
-    claim/json_path.hpp
     claim/same_holder.hpp
     claim/succession.hpp
     acquire/claim_context.hpp

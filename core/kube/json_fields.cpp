@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -19,6 +21,50 @@ const json* find_member(const json& object, std::string_view key) noexcept {
   if (members == nullptr) return nullptr;
   const auto found = members->find(key);
   return found == members->end() ? nullptr : &found->second;
+}
+
+/// A member's name or an index, as it stands in a path.
+struct PathStep {
+  std::string_view text;
+  bool is_index = false;
+  bool has_escapes = false;
+};
+
+/// Takes the first step off `path`, which must not be empty.
+PathStep take_step(std::string_view& path) noexcept {
+  if (path.front() == '.') path.remove_prefix(1);
+  PathStep step;
+  std::size_t end = 0;
+  if (path.starts_with('[')) {
+    end = std::min(path.find(']'), path.size());
+    step = {path.substr(1, end - 1), true};
+    path.remove_prefix(std::min(end + 1, path.size()));
+    return step;
+  }
+  for (; end < path.size() && path[end] != '.' && path[end] != '['; ++end) {
+    if (path[end] != '\\' || end + 1 == path.size()) continue;
+    step.has_escapes = true;
+    ++end;
+  }
+  step.text = path.substr(0, end);
+  path.remove_prefix(end);
+  return step;
+}
+
+std::string unescaped(std::string_view name) {
+  std::string plain;
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    if (name[i] == '\\' && i + 1 < name.size()) ++i;
+    plain += name[i];
+  }
+  return plain;
+}
+
+const json* find_element(const json& array, std::string_view text) noexcept {
+  std::size_t index = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
+  if (error != std::errc{} || end != text.data() + text.size()) return nullptr;
+  return array.is_array() && index < array.size() ? &array[index] : nullptr;
 }
 
 }  // namespace
@@ -42,11 +88,29 @@ const json* member(const json& object, std::string_view key) noexcept {
 const json* find_path(const json& object, std::string_view path) noexcept {
   const json* at = &object;
   while (at != nullptr && !path.empty()) {
-    const auto dot = path.find('.');
-    at = find_member(*at, path.substr(0, dot));
-    path = dot == std::string_view::npos ? std::string_view{} : path.substr(dot + 1);
+    const auto step = take_step(path);
+    if (step.is_index) {
+      at = find_element(*at, step.text);
+    } else {
+      at = step.has_escapes ? find_member(*at, unescaped(step.text)) : find_member(*at, step.text);
+    }
   }
   return at;
+}
+
+void set_path(json& object, std::string_view path, const json& value) {
+  json* at = &object;
+  while (!path.empty()) {
+    const auto step = take_step(path);
+    if (step.is_index) {
+      if (!at->is_array()) *at = json::array();
+      at = &at->emplace_back();
+    } else {
+      if (!at->is_object()) *at = json::object();
+      at = &(*at)[unescaped(step.text)];
+    }
+  }
+  *at = value;
 }
 
 const std::string& text_at(const json& object, std::string_view path) noexcept {

@@ -1,6 +1,5 @@
 #include "kondctl/claim/claim_codec.hpp"
 
-#include "kondctl/claim/json_path.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/time.hpp"
 #include "model/user_annotation.hpp"
@@ -40,13 +39,13 @@ json asked(const ClaimWish& wish) {
   json object = json::object();
   for (const runtime::FixedValue& field : wish.fields) {
     const json value = json::parse(field.json, nullptr, false);
-    if (!value.is_discarded()) set_path(object, field.path, value);
+    if (!value.is_discarded()) kube::set_path(object, field.path, value);
   }
   json& spec = object["spec"];
   if (!spec.is_object()) spec = json::object();
   spec[wish.kind->primitive_field] = wish.primitive.name;
   // The CRDs of earlier releases refuse this field, so it is there only if it is needed.
-  if (wish.is_elsewhere()) set_path(object, primitive_ns_path, wish.primitive.ns);
+  if (wish.is_elsewhere()) kube::set_path(object, primitive_ns_path, wish.primitive.ns);
   return object;
 }
 

@@ -1,6 +1,6 @@
 #include "kondctl/commands/primitive_edit.hpp"
 
-#include "kondctl/claim/json_path.hpp"
+#include "kube/json_fields.hpp"
 #include "kube/text.hpp"
 #include "model/wait_verdict.hpp"
 
@@ -35,7 +35,7 @@ json compose_primitive(const runtime::KindDeclaration& kind, const std::string& 
   json object = compose_change(fields);
   object["apiVersion"] = std::string(runtime::api_group) + "/" + runtime::api_version;
   object["kind"] = kind.names.kind;
-  set_path(object, "metadata.name", name);
+  kube::set_path(object, "metadata.name", name);
   // All kinds require a spec, even if it is empty.
   if (!object.contains("spec")) object["spec"] = json::object();
   return object;
@@ -43,7 +43,8 @@ json compose_primitive(const runtime::KindDeclaration& kind, const std::string& 
 
 json compose_change(std::span<const runtime::FixedValue> fields) {
   json change = json::object();
-  for (const runtime::FixedValue& field : fields) set_path(change, field.path, json::parse(field.json, nullptr, false));
+  for (const runtime::FixedValue& field : fields)
+    kube::set_path(change, field.path, json::parse(field.json, nullptr, false));
   return change;
 }
 

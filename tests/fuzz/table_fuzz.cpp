@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
-#include "kondctl/claim/json_path.hpp"
 #include "kondctl/tables/table.hpp"
+#include "kube/json_fields.hpp"
 #include "kube/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -32,10 +32,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     expect(kube::visible(row) == row, "a terminal gets no commands");
     expect(!row.ends_with(' '), "no line ends with blanks");
   }
-  kondctl::set_path(object, column.json_path, 7);
+  kube::set_path(object, column.json_path, 7);
   // Indexes are for reading only, and an empty path is the object itself.
   if (column.json_path.find('[') == std::string::npos) {
-    const json* found = kondctl::find_column(object, column.json_path);
+    const json* found = kube::find_path(object, column.json_path);
     expect(found != nullptr && *found == 7, "what is set can be found");
   }
   return 0;

@@ -1,6 +1,6 @@
 #include "kondctl/tables/table.hpp"
 
-#include "kondctl/claim/json_path.hpp"
+#include "kube/json_fields.hpp"
 #include "table_time.hpp"
 
 #include <gtest/gtest.h>
@@ -60,8 +60,8 @@ TEST(Cell, shows_what_a_column_points_to) {
 
 TEST(SetPath, makes_the_objects_on_the_way) {
   json object = {{"spec", 5}};
-  set_path(object, "spec.a.b", 1);
-  set_path(object, "spec.c", "x");
+  kube::set_path(object, "spec.a.b", 1);
+  kube::set_path(object, "spec.c", "x");
   EXPECT_EQ(object, json({{"spec", {{"a", {{"b", 1}}}, {"c", "x"}}}}));
 }
 
