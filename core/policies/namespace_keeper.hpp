@@ -48,6 +48,8 @@ class NamespaceKeeper {
   void on_answer(Entry& entry, const SentNamespaceQuestion& about, const Result<kube::Response>& answer, Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
+  /// Returns how many namespaces it remembers for this primitive.
+  [[nodiscard]] std::size_t remembered(const Entry& entry) const { return states_[entry].by_namespace.size(); }
   /// Returns the condition for a primitive whose units stay in use because a question fails again and again.
   [[nodiscard]] std::optional<PlanCondition> why_unknown(const Entry& entry) const;
 

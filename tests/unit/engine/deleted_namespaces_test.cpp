@@ -165,27 +165,28 @@ TEST(DeletedNamespaces, are_shown_before_other_holders) {
 
 TEST(DeletedNamespaces, are_forgotten_when_they_hold_nothing) {
   const runtime::Now now{runtime::MonoTime{seconds{50}}, runtime::WallTime{seconds{3000}}};
-  runtime::KindContext context(widgets(), {});
-  context.claims.finish_list(200);
-  runtime::NamespaceKeeper keeper(context);
+  runtime::ClaimView claims;
+  claims.finish_list(200);
+  runtime::Outbox outbox(16, runtime::Mode::granted);
+  runtime::Journal journal("widget");
+  runtime::NamespaceKeeper keeper({claims, outbox, runtime::BackOff({seconds{1}, seconds{5}}, journal)});
   runtime::Entry entry(kube::NamespacedName{"shared", "w"});
   const auto look_at = [&](const json& status) {
     entry.primitive = *runtime::parse_primitive(std::make_shared<const json>(shared_widget("All", {.status = status})));
-    entry.view.own = entry.primitive->ledger;
     auto stored = *entry.primitive->ledger;
-    keeper.account(entry, stored, now);
+    keeper.account(entry, stored, {.is_own = true, .is_covered = true}, now);
   };
   look_at(held_by_ns("100"));
-  const auto sent = context.outbox.take();
+  const auto sent = outbox.take();
   ASSERT_EQ(sent.size(), 1U);
   const Result<kube::Response> answer = kube::Response{200, existing_namespace().dump(), 0, {}};
-  const auto question = context.outbox.take_answered(sent.front().id, answer, now.mono);
+  const auto question = outbox.take_answered(sent.front().id, answer, now.mono);
   ASSERT_TRUE(question);
-  keeper.on_answer(entry, *question, answer, now);
+  keeper.on_answer(entry, std::get<runtime::SentNamespaceQuestion>(*question), answer, now);
   look_at(held_by_ns("100"));
-  EXPECT_THAT(context.outbox.take(), IsEmpty()) << "the answer counts until the ledger is written";
+  EXPECT_THAT(outbox.take(), IsEmpty()) << "the answer counts until the ledger is written";
   look_at(ledger(9, "100"));
-  EXPECT_THAT(entry.elsewhere.by_namespace, IsEmpty());
+  EXPECT_EQ(keeper.remembered(entry), 0U);
 }
 
 }  // namespace
