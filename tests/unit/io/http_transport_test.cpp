@@ -8,6 +8,7 @@
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
 
 #include <chrono>
@@ -373,16 +374,23 @@ TEST_F(Transport, close_ends_what_is_under_way_and_refuses_what_comes_later) {
 }
 
 TEST_F(Transport, can_be_cancelled_at_any_step) {
-  // The programs call co_spawn inside the loop, so its first step is immediate. Boost 1.83 throws if cancelled before.
-  for (int steps = 1; steps < 12; ++steps) {
+  for (int steps = 0; steps < 12; ++steps) {
     connect_to({{ReadRequest{}, Hold{}}});
     const auto request = get_request();
     boost::asio::cancellation_signal cancel;
     std::optional<Result<kube::Response>> result;
-    boost::asio::co_spawn(
-        context_, transport_->send(request, "", long_time),
-        boost::asio::bind_cancellation_slot(
-            cancel.slot(), [&](std::exception_ptr, Result<kube::Response> r) { result.emplace(std::move(r)); }));
+    // The programs spawn inside the loop, where a coroutine begins at once. Boost 1.83 throws if it is cancelled
+    // before.
+    bool has_begun = false;
+    boost::asio::post(context_, [&] {
+      boost::asio::co_spawn(
+          context_, transport_->send(request, "", long_time),
+          boost::asio::bind_cancellation_slot(
+              cancel.slot(), [&](std::exception_ptr, Result<kube::Response> r) { result.emplace(std::move(r)); }));
+      has_begun = true;
+    });
+    context_.restart();
+    while (!has_begun) context_.run_one();
     for (int i = 0; i < steps; ++i) context_.poll_one();
     ASSERT_FALSE(result);
     cancel.emit(boost::asio::cancellation_type::terminal);
