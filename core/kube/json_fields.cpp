@@ -32,22 +32,22 @@ struct PathStep {
 
 /// Takes the first step off `path`, which must not be empty.
 PathStep take_step(std::string_view& path) noexcept {
-  if (path.front() == '.') path.remove_prefix(1);
   PathStep step;
   std::size_t end = 0;
   if (path.starts_with('[')) {
     end = std::min(path.find(']'), path.size());
     step = {path.substr(1, end - 1), true};
-    path.remove_prefix(std::min(end + 1, path.size()));
-    return step;
+    end = std::min(end + 1, path.size());
+  } else {
+    for (; end < path.size() && path[end] != '.' && path[end] != '['; ++end) {
+      if (path[end] != '\\' || end + 1 == path.size()) continue;
+      step.has_escapes = true;
+      ++end;
+    }
+    step.text = path.substr(0, end);
   }
-  for (; end < path.size() && path[end] != '.' && path[end] != '['; ++end) {
-    if (path[end] != '\\' || end + 1 == path.size()) continue;
-    step.has_escapes = true;
-    ++end;
-  }
-  step.text = path.substr(0, end);
   path.remove_prefix(end);
+  if (path.starts_with('.')) path.remove_prefix(1);
   return step;
 }
 
@@ -98,7 +98,12 @@ const json* find_path(const json& object, std::string_view path) noexcept {
   return at;
 }
 
+const json* find_column(const json& object, std::string_view json_path) noexcept {
+  return find_path(object, json_path.substr(json_path.starts_with('.') ? 1 : 0));
+}
+
 void set_path(json& object, std::string_view path, const json& value) {
+  if (path.starts_with('.')) path.remove_prefix(1);
   json* at = &object;
   while (!path.empty()) {
     const auto step = take_step(path);

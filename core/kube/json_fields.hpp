@@ -20,9 +20,12 @@ nlohmann::json parse_without_managed_fields(std::string_view text);
 /// null, or if `object` is not an object.
 const nlohmann::json* member(const nlohmann::json& object, std::string_view key) noexcept;
 
-/// Returns the value at a path, even if it is JSON null. Returns null if a step is missing. The path may also be that
-/// of a printer column: a dot in front, "a\.b" for a name with a dot, and "[0]" for an element.
+/// Returns the value at a path, even if it is JSON null. Returns null if a step is missing. In the path, "a\.b" is a
+/// name with a dot, and "[0]" an element.
 const nlohmann::json* find_path(const nlohmann::json& object, std::string_view path) noexcept;
+
+/// Like find_path(), for the JSONPath of a printer column, which has a dot in front: ".spec.a.b".
+const nlohmann::json* find_column(const nlohmann::json& object, std::string_view json_path) noexcept;
 
 /// Sets the value at a dotted path, and creates the objects on the way. Other values on the way are replaced by
 /// objects. If a name ends with "[]", it is a list, and gets a new element.

@@ -65,7 +65,7 @@ std::string title_of(std::string_view field) {
 }
 
 std::string cell(const nlohmann::json& object, const runtime::ColumnDeclaration& column, kube::WallTime now) {
-  const nlohmann::json* value = kube::find_path(object, column.json_path);
+  const nlohmann::json* value = kube::find_column(object, column.json_path);
   if (value == nullptr || value->is_null()) return {};
   if (!value->is_string()) return value->dump();
   const auto text = value->get<std::string>();

@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   kube::set_path(object, column.json_path, 7);
   // Indexes are for reading only, and an empty path is the object itself.
   if (column.json_path.find('[') == std::string::npos) {
-    const json* found = kube::find_path(object, column.json_path);
+    const json* found = kube::find_column(object, column.json_path);
     expect(found != nullptr && *found == 7, "what is set can be found");
   }
   return 0;

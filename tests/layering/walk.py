@@ -9,7 +9,7 @@ STEP = re.compile(r"^\| (\d+) \|.*\|([^|]*)\|([^|]*)\|$", re.MULTILINE)  # numbe
 
 
 def source_of(file: str) -> str:
-    paths = [ROOT / file] if "/" in file else [ROOT / "core" / folder / file for folder in ("engine", "jobs")]
+    paths = [ROOT / folder / file for folder in ("", "core", "core/jobs")]
     return "".join(path.read_text() for path in paths if path.is_file())
 
 
