@@ -22,7 +22,7 @@ endfunction()
 # As the plugin's .so has them, but linked in.
 add_library(konductor_fuzz_semaphore STATIC semaphore_kind.cpp ${PROJECT_SOURCE_DIR}/plugins/semaphore/entry.cpp)
 target_include_directories(konductor_fuzz_semaphore PUBLIC ${PROJECT_SOURCE_DIR}/tests)
-target_link_libraries(konductor_fuzz_semaphore PUBLIC konductor::host konductor::semaphore PRIVATE nlohmann_json::nlohmann_json konductor_warnings)
+target_link_libraries(konductor_fuzz_semaphore PUBLIC konductor::claims konductor::host konductor::semaphore PRIVATE nlohmann_json::nlohmann_json konductor_warnings)
 
 foreach(name base64 exec_credential json_path jwt kubeconfig line_splitter object_meta proxy proxy_handshake response server_url
     warning watch_event)

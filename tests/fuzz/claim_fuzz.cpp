@@ -34,9 +34,9 @@ runtime::KindDeclaration kind_with_fields() {
 }
 
 void check_fields(const json& object, const runtime::KindDeclaration& kind, const runtime::Claim& claim) {
-  expect(claim.fields.size() == kind.claim_fields.size(), "each declared field has a value");
-  for (std::size_t i = 0; i < claim.fields.size(); ++i) {
-    const auto& field = claim.fields[i];
+  expect(claim.spec.fields.size() == kind.claim_fields.size(), "each declared field has a value");
+  for (std::size_t i = 0; i < claim.spec.fields.size(); ++i) {
+    const auto& field = claim.spec.fields[i];
     if (!field.present) continue;
     const json* found = kube::find_path(object, kind.claim_fields[i].path);
     expect(found != nullptr, "what is absent is not present");
@@ -49,14 +49,15 @@ void check_fields(const json& object, const runtime::KindDeclaration& kind, cons
 }
 
 void check_claim(const runtime::Claim& claim) {
-  expect(!claim.name.name.empty() && !claim.primitive.name.empty(), "a claim has a name and a primitive");
-  expect(claim.asked_at >= claim.created && claim.asked_at - claim.created < 1'000'000,
+  expect(!claim.metadata.name.name.empty() && !claim.spec.primitive.name.empty(), "a claim has a name and a primitive");
+  expect(claim.spec.asked_at >= claim.metadata.created && claim.spec.asked_at - claim.metadata.created < 1'000'000,
          "a claim can't move out of its own second");
-  expect(claim.ttl >= 0 && claim.granted_ttl >= 0 && claim.grace.value_or(0) >= 0, "no time is negative");
-  expect(runtime::holds(claim.phase) || claim.held_units == 0, "who does not hold, holds no units");
-  expect(!(runtime::holds(claim.phase) && runtime::is_terminal(claim.phase)), "who holds is not over");
+  expect(claim.spec.ttl >= 0 && claim.status.granted_ttl >= 0 && claim.status.grace.value_or(0) >= 0,
+         "no time is negative");
+  expect(runtime::holds(claim.status.phase) || claim.status.held_units == 0, "who does not hold, holds no units");
+  expect(!(runtime::holds(claim.status.phase) && runtime::is_terminal(claim.status.phase)), "who holds is not over");
   expect(!runtime::served_before(claim, claim), "a claim is not before itself");
-  static_cast<void>(runtime::belongs_to(claim, "u", claim.created));
+  static_cast<void>(runtime::belongs_to(claim, "u", claim.metadata.created));
 }
 
 }  // namespace
@@ -78,17 +79,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   kondctl::ClaimWish wish;
   wish.kind = &kind;
-  wish.claim = claim->name;
-  wish.primitive = claim->primitive;
-  wish.holder = claim->holder;
-  wish.wait = claim->wait;
+  wish.claim = claim->metadata.name;
+  wish.primitive = claim->spec.primitive;
+  wish.holder = claim->spec.holder;
+  wish.wait = claim->spec.wait;
   static_cast<void>(kondctl::difference(object, wish));
   const json composed = kondctl::compose_claim(wish, noon);
   const auto again = runtime::parse_claim(composed, kind);
-  expect(again && again->primitive.name == claim->primitive.name && again->wait == wish.wait,
+  expect(again && again->spec.primitive.name == claim->spec.primitive.name && again->spec.wait == wish.wait,
          "a claim that is asked for is one");
 
-  const auto shown = kondctl::sorted_claims({object}, kind, view->claim.primitive);
+  const auto shown = kondctl::sorted_claims({object}, kind, view->claim.spec.primitive);
   for (const std::string& table : {kondctl::holders_of(shown, kind, noon), kondctl::queue_of(shown, kind, noon)}) {
     for (const std::string& line : fuzz::split(table)) expect(kube::visible(line) == line, "a table can be shown");
   }
