@@ -16,6 +16,7 @@ Object = dict[str, Any]
 PATIENCE = 600     # seconds
 WORK = 0.5         # seconds that a Pod runs
 QUIET = 1.5        # seconds without a change, after which the controllers count as at rest
+RESTLESS = 12      # seconds for which a contender that never comes to rest may settle
 FOR_EVER = 10**9   # as a number of Pods
 
 
@@ -106,6 +107,7 @@ class Line:
     def until(self, what: str, condition: Callable[[], Any]) -> None:
         def look() -> Any:
             assert self.kubelet.is_alive(), f"the script that plays the kubelet has failed in namespace {self.ns}"
+            assert not (broken := self.pods.error or self.objects.error or self.records.error), f"a watch in namespace {self.ns}: {broken}"
             return condition()
         wait_for(f"{what} in namespace {self.ns}", look, PATIENCE, 0.5)
 
@@ -120,6 +122,15 @@ class Line:
             return max(history.heard[history.events[-1][0]] for history in (self.objects, self.records))
         self.until("all wait", lambda: len(first_heard(self.records, name_of)) > waiting and time.monotonic() - last_change() > QUIET)
         return last_change() - began
+
+    def fill_restless(self, waiting: int) -> None:
+        """As fill(), for Argo: it writes each Workflow that waits for its semaphore again and again."""
+        self.create(1)
+        self.until("the first has a Pod", self.started)
+        self.create(waiting)
+        self.until("all wait", lambda: len(first_heard(self.records, name_of, lambda one: "status" in one)) > waiting
+                   and len(first_heard(self.objects, name_of, lambda one: "status" in one)) > waiting)
+        time.sleep(RESTLESS)
 
     def handoffs(self, count: int) -> Handoffs:
         """Call it after fill()."""

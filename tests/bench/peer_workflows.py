@@ -55,8 +55,8 @@ def contenders(world: World) -> dict[str, Contender]:
 
 
 @contextlib.contextmanager
-def argo_line(rig: Rig, settings: Settings, contender: Contender, limit: int) -> Iterator[tuple[Line, int]]:
-    """A line with a controller for its namespace alone, and the PID of that. So lines share no rate limit."""
+def argo_line(rig: Rig, settings: Settings, contender: Contender, limit: int) -> Iterator[Line]:
+    """A line with a controller for its namespace alone. So lines share no rate limit."""
     world, ns = rig.world, rig.namespace()
     config_map(world, ns, "workflow-controller-configmap", {"metricsConfig": "enabled: false\n", **settings.config})
     command = [folder_of("argo") / "workflow-controller", f"--kubeconfig={world.kubeconfig}", f"--namespace={ns}", "--namespaced",
@@ -66,11 +66,11 @@ def argo_line(rig: Rig, settings: Settings, contender: Contender, limit: int) ->
         on_host.until(controller, log, "Argo's controller has started", lambda: "Persistence" in log.read_text())
         until_idle(controller.pid)
         with line(world, ns, contender, limit) as waiting:
-            yield waiting, controller.pid
+            yield waiting
 
 
 def until_idle(pid: int) -> None:
-    """Argo reads the ConfigMap again for each waiting Workflow. No watch shows that, but the controller's CPU does."""
+    """The controller's CPU shows when it has filled its caches."""
     for _ in range(100):
         used = cpu_seconds(pid)
         time.sleep(1)
@@ -80,14 +80,13 @@ def until_idle(pid: int) -> None:
 
 
 def makespan(rig: Rig, settings: Settings, who: str, contender: Contender, count: int) -> Figure:
-    with argo_line(rig, settings, contender, 3) as (short, _):
+    with argo_line(rig, settings, contender, 3) as short:
         return Figure("peers", f"{settings.name}, {who}: {count} through 3", short.makespan(count), "s")
 
 
 def handoff(rig: Rig, settings: Settings, who: str, contender: Contender, count: int, waiting: int = 0) -> Figure:
-    with argo_line(rig, settings, contender, 1) as (many, pid):
-        many.fill(waiting or count)
-        until_idle(pid)
+    with argo_line(rig, settings, contender, 1) as many:
+        many.fill_restless(waiting or count)
         return handoff_figure(rig, f"{settings.name}, {who}: handoff" + (f", {waiting} wait" if waiting else ""), many.handoffs(count))
 
 
