@@ -1,0 +1,183 @@
+"""RateLimits: one takes units, and holds nothing afterwards."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import inspect
+import math
+import operator
+import threading
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
+
+from ._child import now
+from ._command import Command, Connection, Duration, duration, refuse_unknown
+from ._errors import Timeout, UsageError
+from ._rate_line import Ticket, line_for
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+_LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
+
+
+@dataclass(frozen=True)
+class RateLimit:
+    """Call `take`, or use it by `with`, by `async with`, or as a decorator. Each use takes new units."""
+
+    _command: Command
+    _count: int
+    _blocking: bool
+    _timeout: timedelta | None
+
+    def take(self, count: int | None = None, *, blocking: bool | None = None, timeout: Duration | None = None) -> None:
+        """Returns when the rate allows `count` units. For None the argument of `rate_limit` applies."""
+        taking = self._taking(count, blocking, timeout)
+        if taking.is_done_at_once():
+            return
+        woken = threading.Event()
+        with taking.in_line(woken.set):
+            while not taking.is_done():
+                woken.wait(taking.seconds_left())
+                woken.clear()
+
+    async def take_async(
+        self, count: int | None = None, *, blocking: bool | None = None, timeout: Duration | None = None
+    ) -> None:
+        import asyncio  # only programs that use it pay for the import
+
+        def wake() -> None:
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                loop.call_soon_threadsafe(woken.set)
+
+        taking = self._taking(count, blocking, timeout)
+        if taking.is_done_at_once():
+            return
+        loop, woken = asyncio.get_running_loop(), asyncio.Event()
+        with taking.in_line(wake):
+            while True:  # waits at least once, so that tasks go on in the order in which they were woken
+                timer = loop.call_later(taking.seconds_left(), woken.set)
+                try:
+                    await woken.wait()
+                finally:
+                    timer.cancel()
+                woken.clear()
+                if taking.is_done():
+                    return
+
+    def __enter__(self) -> None:
+        self.take()
+
+    def __exit__(self, *_error: object) -> None:
+        """The units are used up, also if the work has failed."""
+
+    async def __aenter__(self) -> None:
+        await self.take_async()
+
+    async def __aexit__(self, *_error: object) -> None:
+        """As `__exit__`."""
+
+    def __call__(self, function: Callable[P, R]) -> Callable[P, R]:
+        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+            raise _would_run_later(function)
+
+        @functools.wraps(function)
+        def call(*args: P.args, **kwargs: P.kwargs) -> R:
+            self.take()
+            result = function(*args, **kwargs)
+            if inspect.iscoroutine(result):  # another decorator has hidden that the function is async
+                result.close()
+                raise _would_run_later(function)
+            return result
+
+        @functools.wraps(function)
+        async def call_async(*args: P.args, **kwargs: P.kwargs) -> Any:
+            await self.take_async()
+            return await cast(Any, function(*args, **kwargs))
+
+        return cast(Callable[P, R], call_async) if inspect.iscoroutinefunction(function) else call
+
+    def __repr__(self) -> str:
+        return f"<RateLimit {self._command}>"
+
+    def _taking(self, count: int | None, blocking: bool | None, timeout: Duration | None) -> _Taking:
+        return _Taking(
+            self._command,
+            self._count if count is None else _units(count),
+            self._blocking if blocking is None else bool(blocking),
+            duration("timeout", timeout) or self._timeout,
+        )
+
+
+def rate_limit(
+    name: str,
+    *,
+    count: int = 1,
+    blocking: bool = True,
+    timeout: Duration | None = None,
+    priority: int | None = None,
+    **connection: Unpack[Connection],
+) -> RateLimit:
+    """A RateLimit. All objects of a process with the same name, priority and connection share their batches."""
+    refuse_unknown(connection, Connection)
+    flags = {"priority": priority, **{flag: connection.get(flag) for flag in Connection.__annotations__}}
+    command = Command("ratelimit", "hold", name, flags)
+    return RateLimit(command, _units(count), bool(blocking), duration("timeout", timeout))
+
+
+class _Taking:
+    """One call of `take` or `take_async`, without the way in which it sleeps."""
+
+    _ticket: Ticket
+
+    def __init__(self, command: Command, count: int, blocking: bool, timeout: timedelta | None) -> None:
+        self._command, self._count, self._blocking = command, count, blocking
+        self._timeout = timeout.total_seconds() if timeout else math.inf
+        self._deadline = now() + self._timeout
+        self._line = line_for(command)
+
+    def is_done_at_once(self) -> bool:
+        return self._line.take_now(self._count)
+
+    @contextlib.contextmanager
+    def in_line(self, wake: Callable[[], object]) -> Iterator[None]:
+        self._ticket = Ticket(self._count, self._blocking, wake)
+        try:
+            self._line.join(self._ticket)
+            yield
+        finally:
+            self._line.leave(self._ticket)
+
+    def is_done(self) -> bool:
+        """Looks at the clock, because the caller may have been frozen, or its loop blocked, since it got its units."""
+        outcome = self._ticket.outcome
+        if isinstance(outcome, Exception):
+            raise outcome
+        if outcome is not None and now() < outcome:
+            return True
+        if now() >= self._deadline:
+            reason = self._line.reason() or "kondctl has not answered"
+            raise Timeout(f"{self._command}: no units within {self._timeout:g}s: {reason}")
+        if outcome is not None:
+            self._line.join(self._ticket)
+        return False
+
+    def seconds_left(self) -> float:
+        return min(self._deadline - now(), _LONGEST_SLEEP)
+
+
+def _units(count: int) -> int:
+    if isinstance(count, bool) or not hasattr(count, "__index__") or operator.index(count) < 1:
+        raise UsageError(f"count must be a whole number of at least 1, not {count!r}")
+    return operator.index(count)
+
+
+def _would_run_later(function: object) -> TypeError:
+    name = getattr(function, "__qualname__", function)
+    return TypeError(f"{name} would do its work some time after it has taken its units: call take() inside of it")

@@ -1,0 +1,177 @@
+"""`rate_limit` with threads and tasks, on a Fake. A rate of one unit a day gives its burst and no more."""
+
+import asyncio
+import pickle
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from kondctl.testing import Fake
+
+import kondctl
+
+PATIENCE = 60
+
+
+@pytest.fixture
+def fake():
+    with Fake() as fake:
+        yield fake
+
+
+def scarce(fake, burst):
+    return fake.rate_limit("llm", limit=1, per="24h", burst=burst)
+
+
+def until(condition):
+    limit = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < limit
+        time.sleep(0.005)
+
+
+def assert_used_up():
+    with pytest.raises(kondctl.Busy):
+        kondctl.rate_limit("llm").take(blocking=False)
+
+
+def by_with(rate):
+    with rate:
+        pass
+
+
+async def by_async_with(rate):
+    async with rate:
+        pass
+
+
+async def nothing():
+    pass
+
+
+WAYS = {
+    "take": lambda rate: rate.take(),
+    "take_async": lambda rate: asyncio.run(rate.take_async()),
+    "with": by_with,
+    "async with": lambda rate: asyncio.run(by_async_with(rate)),
+    "decorator": lambda rate: rate(print)(),
+    "async decorator": lambda rate: asyncio.run(rate(nothing)()),
+    "pickled": lambda rate: pickle.loads(pickle.dumps(rate)).take(),
+}
+
+
+@pytest.mark.parametrize("use", WAYS.values(), ids=WAYS)
+def test_each_way_takes_units_and_has_the_defaults(fake, use):
+    scarce(fake, burst=3)
+    use(kondctl.rate_limit("llm", count=3))
+    with pytest.raises(kondctl.Busy):
+        use(kondctl.rate_limit("llm", blocking=False))
+    with pytest.raises(kondctl.Timeout, match=r"ratelimit llm: no units within 0\.01s"):
+        use(kondctl.rate_limit("llm", timeout=0.01))
+
+
+@pytest.mark.parametrize("count", [0, -1, 1.5, "2", True])
+def test_refuses_a_count_that_is_no_positive_whole_number(count):
+    with pytest.raises(kondctl.UsageError, match="count must be"):
+        kondctl.rate_limit("llm").take(count)
+    with pytest.raises(kondctl.UsageError, match="count must be"):
+        kondctl.rate_limit("llm", count=count)
+
+
+def test_refuses_to_decorate_what_works_later(fake):
+    scarce(fake, burst=1)
+    with pytest.raises(TypeError, match="inside of it"):
+        kondctl.rate_limit("llm")(lambda: (yield))
+    with pytest.raises(TypeError, match="inside of it"):
+        kondctl.rate_limit("llm")(lambda: nothing())()
+
+
+def test_threads_get_no_more_than_the_burst_without_blocking(fake):
+    scarce(fake, burst=50)
+
+    def gets_one(_):
+        try:
+            kondctl.rate_limit("llm").take(blocking=False)
+        except kondctl.Busy:
+            return False
+        return True
+
+    with ThreadPoolExecutor(8) as pool:
+        assert 25 < sum(pool.map(gets_one, range(200))) <= 50
+
+
+def test_tasks_are_served_in_order_and_one_above_the_burst_fails_alone(fake):
+    fake.rate_limit("llm", limit=10**6, burst=9)
+    served = []
+
+    async def take(number):
+        await kondctl.rate_limit("llm").take_async(10 if number == 20 else 1 + number % 9)
+        served.append(number)
+
+    async def main():
+        return await asyncio.gather(*map(take, range(60)), return_exceptions=True)
+
+    assert [type(error) for error in asyncio.run(main()) if error] == [kondctl.Refused]
+    assert served == [*range(20), *range(21, 60)]
+
+
+def test_an_error_reaches_every_caller(fake):
+    async def main():
+        return await asyncio.gather(*(kondctl.rate_limit("none").take_async() for _ in range(5)), return_exceptions=True)
+
+    assert [type(error) for error in asyncio.run(main())] == [kondctl.NotFound] * 5
+
+
+def test_nobody_overtakes_a_large_caller_until_it_is_cancelled(fake):
+    queue, rate = scarce(fake, burst=10), kondctl.rate_limit("llm")
+    rate.take(5)
+
+    async def main():
+        large, small = (asyncio.ensure_future(rate.take_async(count)) for count in (10, 5))
+        await asyncio.to_thread(until, lambda: queue.waiting)
+        assert_used_up()
+        assert not small.done()
+        large.cancel()
+        await asyncio.wait_for(small, PATIENCE)
+
+    asyncio.run(main())
+
+
+def test_a_caller_that_gives_up_leaves_no_claim_and_no_thread(fake):
+    queue, before = fake.rate_limit("llm", limit=0), set(threading.enumerate())
+
+    async def main():
+        task = asyncio.ensure_future(kondctl.rate_limit("llm").take_async())
+        await asyncio.to_thread(until, lambda: queue.waiting)
+        task.cancel()
+
+    asyncio.run(main())
+    until(lambda: not queue.waiting and set(threading.enumerate()) <= before)
+
+
+def test_a_blocked_loop_delays_nobody_and_uses_no_expired_unit(fake):
+    scarce(fake, burst=2)
+    rate = kondctl.rate_limit("llm")
+
+    def block():
+        rate.take(timeout=PATIENCE)
+        time.sleep(1)  # the lifetime of a batch
+
+    async def main():
+        first = asyncio.ensure_future(rate.take_async(blocking=False))
+        await asyncio.sleep(0)
+        block()
+        with pytest.raises(kondctl.Busy):
+            await first
+
+    asyncio.run(main())
+
+
+def test_no_unit_gets_from_one_fake_to_the_next(fake):
+    scarce(fake, burst=3)
+    for _ in range(2):  # batches of 1 and 2
+        kondctl.rate_limit("llm").take()
+    with Fake() as other:
+        other.rate_limit("llm", limit=0)
+        assert_used_up()

@@ -1,0 +1,181 @@
+"""The batch policy: by tables, and by seeded worlds of processes around a token bucket, in virtual time."""
+
+import heapq
+import itertools
+import math
+import random
+from dataclasses import dataclass, field
+
+import pytest
+from kondctl._rate_batches import Batch, Stock
+
+from kondctl import _rate_batches as batches
+
+TWO = Stock(batches=(Batch(2, expires=10), Batch(5, expires=11)))
+
+
+@pytest.mark.parametrize(
+    ("count", "now", "rest", "expires"),
+    [
+        (1, 9.5, [(1, 10), (5, 11)], 10),
+        (2, 9.5, [(5, 11)], 10),
+        (3, 9.5, [(4, 11)], 10),
+        (7, 9.5, [], 10),
+        (1, 10, [(4, 11)], 11),
+    ],
+)
+def test_takes_the_oldest_units_that_have_not_expired(count, now, rest, expires):
+    assert batches.take(TWO, count, now) == (Stock(tuple(rest), calls=1, units=count), expires)
+
+
+def test_a_batch_expires_a_second_after_its_grant():
+    assert batches.after_grant(TWO, 7, granted=10.5, throttled=3).batches == ((5, 11), (7, 11.5))
+
+
+@pytest.mark.parametrize(("count", "now"), [(8, 9.5), (6, 10), (1, 11)])
+def test_takes_nothing_if_too_few_units_are_fresh(count, now):
+    assert batches.take(TWO, count, now) is None
+
+
+def used(calls, units=None, **more):
+    return Stock(calls=calls, units=units or calls, granted=0, **more)
+
+
+SIZES = {
+    "the first call": (Stock(), 3, 0, 3),
+    "a fast caller doubles": (used(8), 1, 0.001, 16),
+    "calls of many units double too": (used(2, 200), 100, 0, 400),
+    "a steady caller stays": (used(400), 1, 0.42, 401),
+    "a slower caller shrinks": (used(400), 1, 0.8, 220),
+    "a slower rate shrinks": (used(400, throttled=0.8), 1, 0, 220),
+    "a slow rate gives single units": (used(1, throttled=1), 1, 0, 1),
+    "after a pause": (used(400), 1, 1, 1),
+    "after a wrong size": (batches.without_demand(used(400)), 1, 0, 1),
+    "after a refusal": (batches.after_refusal(used(512), 1024, 0), 1, 0, 512),
+    "a need above the refusal": (batches.after_refusal(used(512), 1024, 0), 900, 0, 900),
+    "a minute after a refusal": (batches.after_refusal(used(512), 1024, -60), 1, 0, 1024),
+}
+
+
+@pytest.mark.parametrize(("stock", "need", "now", "size"), SIZES.values(), ids=SIZES)
+def test_batch_size(stock, need, now, size):
+    assert batches.batch_size(stock, need, now) == size
+
+
+@dataclass
+class World:
+    """A RateLimit that serves claims in order. Processes are generators, which yield the time at which they go on."""
+
+    rate: float
+    burst: int
+    latency: float = 0.05  # before a claim arrives
+    full_at: float = 0  # of the bucket
+    line_free_at: float = 0
+    granted: int = 0
+    claims: int = 0
+    longest_wait: float = 0
+    taken: list = field(default_factory=list)  # (time, count, process)
+
+    def run(self, callers, seconds, lateness=lambda: 0):
+        """A caller gives (time of its next call, count) for the time at which its last call has returned."""
+        due = [(0, number, self.process(number, caller, lateness)) for number, caller in enumerate(callers)]
+        while due[0][0] < seconds:
+            _, number, process = due[0]
+            heapq.heapreplace(due, (next(process), number, process))
+        return self
+
+    def process(self, number, caller, lateness):
+        stock, now = Stock(), 0
+        while True:
+            called, need = caller(now)
+            yield (now := called)
+            while not (taken := batches.take(stock, need, now)):
+                size = batches.batch_size(stock, need, now)
+                yield (now := now + self.latency)
+                stock, now = self.draw(stock, size, need, now, lateness())
+                yield now
+            stock = taken[0]
+            self.taken.append((now, need, number))
+            self.longest_wait = max(self.longest_wait, now - called)
+
+    def draw(self, stock, size, need, now, late):
+        self.claims += 1
+        if size > self.burst:
+            return batches.after_refusal(stock, size, now), now
+        turn = max(now, self.line_free_at, self.full_at - (self.burst - size) / self.rate)
+        if size > need and turn > now + batches.PATIENCE:
+            self.line_free_at = max(self.line_free_at, now + batches.PATIENCE)
+            return batches.without_demand(stock), now + batches.PATIENCE
+        self.line_free_at, self.full_at = turn, max(self.full_at, turn) + size / self.rate
+        self.granted += size
+        return batches.after_grant(stock, size, turn + late, turn - now), turn + late
+
+    def units(self, process=None, since=0):
+        return sum(count for at, count, who in self.taken if at >= since and process in (None, who))
+
+    def most_above_rate(self):
+        """The highest `units - rate × T` of all spans T."""
+        most, above, before = 0, 0, 0
+        for at, count, _ in sorted(self.taken):
+            above = max(above - self.rate * (at - before), 0) + count
+            most, before = max(most, above), at
+        return most
+
+
+def every(seconds, count=1, begin=0):
+    return lambda now: (max(now + seconds, begin), count)
+
+
+@pytest.mark.parametrize("seed", range(60))
+def test_no_span_has_more_than_the_bound(seed):
+    """One caller after the other stops in the middle of a batch. Then all go on at the same moment."""
+    chance = random.Random(seed)
+    world = World(rate=chance.choice([10, 50]), burst=chance.choice([1, 8, 20]), latency=0.01)
+    late, most, apart = chance.choice([0, 0, 5]), chance.choice([1, 1, world.burst]), chance.choice([0.1, 0.3, 2])
+    processes = chance.randint(1, 30)
+
+    def hoarder(number):
+        times = itertools.chain([number * apart] * chance.choice([2, 4, 8]), itertools.repeat(processes * apart))
+        return lambda now: (max(now, next(times)), chance.randint(1, most))
+
+    world.run(map(hoarder, range(processes)), processes * apart + 10, lambda: chance.uniform(0, late))
+    assert 0 < world.most_above_rate() <= world.burst + world.rate * (late + 1)
+
+
+@pytest.mark.parametrize("count", [1, 70])
+@pytest.mark.parametrize("seconds", [0.01, 0.1, 0.3, 0.45, 0.6, 0.79, 0.9, 1, 60])
+def test_a_steady_caller_wastes_nothing(seconds, count):
+    world = World(rate=1e6, burst=10**6).run([every(seconds, count)], 200 * seconds)
+    in_its_last_batch = count * math.floor(1 / seconds)
+    assert 0 <= world.granted - world.units() <= in_its_last_batch
+
+
+@pytest.mark.parametrize("calls", [1, 2, 3, 8, 100, 256])
+def test_a_run_of_calls_wastes_less_than_it_takes(calls):
+    times = itertools.chain([0] * calls, [math.inf])
+    world = World(rate=1, burst=1000).run([lambda now: (max(now, next(times)), 1)], 1000)
+    assert world.units() == calls <= world.granted < 2 * calls
+
+
+@pytest.mark.parametrize(("rate", "burst"), [(1 / 60, 1000), (1, 1000), (1, 1), (3, 50), (10, 10), (100, 1000)])
+def test_a_slow_rate_makes_nobody_wait_for_a_large_batch(rate, burst):
+    world = World(rate, burst).run([every(0)], 300)
+    assert world.units() >= 0.9 * (burst + 300 * rate) - 1
+    assert world.longest_wait <= 1 / rate + 1 + 3 * world.latency
+
+
+@pytest.mark.parametrize("latency", [0.02, 0.1, 0.3])
+def test_four_processes_get_a_fast_rate_with_few_claims(latency):
+    world = World(rate=5000, burst=1000, latency=latency).run([every(0, count=5)] * 4, 20)
+    assert world.units(since=10) >= 0.95 * 5000 * 10
+    assert world.claims <= 15 * 20
+
+
+def test_a_process_that_comes_late_gets_its_share():
+    world = World(rate=500, burst=200).run([every(0), every(0), every(0, begin=10)], 40)
+    assert world.units(2, since=30) >= 0.25 * world.units(since=30)
+
+
+def test_a_slow_login_does_not_keep_the_batches_small():
+    world = World(rate=500, burst=1000, latency=1.5).run([every(0)], 60)
+    assert world.units(since=30) >= 300 * 30
