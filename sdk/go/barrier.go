@@ -1,0 +1,135 @@
+package konductor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// A Barrier opens when enough participants have arrived.
+type Barrier struct {
+	client *Client
+	name   string
+	round  *int64
+}
+
+// Barrier returns the Barrier with this name. It sends no request, and creates no object.
+func (c *Client) Barrier(name string) Barrier {
+	return Barrier{client: c, name: name}
+}
+
+// Round returns one round of a Barrier, counted from 1. A reusable Barrier needs a round, and others refuse it.
+func (b Barrier) Round(round int) Barrier {
+	n := int64(round)
+	b.round = &n
+	return b
+}
+
+// Wait waits until the Barrier is open, without arriving. The rules are those of [Gate.Wait].
+func (b Barrier) Wait(ctx context.Context) error {
+	return b.client.wait(ctx, barrierKind, b.name, b.judge)
+}
+
+// Arrive counts the participant, and does not wait for the others. A participant counts once, however often it
+// arrives. So use a name that a retry has too, such as the index of a Job.
+//
+// Arrive waits 30 seconds for a Barrier that does not exist yet, and then returns [ErrNotFound].
+func (b Barrier) Arrive(ctx context.Context, participant string) error {
+	return b.arrive(ctx, participant, false)
+}
+
+// ArriveAndWait arrives, and then waits as [Barrier.Wait] does. The participant stays counted if ctx ends.
+// It needs no right in the namespace of the Barrier.
+func (b Barrier) ArriveAndWait(ctx context.Context, participant string) error {
+	return b.arrive(ctx, participant, true)
+}
+
+func (b Barrier) arrive(ctx context.Context, participant string, wait bool) error {
+	fields := map[string]any{"participant": participant}
+	if b.round != nil {
+		fields["round"] = *b.round
+	}
+	return b.client.with(ctx, barrierKind, b.name, func(ctx context.Context, t target) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		if t.isElsewhere() {
+			return arriveElsewhere(ctx, t.newClaim(), fields, wait)
+		}
+		return b.arriveHere(ctx, t, fields, wait)
+	})
+}
+
+// arriveHere follows the Barrier, which owns the Arrival.
+func (b Barrier) arriveHere(ctx context.Context, t target, fields map[string]any, wait bool) error {
+	f := t.primitive().follow(ctx, nil)
+	s, err := f.until(ctx, func(u update, waited time.Duration) verdict {
+		v := judgeExistence(u.state)
+		v.isOver = v.isOver || !wait && waited >= absencePatience
+		return v
+	})
+	if err != nil {
+		return err
+	}
+	if v := b.judge(s); v.isOver && (v.err != nil || s.Status.Phase == phaseFailed) {
+		return v.err // nothing is counted any more; a round that has opened before stays open
+	}
+	owner := metav1.OwnerReference{APIVersion: groupVersion.String(), Kind: t.kind.name, Name: t.name, UID: s.Metadata.UID}
+	if _, err := t.newClaim().create(ctx, fields, []metav1.OwnerReference{owner}); err != nil || !wait {
+		return err
+	}
+	return f.untilOpen(ctx, owner.UID, b.judge)
+}
+
+// arriveElsewhere follows the Arrival, on which the operator repeats what the Barrier has decided.
+func arriveElsewhere(ctx context.Context, c *claim, fields map[string]any, wait bool) error {
+	s, err := c.create(ctx, fields, nil)
+	if err != nil {
+		return err
+	}
+	_, err = c.follow(ctx, s).until(ctx, func(u update, waited time.Duration) verdict {
+		v := judgeArrival(u.state, c.uid, wait)
+		if !v.isOver && !wait && waited >= absencePatience+patience { // the operator refuses only after absencePatience
+			return over(fmt.Errorf("%w: %w", ErrNoAnswer, v.err))
+		}
+		return v
+	})
+	return err
+}
+
+func (b Barrier) judge(s *state) verdict {
+	switch {
+	case b.round == nil && s.Spec.Reusable:
+		return over(because(ErrRefused, "it is reusable: name the round with Round"))
+	case b.round == nil:
+		return judgePhase(s, s.Status.Phase == phaseOpen)
+	case !s.Spec.Reusable:
+		return over(because(ErrRefused, "it has no rounds, because spec.reusable is not true: leave out Round"))
+	case *b.round < 1:
+		return over(because(ErrRefused, "there is no round %d: the first is 1", *b.round))
+	}
+	return judgePhase(s, s.Status.OpenedRound >= *b.round)
+}
+
+// judgeArrival says what a state means for an Arrival at a Barrier of another namespace.
+func judgeArrival(s *state, uid types.UID, wait bool) verdict {
+	if !s.is(uid) {
+		return over(because(ErrNotFound, "the Arrival was deleted, directly or with its Barrier"))
+	}
+	switch why, served := s.condition("Granted"), s.condition("Served"); {
+	case s.Status.Phase == phaseDenied && why.Reason == "NotAvailable":
+		return over(because(ErrNotFound, "%v", why))
+	case s.Status.Phase == phaseDenied:
+		return over(because(ErrRefused, "%v", why))
+	case s.Status.PrimitiveUID == "":
+		return waiting(errors.New("no operator has counted the Arrival: is konductor running, and does the Barrier allow this namespace?"))
+	case served.Status == "False":
+		return over(because(ErrFailed, "%v", served))
+	case served.Status == "True" || !wait:
+		return over(nil)
+	}
+	return waiting(errors.New("it is not open yet"))
+}

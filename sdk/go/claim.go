@@ -1,0 +1,152 @@
+package konductor
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/klog/v2"
+
+	"konductor.io/sdk/go/internal/clock"
+)
+
+// withdrawalTimeout is how long a request may go on after the caller's context has ended.
+const withdrawalTimeout = 2 * time.Second
+
+// A claim is a Permit, a LeaseRequest or an Arrival. Its name is random, so no other process has a claim of that name.
+type claim struct {
+	object
+	target   target
+	uid      types.UID // empty until create has succeeded
+	mayExist bool
+
+	mu        sync.Mutex
+	renewTime time.Time // of the last renewal that was sent
+}
+
+func (t target) newClaim() *claim {
+	name := fmt.Sprintf("%.46s-%016x", t.name, rand.Uint64())
+	return &claim{object: object{t.claims(t.client.api), name}, target: t}
+}
+
+func (t target) claims(api dynamic.Interface) dynamic.ResourceInterface {
+	return api.Resource(groupVersion.WithResource(t.kind.claimResource)).Namespace(t.claimNamespace)
+}
+
+// manifest returns a claim with these fields in its spec. It names the Pod or the user, as the guards demand.
+func (t target) manifest(name string, fields map[string]any, now time.Time) *unstructured.Unstructured {
+	spec := map[string]any{t.kind.singular(): t.name, "holder": t.who.holder(), "requestedAt": timestamp(now)}
+	maps.Copy(spec, fields)
+	if t.isElsewhere() {
+		spec["namespace"] = t.namespace
+	}
+	m := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	m.SetGroupVersionKind(groupVersion.WithKind(t.kind.claimName))
+	m.SetName(name)
+	if t.who.podUID != "" {
+		spec["pod"] = map[string]any{"name": t.who.podName, "uid": t.who.podUID}
+	} else if t.who.user != "" {
+		m.SetAnnotations(map[string]string{"sync.konductor.io/user": t.who.user})
+	}
+	return m
+}
+
+func timestamp(t time.Time) string { return t.UTC().Format(metav1.RFC3339Micro) }
+
+// create creates the claim once, however many answers are lost. Kubernetes deletes it with its owners.
+func (c *claim) create(ctx context.Context, fields map[string]any, owners []metav1.OwnerReference) (*state, error) {
+	manifest := c.target.manifest(c.name, fields, time.Now())
+	manifest.SetOwnerReferences(owners)
+	var s *state
+	err := retry(ctx, func(context.Context) (err error) {
+		// If the request ended with ctx, it could reach the API server after the withdrawal.
+		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
+		defer cancel()
+		defer context.AfterFunc(ctx, func() { time.AfterFunc(withdrawalTimeout, cancel) })()
+
+		s, err = decode(c.api.Create(attempt, manifest, metav1.CreateOptions{FieldValidation: metav1.FieldValidationStrict}))
+		if apierrors.IsAlreadyExists(err) {
+			c.mayExist = true
+			s, err = decode(c.api.Get(attempt, c.name, metav1.GetOptions{}))
+		}
+		c.mayExist = c.mayExist || mayHaveWritten(err)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.uid = s.Metadata.UID
+	return s, nil
+}
+
+// renew sends one renewal. It has the UID, so that it cannot renew another claim of the same name.
+func (c *claim) renew(ctx context.Context) update {
+	c.mu.Lock()
+	c.renewTime = nextRenewTime(c.renewTime, time.Now())
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q},"spec":{"renewTime":%q}}`, c.uid, timestamp(c.renewTime))
+	c.mu.Unlock()
+	api, sent := c.target.claims(c.target.client.renewals), clock.Now()
+	s, err := decodeOrAbsent(api.Patch(ctx, c.name, types.MergePatchType, patch, metav1.PatchOptions{}))
+	return update{state: s, renewed: sent, err: err}
+}
+
+// keepRenewing renews a claim whose TTL began at since, and reports each result, until ctx ends.
+// It repeats a refused renewal too: credentials and rights can come back.
+func (c *claim) keepRenewing(ctx context.Context, since clock.Instant, ttl time.Duration, report func(update)) {
+	next := since.Add(renewalInterval(ttl, rand.Float64()))
+	for failures := 0; clock.SleepUntil(ctx, next); {
+		attempt, cancel := context.WithTimeout(ctx, renewalTimeout(ttl))
+		u := c.renew(attempt)
+		cancel()
+		if ctx.Err() != nil {
+			return
+		}
+		report(u)
+		if u.err == nil {
+			failures, next = 0, u.renewed.Add(renewalInterval(ttl, rand.Float64()))
+			continue
+		}
+		if failures == 0 {
+			klog.FromContext(ctx).Error(u.err, "A renewal failed, trying again", "claim", c.name)
+		}
+		next = clock.Now().Add(min(backoff(failures, rand.Float64()), ttl/20))
+		failures++
+	}
+}
+
+// remove deletes the claim, also if ctx has ended. wasGone means that somebody else had deleted it.
+func (c *claim) remove(ctx context.Context, timeout time.Duration) (wasGone bool, err error) {
+	if !c.mayExist {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+	var options metav1.DeleteOptions
+	if c.uid != "" {
+		options.Preconditions = &metav1.Preconditions{UID: &c.uid}
+	}
+	mayHaveDeleted := false
+	err = retry(ctx, func(ctx context.Context) error {
+		err := c.api.Delete(ctx, c.name, options)
+		if isAbsent(err) || apierrors.IsConflict(err) {
+			wasGone = !mayHaveDeleted
+			return nil
+		}
+		mayHaveDeleted = mayHaveDeleted || mayHaveWritten(err)
+		return err
+	})
+	if err != nil {
+		// Only the text of err: its timeout is not the caller's.
+		return false, fmt.Errorf("the claim may stay until its TTL is over (%v); to free it now: kubectl delete -n %s %s.%s %s",
+			err, c.target.claimNamespace, c.target.kind.claimResource, groupVersion.Group, c.name)
+	}
+	return wasGone, nil
+}

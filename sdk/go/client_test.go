@@ -1,0 +1,73 @@
+package konductor
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/url"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+)
+
+func TestWherePrimitiveAndClaimAre(t *testing.T) {
+	user, pod := identity{user: "ann"}, identity{podNamespace: "pods"}
+	for _, c := range []struct {
+		who                               identity
+		namespace, name, primitive, claim string
+	}{
+		{user, "a", "q", "lease a/q", "a"},
+		{user, "a", "b/q", "lease b/q", "a"},
+		{pod, "", "q", "lease pods/q", "pods"},
+		{pod, "a", "q", "lease a/q", "pods"},
+		{pod, "a", "b/q", "lease b/q", "pods"},
+	} {
+		got, err := locate(leaseKind, c.name, c.namespace, c.who)
+		if err != nil || got.String() != c.primitive || got.claimNamespace != c.claim {
+			t.Errorf("%+v: got %v with claims in %s, %v", c, got, got.claimNamespace, err)
+		}
+	}
+}
+
+func TestInvalidNamesAreRefused(t *testing.T) {
+	for _, c := range [][2]string{
+		{"", "q"}, {"", "b/q"}, {"A", "b/q"}, {"a", ""}, {"a", "/q"}, {"a", "b/"}, {"a", "b/c/q"}, {"a", "../q"}, {"a", "-q"}, {"a", "q\n"}, {"a", "q,x=y"},
+	} {
+		if _, err := locate(leaseKind, c[1], c[0], identity{}); !errors.Is(err, ErrRefused) {
+			t.Errorf("%q: %v", c, err)
+		}
+	}
+}
+
+func TestWhatAFailedWriteMeans(t *testing.T) {
+	sent := func(err error) error { return &url.Error{Op: "Post", Err: err} }
+	for name, c := range map[string]struct {
+		err                         error
+		isTransient, mayHaveWritten bool
+	}{
+		"success":           {nil, false, true},
+		"answer is lost":    {sent(io.ErrUnexpectedEOF), true, true},
+		"timeout":           {sent(context.DeadlineExceeded), true, true},
+		"no connection":     {sent(&net.OpError{Op: "dial"}), true, false},
+		"wrong certificate": {sent(&tls.CertificateVerificationError{}), false, false},
+		"server error":      {apierrors.NewInternalError(io.EOF), true, true},
+		"overload":          {apierrors.NewTooManyRequests("", 1), true, true},
+		"bad request":       {apierrors.NewBadRequest(""), false, false},
+		"unreadable answer": {errUnreadable, false, true},
+	} {
+		if isTransient(c.err) != c.isTransient || mayHaveWritten(c.err) != c.mayHaveWritten {
+			t.Errorf("%s: transient %v, may have written %v", name, isTransient(c.err), mayHaveWritten(c.err))
+		}
+	}
+}
+
+func TestInterruptedWaitMatchesErrorCauseAndReason(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	cancel(io.EOF)
+	err := interrupted(ctx, ErrNotFound)
+	if !errors.Is(err, context.Canceled) || !errors.Is(err, io.EOF) || !errors.Is(err, ErrNotFound) {
+		t.Error(err)
+	}
+}

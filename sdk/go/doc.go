@@ -1,0 +1,26 @@
+// Package konductor holds Konductor's Semaphores and Leases, and waits for its Barriers and Gates.
+//
+//	client, err := konductor.NewClient(config, "team-a")
+//	if err != nil {
+//		return err
+//	}
+//	return client.Semaphore("api-quota").Do(ctx, 2, func(ctx context.Context, held *konductor.Held) error {
+//		return upload(ctx, held.Token())
+//	})
+//
+// Do waits for two permits, renews them while the function runs, and releases them when it returns or panics.
+//
+// # When the claim is lost
+//
+// A claim is lost if it cannot be renewed, if somebody deletes it, or if its holder is asked to leave. The function's
+// context then ends with a cause that matches [ErrLost], and Do returns that even if the function succeeds.
+// Unless somebody deleted the claim, the context ends before another holder can start.
+//
+// Go cannot stop a function, so the function must respect its context. A process can also be frozen for longer than
+// the TTL. So call [Held.Check] before each step, and pass [Held.Token] to what you protect.
+//
+// # Logging
+//
+// The package logs to the logger of the context (klog.FromContext), as client-go does. It logs a wait that lasts
+// for ten seconds, and errors that it does not return.
+package konductor

@@ -1,0 +1,210 @@
+package konductor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
+
+	"konductor.io/sdk/go/internal/clock"
+)
+
+// releaseTimeout is how long Release tries at most.
+const releaseTimeout = 10 * time.Second
+
+// Held is a granted claim. It is renewed until it is released or lost.
+type Held struct {
+	claim     *claim
+	token     int64
+	ttl       time.Duration
+	stopGrace time.Duration
+
+	work        context.Context
+	stopWork    context.CancelCauseFunc
+	stopKeeping context.CancelFunc // ends the renewals and the watch
+	release     func() (lost, left error)
+
+	mu      sync.Mutex
+	term    term
+	problem error // why the last renewal failed
+	ended   error // ErrLost or ErrReleased; final
+}
+
+func newHeld(work context.Context, c *claim, granted *state, since clock.Instant, stopGrace time.Duration) *Held {
+	h := &Held{claim: c, token: granted.Status.Token, ttl: granted.Status.TTL.Duration, stopGrace: stopGrace}
+	h.term = termFrom(since, h.ttl, stopGrace)
+	h.work, h.stopWork = context.WithCancelCause(work)
+	h.release = sync.OnceValues(h.releaseNow)
+	return h
+}
+
+// Token returns the fencing token. It is larger than that of all earlier grants of the object.
+// Pass it to what you protect, which must refuse a token that is smaller than the largest one it has seen.
+func (h *Held) Token() int64 { return h.token }
+
+// Claim returns the namespace and name of the Permit or LeaseRequest.
+func (h *Held) Claim() types.NamespacedName {
+	return types.NamespacedName{Namespace: h.claim.target.claimNamespace, Name: h.claim.name}
+}
+
+// Context returns the context for the work. It ends when the claim is lost or released, with the error of
+// [Held.Check] as its cause.
+func (h *Held) Context() context.Context { return h.work }
+
+// Check returns nil if the work may go on. Otherwise its error matches [ErrLost] or [ErrReleased], and is final.
+//
+// Check sends no request, but reads the clock. So the first call after a freeze of the process or the machine
+// reports the loss, while the context may need a moment.
+func (h *Held) Check() error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.checkLocked()
+}
+
+// Deadline returns when the work must have ended. Each renewal moves it. After a loss it says how much time is left
+// to clean up; it is in the past if another holder may have started.
+func (h *Held) Deadline() time.Time {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return time.Now().Add(h.term.deadline.Sub(clock.Now()))
+}
+
+// Release gives the place to the next holder. Call it when the work has ended, also after a loss.
+// It takes no context, because the work's may have ended, and tries for at most ten seconds.
+//
+// The error matches [ErrLost] if the claim was lost before. Later calls return the same.
+func (h *Held) Release() error {
+	return errors.Join(h.release())
+}
+
+// run calls work, and releases the claim however that ends.
+func (h *Held) run(work func(context.Context, *Held) error) (err error) {
+	defer func() {
+		lost, left := h.release()
+		if left != nil { // the caller must not take work that is done for failed
+			klog.FromContext(h.work).Error(left, "The release failed")
+		}
+		if lost != nil && !errors.Is(err, lost) {
+			err = errors.Join(lost, err)
+		}
+	}()
+	return work(h.work, h)
+}
+
+func (h *Held) releaseNow() (lost, left error) {
+	h.mu.Lock()
+	lost = h.checkLocked()
+	h.endLocked(ErrReleased)
+	timeout := min(max(h.term.deadline.Sub(clock.Now()), withdrawalTimeout), releaseTimeout)
+	h.mu.Unlock()
+
+	wasGone, err := h.claim.remove(h.work, timeout)
+	if lost == nil && wasGone {
+		lost = fmt.Errorf("%s: %w: %w", h.claim.target, ErrLost, errDeleted)
+	}
+	if err != nil {
+		left = fmt.Errorf("%s: %w", h.claim.target, err)
+	}
+	return lost, left
+}
+
+// keep starts the goroutines that keep the claim until ctx ends. They are three, so that no request delays a loss.
+func (h *Held) keep(ctx context.Context, stop context.CancelFunc, f *feed, since clock.Instant) {
+	h.stopKeeping = stop
+	go h.claim.keepRenewing(ctx, since, h.ttl, h.onRenewal)
+	go func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case u := <-f.updates:
+				h.onChange(u)
+			}
+		}
+	}()
+	go func() {
+		for h.Check() == nil {
+			h.mu.Lock()
+			stopAt := h.term.stopAt
+			h.mu.Unlock()
+			clock.SleepUntil(ctx, stopAt)
+		}
+	}()
+}
+
+func (h *Held) onRenewal(u update) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.checkLocked() != nil {
+		return
+	}
+	if h.problem = u.err; u.err != nil {
+		return
+	}
+	if loss := lossShownBy(u.state, h.claim.uid, h.token); loss != nil {
+		h.loseLocked(loss)
+	} else if u.state.Status.Phase == phaseGranted {
+		h.term = termFrom(u.renewed, h.ttl, h.stopGrace)
+	}
+}
+
+func (h *Held) onChange(u update) {
+	// Without a watch, renewals show the same later. And a watch may still show the time before the grant.
+	if u.err != nil || u.state.is(h.claim.uid) && u.state.Status.Token == 0 && !hasEnded(u.state.Status.Phase) {
+		return
+	}
+	if loss := lossShownBy(u.state, h.claim.uid, h.token); loss != nil {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.loseLocked(loss)
+	}
+}
+
+func (h *Held) checkLocked() error {
+	if h.ended == nil && clock.Now() >= h.term.stopAt {
+		why := because(ErrLost, "it was not renewed in time for its TTL of %v", h.ttl)
+		if h.problem != nil {
+			why = because(why, "%v", h.problem)
+		}
+		h.endLocked(why)
+	}
+	return h.ended
+}
+
+func (h *Held) loseLocked(l *loss) {
+	h.term.deadline = min(h.term.deadline, clock.Now().Add(l.grace))
+	h.endLocked(fmt.Errorf("%w: %w", ErrLost, l.why))
+}
+
+func (h *Held) endLocked(why error) {
+	if h.ended == nil {
+		h.ended = fmt.Errorf("%s: %w", h.claim.target, why)
+		h.stopWork(h.ended)
+		h.stopKeeping()
+	}
+}
+
+type loss struct {
+	why   error
+	grace time.Duration // how long the work may go on, within its term
+}
+
+// lossShownBy returns what a state means for the holder of a grant, or nil if the claim is still held.
+func lossShownBy(s *state, uid types.UID, token int64) *loss {
+	if !s.is(uid) {
+		return &loss{why: errDeleted}
+	}
+	switch phase, why := s.Status.Phase, s.condition("Granted"); {
+	case hasEnded(phase):
+		return &loss{why: fmt.Errorf("it is %s: %v", phase, why)}
+	case s.Status.Token != token || phase == phasePending:
+		return &loss{why: errors.New("it no longer shows this grant")}
+	case phase == phaseRevoking:
+		return &loss{why: because(ErrRevoked, "%v", why), grace: s.Status.Grace.Duration}
+	}
+	return nil
+}

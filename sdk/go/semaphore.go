@@ -1,0 +1,61 @@
+package konductor
+
+import "context"
+
+// A Semaphore limits how many holders work at the same time. Each call makes a claim of its own, so goroutines of one
+// process are separate holders.
+type Semaphore struct {
+	client  *Client
+	name    string
+	options []Option
+	key     *string
+}
+
+// Semaphore returns the Semaphore with this name. It sends no request, and creates no object.
+func (c *Client) Semaphore(name string, options ...Option) Semaphore {
+	return Semaphore{client: c, name: name, options: options}
+}
+
+// Key returns the same Semaphore for one key, such as a customer. The Semaphore must have spec.perKey.
+// A key has 1 to 253 bytes, and no blanks at its ends.
+func (s Semaphore) Key(key string) Semaphore {
+	s.key = &key
+	return s
+}
+
+// Do waits for n permits, calls work, and releases them when work returns or panics.
+//
+// The context of work ends with ctx, or when the claim is lost. The claim is renewed until work returns, also after
+// ctx has ended. Do returns the error of work. If the claim was lost, the error matches [ErrLost] too, even if work
+// succeeded. A release that fails is only logged: the claim then ends with its TTL.
+func (s Semaphore) Do(ctx context.Context, n int, work func(ctx context.Context, held *Held) error) error {
+	held, err := s.request(n, true).acquireFor(ctx, ctx)
+	if err != nil {
+		return err
+	}
+	return held.run(work)
+}
+
+// Acquire waits for n permits. The caller must use [Held.Context] for the work, and call [Held.Release].
+// ctx limits only the wait. If it ends, Acquire withdraws the claim, which takes a few seconds at most.
+//
+// Acquire waits through outages. It waits 30 seconds for a Semaphore that does not exist yet, and then returns
+// [ErrNotFound]. If n is above the limit, it returns [ErrRefused].
+func (s Semaphore) Acquire(ctx context.Context, n int) (*Held, error) {
+	return s.request(n, true).acquire(ctx)
+}
+
+// TryAcquire is like [Semaphore.Acquire], but returns [ErrBusy] if the permits are not free now.
+// It waits ten seconds for the operator's answer, and then returns [ErrNoAnswer].
+func (s Semaphore) TryAcquire(ctx context.Context, n int) (*Held, error) {
+	return s.request(n, false).acquire(ctx)
+}
+
+func (s Semaphore) request(n int, wait bool) *request {
+	r := s.client.newRequest(semaphoreKind, s.name, wait, s.options)
+	r.fields["permits"] = int64(n)
+	if s.key != nil {
+		r.fields["key"] = *s.key
+	}
+	return r
+}

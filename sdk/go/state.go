@@ -1,0 +1,111 @@
+package konductor
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// The values of status.phase.
+const (
+	phasePending  = "Pending"
+	phaseGranted  = "Granted"
+	phaseRevoking = "Revoking"
+	phaseDenied   = "Denied"
+	phaseExpired  = "Expired"
+	phaseRevoked  = "Revoked"
+	phaseOpen     = "Open"
+	phaseFailed   = "Failed"
+)
+
+// A state has the fields that this package reads, of a claim or a primitive. A nil *state is an absent object.
+type state struct {
+	Metadata metadata `json:"metadata"`
+	Spec     spec     `json:"spec"`
+	Status   status   `json:"status"`
+}
+
+type metadata struct {
+	UID               types.UID `json:"uid"`
+	ResourceVersion   string    `json:"resourceVersion"`
+	Generation        int64     `json:"generation"`
+	DeletionTimestamp string    `json:"deletionTimestamp"`
+}
+
+type spec struct {
+	TTL      metav1.Duration `json:"ttl"`
+	Reusable bool            `json:"reusable"`
+}
+
+type status struct {
+	Phase              string          `json:"phase"`
+	Conditions         []condition     `json:"conditions"`
+	Token              int64           `json:"token"`
+	TTL                metav1.Duration `json:"ttl"`
+	Grace              metav1.Duration `json:"grace"`
+	PrimitiveUID       string          `json:"primitiveUID"`
+	ObservedGeneration int64           `json:"observedGeneration"`
+	OpenedRound        int64           `json:"openedRound"`
+}
+
+type condition struct {
+	Type    string `json:"type"`
+	Status  string `json:"status"`
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+var errUnreadable = errors.New("the object cannot be read")
+
+// decode takes the results of a request of the dynamic client.
+func decode(object *unstructured.Unstructured, err error) (*state, error) {
+	if err != nil {
+		return nil, err
+	}
+	var s state
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &s); err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnreadable, err)
+	}
+	return &s, nil
+}
+
+// decodeOrAbsent is like decode, but an absent object is no error.
+func decodeOrAbsent(object *unstructured.Unstructured, err error) (*state, error) {
+	if isAbsent(err) {
+		return nil, nil
+	}
+	return decode(object, err)
+}
+
+// exists reports whether the object is there, and is not being deleted.
+func (s *state) exists() bool {
+	return s != nil && s.Metadata.DeletionTimestamp == ""
+}
+
+// is reports whether the object exists, and is not another one of the same name.
+func (s *state) is(uid types.UID) bool {
+	return s.exists() && s.Metadata.UID == uid
+}
+
+// condition returns the condition of this type, or an empty one.
+func (s *state) condition(conditionType string) condition {
+	for _, c := range s.Status.Conditions {
+		if c.Type == conditionType {
+			return c
+		}
+	}
+	return condition{}
+}
+
+// String returns the reason and the message, as far as they are set.
+func (c condition) String() string {
+	if c.Reason == "" || c.Message == "" {
+		return cmp.Or(c.Reason, c.Message, "no reason is given")
+	}
+	return c.Message + " (" + c.Reason + ")"
+}
