@@ -5,7 +5,7 @@ export CCACHE_NOHASHDIR := 1
 export CCACHE_BASEDIR := $(CURDIR)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 JOBS ?= $(shell packaging/jobs)
-TESTS := unit test faults integration e2e short-chaos sanitizers
+TESTS := unit test sdks faults integration e2e short-chaos sanitizers
 
 .PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish lint format clean
 
@@ -33,6 +33,7 @@ demo: ## the main job, five at a time: as root thirty pods of a Job on a node, e
 
 unit: ## unit tests and a short simulation; no root, no cluster. Here and below, T=REGEX picks tests by name
 test: ## make unit, then the main tests of each feature on a real control plane
+sdks: ## unit tests of the SDKs for Python and Go, with go vet and the race detector; no cluster
 faults: ## the whole simulation, its deliberate faults, and the model of the grant protocol
 integration: ## the other tests on a real control plane, and those of the test cluster itself
 e2e: ## real Pods on a node; needs root
@@ -52,7 +53,7 @@ verify: ## before a release: the long form of all tests, in named parts (T=REGEX
 	@tests/run/verify $(if $(LIST),--list) "$$ONLY_PARTS"
 
 frameworks: export ONLY_TESTS := $(value T)
-frameworks: ## the real controllers of Tekton, Argo Workflows, Kueue and JobSet on a node; needs root, and builds them once (T=REGEX)
+frameworks: ## the real Tekton, Argo Workflows, Kueue, JobSet and Airflow on a node; needs root, and builds or installs them once (T=REGEX)
 	@packaging/setup --unit
 	@tests/run/test --only "$$ONLY_TESTS" frameworks
 
@@ -83,7 +84,7 @@ image: build ## container images of the release build, without a shell: build/ko
 manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs, WORKLOADS=LIST
 	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)'
 
-package: $(if $(ARCH),,build) ## Debian packages and RPMs of all parts, and an archive that runs from any directory, in build/packages; ARCH=arm64
+package: $(if $(ARCH),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64
 	@packaging/setup --package
 	@$(if $(ARCH),packaging/cross $(ARCH),packaging/package)
 
@@ -99,7 +100,7 @@ endif
 publish: release ## copy the images and charts of a release to REGISTRY=HOST/PATH
 	@packaging/publish dist $(REGISTRY)
 
-lint: ## format, layering, new scripts, clang-tidy on changed files (ALL=1: on all)
+lint: ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
 	@packaging/setup --lint
 	@tests/run/lint $(if $(ALL),--all)
 

@@ -18,6 +18,7 @@ PROGRAMS = ["plugin-api/all", "core/all", "plugins/all", "kondctl/all", "tests/p
 
 CTEST = re.compile(r"\d+% tests passed, (\d+) tests failed out of (\d+)")
 PLAIN = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
+PYTEST = re.compile(r"^(?:(\d+) failed, )?(\d+) passed.* in [\d.]+s", re.MULTILINE)
 CTEST_FAILED = re.compile(r"^\s*\d+ - (\S+) \(([^)]+)\)", re.MULTILINE)
 PLAIN_FAILED = re.compile(r"^FAIL\s+(\S+).*\n((?:(?!FAIL |AGAIN |ok |=+ ).*\n)*)", re.MULTILINE)
 REASON = re.compile(r"^(?:[\w.]+(?:Error|Exception|Expired)\b|assert |Failed: ).*", re.MULTILINE)
@@ -35,7 +36,8 @@ def failures(text: str) -> Iterator[str]:
 def counts_in(text: str) -> list[tuple[int, int]]:
     """How many tests passed and failed, by each closing line of a runner."""
     return [*((int(total) - int(failed), int(failed)) for failed, total in CTEST.findall(text)),
-            *((int(passed), int(failed)) for passed, failed in PLAIN.findall(text))]
+            *((int(passed), int(failed)) for passed, failed in PLAIN.findall(text)),
+            *((int(passed), int(failed or 0)) for failed, passed in PYTEST.findall(text))]
 
 
 @contextlib.contextmanager
