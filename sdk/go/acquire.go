@@ -132,7 +132,7 @@ func (r *request) keepPlace(ctx context.Context, c *claim, f *feed, since clock.
 		return
 	}
 	if !c.target.isElsewhere() {
-		attempt, cancel := context.WithTimeout(ctx, renewalTimeout(cmp.Or(r.ttl, ttl)))
+		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout(cmp.Or(r.ttl, ttl)))
 		if primitive, _ := c.target.primitive().get(attempt); primitive != nil {
 			ttl = cmp.Or(primitive.Spec.TTL.Duration, defaultTTL)
 		}

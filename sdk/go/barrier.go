@@ -38,12 +38,15 @@ func (b Barrier) Wait(ctx context.Context) error {
 // arrives. So use a name that a retry has too, such as the index of a Job.
 //
 // Arrive waits 30 seconds for a Barrier that does not exist yet, and then returns [ErrNotFound].
+// At a Barrier of another namespace, only [Barrier.ArriveAndWait] is sure to notice a missing or unexpected round.
 func (b Barrier) Arrive(ctx context.Context, participant string) error {
 	return b.arrive(ctx, participant, false)
 }
 
 // ArriveAndWait arrives, and then waits as [Barrier.Wait] does. The participant stays counted if ctx ends.
 // It needs no right in the namespace of the Barrier.
+//
+//	err := client.Barrier("steps").Round(2).ArriveAndWait(ctx, "worker-7")
 func (b Barrier) ArriveAndWait(ctx context.Context, participant string) error {
 	return b.arrive(ctx, participant, true)
 }

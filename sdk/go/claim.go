@@ -103,7 +103,8 @@ func (c *claim) renew(ctx context.Context) update {
 func (c *claim) keepRenewing(ctx context.Context, since clock.Instant, ttl time.Duration, report func(update)) {
 	next := since.Add(renewalInterval(ttl, rand.Float64()))
 	for failures := 0; clock.SleepUntil(ctx, next); {
-		attempt, cancel := context.WithTimeout(ctx, renewalTimeout(ttl))
+		// client-go would log an error if a grant or a release ended this request.
+		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout(ttl))
 		u := c.renew(attempt)
 		cancel()
 		if ctx.Err() != nil {

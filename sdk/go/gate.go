@@ -20,6 +20,8 @@ func (c *Client) Gate(name string) Gate {
 // exist yet. It returns [ErrNotFound] if the Gate is deleted during the wait.
 //
 // Wait reads the Gate, so for one of another namespace it needs the role konductor-view there.
+//
+//	err := client.Gate("migrated").Wait(ctx)
 func (g Gate) Wait(ctx context.Context) error {
 	return g.client.wait(ctx, gateKind, g.name, judgeGate)
 }

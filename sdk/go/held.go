@@ -88,11 +88,20 @@ func (h *Held) run(work func(context.Context, *Held) error) (err error) {
 		if left != nil { // the caller must not take work that is done for failed
 			klog.FromContext(h.work).Error(left, "The release failed")
 		}
-		if lost != nil && !errors.Is(err, lost) {
-			err = errors.Join(lost, err)
-		}
+		err = outcome(err, lost)
 	}()
 	return work(h.work, h)
+}
+
+// outcome combines the error of the work with the loss of its claim. Each may be nil.
+func outcome(err, lost error) error {
+	switch {
+	case lost == nil || errors.Is(err, lost):
+		return err
+	case err == nil || err == context.Canceled: // callers take that for a shutdown
+		return lost
+	}
+	return fmt.Errorf("%w; the work returned: %w", lost, err)
 }
 
 func (h *Held) releaseNow() (lost, left error) {

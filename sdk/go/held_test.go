@@ -3,6 +3,7 @@ package konductor
 import (
 	"context"
 	"errors"
+	"io"
 	"testing"
 	"time"
 
@@ -71,6 +72,20 @@ func TestWhatAnUpdateMeansForAHolder(t *testing.T) {
 		if !errors.Is(err, c.want) || errors.Is(err, ErrLost) != (c.want != nil) || left != c.hoursLeft*time.Hour {
 			t.Errorf("%s: %v with %v left, want %v with %dh", name, err, left, c.want, c.hoursLeft)
 		}
+	}
+}
+
+func TestDoReturnsTheLossAndTheErrorOfTheWork(t *testing.T) {
+	for _, c := range [][3]error{
+		{nil, nil, nil}, {io.EOF, nil, io.EOF}, {context.Canceled, nil, context.Canceled},
+		{nil, ErrLost, ErrLost}, {ErrLost, ErrLost, ErrLost}, {context.Canceled, ErrLost, ErrLost},
+	} {
+		if got := outcome(c[0], c[1]); got != c[2] {
+			t.Errorf("%v: got %v", c, got)
+		}
+	}
+	if got := outcome(io.EOF, ErrLost); !errors.Is(got, io.EOF) || !errors.Is(got, ErrLost) {
+		t.Errorf("got %v", got)
 	}
 }
 

@@ -32,6 +32,11 @@ func (l Lease) Do(ctx context.Context, work func(ctx context.Context, held *Held
 //
 // If the lead is lost or handed over, the context of lead ends. When lead has returned, Lead logs why, and waits for
 // the Lease again. In all other cases Lead returns as [Lease.Do] does, for example when ctx ends.
+//
+//	lease := client.Lease("scheduler", konductor.WithTTL(30*time.Second))
+//	err := lease.Lead(ctx, func(ctx context.Context, held *konductor.Held) error {
+//		return serve(ctx) // until ctx ends
+//	})
 func (l Lease) Lead(ctx context.Context, lead func(ctx context.Context, held *Held) error) error {
 	for {
 		held, err := l.request(true).acquireFor(ctx, ctx)

@@ -18,6 +18,8 @@ func (c *Client) Semaphore(name string, options ...Option) Semaphore {
 
 // Key returns the same Semaphore for one key, such as a customer. The Semaphore must have spec.perKey.
 // A key has 1 to 253 bytes, and no blanks at its ends.
+//
+//	err := client.Semaphore("sync").Key("customer-42").Do(ctx, 1, syncCustomer)
 func (s Semaphore) Key(key string) Semaphore {
 	s.key = &key
 	return s
@@ -41,6 +43,13 @@ func (s Semaphore) Do(ctx context.Context, n int, work func(ctx context.Context,
 //
 // Acquire waits through outages. It waits 30 seconds for a Semaphore that does not exist yet, and then returns
 // [ErrNotFound]. If n is above the limit, it returns [ErrRefused].
+//
+//	held, err := client.Semaphore("api-quota").Acquire(ctx, 1)
+//	if err != nil {
+//		return err
+//	}
+//	err = upload(held.Context(), held.Token())
+//	return errors.Join(err, held.Release())
 func (s Semaphore) Acquire(ctx context.Context, n int) (*Held, error) {
 	return s.request(n, true).acquire(ctx)
 }

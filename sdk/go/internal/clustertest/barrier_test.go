@@ -19,7 +19,7 @@ func TestBarrierOpensEachRoundForAllParticipants(t *testing.T) {
 			w.create(namespace, "Barrier", `"expected": 2, "reusable": true, "allowedNamespaces": {"from": "All"}`)
 			name := namespace + "/" + w.name
 			ann, bob := w.user().Barrier(name), w.client(podToken, "", nil).Barrier(name)
-			w.wantError(ann.Arrive(w.ctx, "ann"), konductor.ErrRefused)
+			w.wantError(ann.ArriveAndWait(w.ctx, "ann"), konductor.ErrRefused)
 			for round := 1; round <= 2; round++ {
 				w.must(ann.Round(round).Arrive(w.ctx, "ann"))
 				short, cancel := context.WithTimeout(w.ctx, time.Second)

@@ -1,0 +1,65 @@
+"""The SDK for Go on a real API server. Most tests are written in Go, in sdk/go/internal/clustertest."""
+import re
+import shlex
+
+import pytest
+from harness import go_sdk
+from harness.guards import guarded
+from harness.kinds import semaphore
+from harness.pages import BLOCK, commands_of
+from harness.world import ROOT
+
+PAGE = ROOT / "docs/sdk/go.md"
+
+
+def run_go_tests(world, *flags):
+    """They run at the same time, under the guards, as a Pod and as a user."""
+    program = go_sdk.cluster_tests()
+    with guarded(world) as cast, world.namespace() as other:
+        env = {"KUBECONFIG": str(world.kubeconfig), "TEST_NAMESPACE": cast.ns, "TEST_OTHER_NAMESPACE": other,
+               "TEST_USER_TOKEN": cast.tokens["ci"], "TEST_POD_TOKEN": cast.tokens["pod-a"]}
+        done = world.run(str(program), "-test.v", "-test.parallel=12", "-test.timeout=8m", *flags, env=env, check=False, timeout=600)
+    print(done.stdout, done.stderr)
+    assert done.returncode == 0, re.findall(r"--- FAIL.*|DATA RACE|panic:.*", done.stdout + done.stderr)
+    assert "--- PASS" in done.stdout
+    assert "--- SKIP" not in done.stdout
+
+
+@pytest.mark.waits
+def test_go_sdk_on_a_cluster(world, operator):
+    run_go_tests(world, "-test.skip=^Test(Long|WithoutOperator)")
+
+
+@pytest.mark.long
+def test_go_sdk_over_a_long_time(world, operator):
+    run_go_tests(world, "-test.run=^TestLong")
+
+
+@pytest.mark.long
+def test_go_sdk_gives_up_without_an_operator(world):
+    run_go_tests(world, "-test.run=^TestWithoutOperator")
+
+
+@pytest.mark.long
+def test_first_go_example_runs_from_another_directory(world, ns, operator):
+    """The page's commands are typed as they stand, but for the path of the clone."""
+    page = PAGE.read_text().partition("\n## ")[0]
+    (world.dir / "main.go").write_text(next(code for language, code in BLOCK.findall(page) if language == "go"))
+    kubeconfig = world.dir / "kubeconfig"
+    kubeconfig.write_text(world.kubectl("config", "view", "--raw").stdout)
+    world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")
+    world.api.create(ns, "semaphores", semaphore("api-quota", 5))
+    go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
+    script = [f"cd {shlex.quote(str(world.dir))}", f'PATH={shlex.quote(go.removesuffix("/go"))}:"$PATH"',
+              *(line.replace("$HOME/konductor", shlex.quote(str(ROOT))) for line in commands_of(page))]
+    done = world.run("bash", "-ec", "\n".join(script), env={"KUBECONFIG": str(kubeconfig)}, timeout=1800)
+    assert re.fullmatch(r"working with token \d+\n", done.stdout), done.stdout
+    assert world.api.list(ns, "permits") == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("system", ["darwin", "windows"])
+def test_go_clock_compiles_for(world, system):
+    """No other package of the SDK depends on the system."""
+    go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
+    world.run(go, "-C", str(ROOT / "sdk/go"), "vet", "./internal/clock", env={"GOOS": system}, timeout=1800)
