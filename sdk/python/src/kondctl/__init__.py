@@ -1,0 +1,66 @@
+"""Konductor's semaphores, leases, barriers and rate limits for Python programs on Kubernetes.
+
+    with kondctl.semaphore("api-quota", permits=2, timeout="10m") as held:
+        for part in parts:
+            held.check()
+            upload(part, fencing=held.token)
+
+The manual is docs/sdk/python.md in Konductor's repository.
+"""
+
+from ._claim import Claim, Once, current
+from ._command import Connection, Duration
+from ._errors import (
+    AlreadyDone,
+    Busy,
+    Error,
+    GateFailed,
+    Interrupted,
+    Lost,
+    NotFound,
+    NotInstalled,
+    Refused,
+    Terminated,
+    Timeout,
+    Unreachable,
+    UsageError,
+)
+from ._held import Held
+from ._kinds import Options, claim, lease, once, pool, rwlock, semaphore
+from ._rate import RateLimit, rate_limit
+from ._waits import Barrier, Gate, barrier, gate
+
+__all__ = [
+    "AlreadyDone",
+    "Barrier",
+    "Busy",
+    "Claim",
+    "Connection",
+    "Duration",
+    "Error",
+    "Gate",
+    "GateFailed",
+    "Held",
+    "Interrupted",
+    "Lost",
+    "NotFound",
+    "NotInstalled",
+    "Once",
+    "Options",
+    "RateLimit",
+    "Refused",
+    "Terminated",
+    "Timeout",
+    "Unreachable",
+    "UsageError",
+    "barrier",
+    "claim",
+    "current",
+    "gate",
+    "lease",
+    "once",
+    "pool",
+    "rate_limit",
+    "rwlock",
+    "semaphore",
+]

@@ -1,0 +1,205 @@
+"""One run of kondctl, and what follows from its events."""
+
+from __future__ import annotations
+
+import math
+import os
+import threading
+from collections.abc import Callable
+
+from ._child import Child, Event, log, now
+from ._command import Command
+from ._errors import AlreadyDone, Busy, Error, Lost, error_for
+from ._process import Process
+
+start: Callable[[Command], Child] = Process  # `testing` replaces it
+
+_PATIENCE = 15.0  # seconds for kondctl to end; it gives up a release after 10
+_FULL_PIPE_PATIENCE = 0.2  # seconds for the renewal that kondctl could not write
+
+
+class Call:
+    """Starts kondctl. Any thread may call `loss` and `finish`; only one at a time may wait."""
+
+    def __init__(self, command: Command, on_event: Callable[[Event], object] = lambda _: None) -> None:
+        self.command = command
+        self.on_loss: Callable[[], object] = lambda: None  # called by the thread that finds it out
+        self._on_event = on_event
+        self._pid = os.getpid()
+        self._lock = threading.RLock()  # for the child's `read`, `finish` and `close`, and the members below
+        self._grant: Event | None = None
+        self._refusal: Error | None = None  # an answer that no exit code tells
+        self._ended: Event | None = None
+        self._stop_at = math.inf
+        self._loss: str | None = None
+        self._is_finishing = False
+        self._child = start(command)
+
+    @property
+    def is_inherited(self) -> bool:
+        """Whether this process is a fork of the one that made the call."""
+        return os.getpid() != self._pid
+
+    @property
+    def is_finishing(self) -> bool:
+        return self._is_finishing
+
+    def answer(self) -> Event:
+        """Waits for the grant, or for the end of a verb that holds nothing. Call `end` unless it raises."""
+        try:
+            while not self._is_answered():
+                self._child.wait(None)
+            return self._answer()
+        except BaseException:
+            self.end()
+            raise
+
+    async def answer_async(self) -> Event:
+        try:
+            while not self._is_answered():
+                await self._wait_async(None)
+            return self._answer()
+        except BaseException:
+            await self.end_async()
+            raise
+
+    def loss(self) -> str | None:
+        """Why the work must stop, or None. It looks at the clock itself, because kondctl may be frozen."""
+        with self._lock:
+            if self._loss is None and not self._is_finishing:
+                moment = now()  # before the read: a pause after it must not make a renewal look late
+                if self._read() and self._loss is None and moment >= self._stop_at:
+                    self._child.wait(_FULL_PIPE_PATIENCE)
+                    self._read()
+                if moment >= self._stop_at:
+                    self._lose("kondctl has reported no renewal in time")
+            return self._loss
+
+    def seconds_left(self) -> float:
+        """Until the work must stop, unless a renewal comes."""
+        return self._stop_at - now()
+
+    def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
+        return self._child.watch(callback)
+
+    def finish(self, succeeded: bool = False) -> None:
+        """Lets kondctl release or withdraw the claim, and does not wait for that."""
+        with self._lock:
+            if not self._is_finishing:
+                self._is_finishing = True
+                self._child.finish(succeeded)
+
+    def end(self, succeeded: bool = False) -> None:
+        """Finishes, and waits until kondctl has ended. Work whose claim is lost has not succeeded."""
+        limit = now() + _PATIENCE
+        try:
+            self.finish(succeeded and self.loss() is None)
+            while not self._has_ended() and now() < limit:
+                self._child.wait(limit - now())
+            self._kill_if_stuck()
+        finally:
+            self._close()
+
+    async def end_async(self, succeeded: bool = False) -> None:
+        """As `end`. A cancellation is raised afterwards, because the loop or the process may end with it."""
+        from asyncio import CancelledError
+
+        cancelled = None
+        limit = now() + _PATIENCE
+        try:
+            self.finish(succeeded and self.loss() is None)
+            while not self._has_ended() and now() < limit:
+                try:
+                    await self._wait_async(limit - now())
+                except CancelledError as error:
+                    cancelled = error
+            self._kill_if_stuck()
+        finally:
+            self._close()
+        if cancelled:
+            raise cancelled
+
+    def _is_answered(self) -> bool:
+        return self._has_ended() or bool(self._grant or self._refusal)
+
+    def _has_ended(self) -> bool:
+        self._read()
+        return self._ended is not None
+
+    def _answer(self) -> Event:
+        if self._grant:
+            return self._grant
+        if self._refusal:
+            raise self._refusal
+        assert self._ended
+        if code := self._ended["exitCode"]:
+            raise error_for(code, self._ended.get("message") or f"{self.command}: kondctl exited with {code}")
+        if self.command.verb == "hold":
+            raise Error(f"{self.command}: kondctl ended without a grant")
+        return self._ended
+
+    async def _wait_async(self, seconds: float | None) -> None:
+        import asyncio  # only programs that use it pay for the import
+
+        woken = asyncio.Event()
+        timer = None if seconds is None else asyncio.get_running_loop().call_later(seconds, woken.set)
+        unwatch = self._child.watch(woken.set)
+        try:
+            await woken.wait()
+        finally:
+            unwatch()
+            if timer:
+                timer.cancel()
+
+    def _read(self) -> bool:
+        with self._lock:
+            events = self._child.read()
+            for event in events:
+                self._apply(event)
+                self._on_event(event)
+            return bool(events)
+
+    def _apply(self, event: Event) -> None:
+        match event["event"]:
+            case "waiting":
+                log.info("%s", event["message"])
+                if self.command.kind == "once" and not self.command.flags["wait"]:  # kondctl waits even so
+                    self._refusal = Busy(event["message"])
+            case "granted":
+                self._grant, self._stop_at = event, event.get("stopAt", math.inf)
+            case "renewed":
+                self._stop_at = event["stopAt"]
+            case "revoking" | "lost":
+                self._lose(event["message"])
+            case "done":
+                self._refusal = AlreadyDone(event["message"])
+            case "ended":
+                self._ended = event
+                self._apply_end(event)
+
+    def _apply_end(self, event: Event) -> None:
+        if "warning" in event:
+            log.warning("%s: %s", self.command, event["warning"])
+        if self._grant is None or self._grant.get("usedUp"):
+            return
+        why = event.get("message", "kondctl has ended")
+        if event["exitCode"] == Lost.exit_code or not self._is_finishing:
+            self._lose(why)
+        elif event["exitCode"]:
+            log.warning("%s: %s; the claim may stay until its TTL is over", self.command, why)
+
+    def _lose(self, why: str) -> None:
+        if self._loss is None:
+            self._loss = f"{self.command}: {why}"
+            log.warning("%s", self._loss)
+            self.on_loss()
+
+    def _kill_if_stuck(self) -> None:
+        if self._ended is None:
+            log.warning("%s: kondctl did not end, and is killed; a claim may stay until its TTL is over", self.command)
+            self._child.kill()
+
+    def _close(self) -> None:
+        with self._lock:
+            self._is_finishing = True
+            self._child.close()

@@ -1,0 +1,54 @@
+"""Cancels a task whose claim is lost, as `asyncio.timeout` cancels one whose time is over."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+
+from ._call import Call
+
+_LONGEST_TIMER = 3600.0  # seconds; a claim that cannot expire has no other limit
+
+
+class Canceller:
+    """Cancels only from a callback of the loop. So the task gets the CancelledError at an `await` inside its block."""
+
+    def __init__(self, call: Call) -> None:
+        task = asyncio.current_task()
+        assert task
+        self._call = call
+        self._task = task
+        self._loop = task.get_loop()
+        if sys.version_info >= (3, 11):  # before that, a task does not count its cancellations
+            self._cancels_before = task.cancelling()
+        self._has_cancelled = False
+        self._is_watching = True
+        self._unwatch = call.watch(self._look)
+        self._timer = self._loop.call_soon(self._look)
+        # `Held.check` may read the event that would have woken the loop.
+        call.on_loss = lambda: self._is_watching and self._loop.call_soon_threadsafe(self._look)
+
+    def stop(self, error: BaseException | None) -> bool:
+        """Returns whether `error`, with which the block ends, is our cancellation and nobody else's."""
+        self._stop_watching()
+        if not self._has_cancelled:
+            return False
+        if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before:
+            return False
+        return isinstance(error, asyncio.CancelledError)
+
+    def _look(self) -> None:
+        if not self._is_watching:
+            return
+        if loss := self._call.loss():
+            self._stop_watching()
+            self._has_cancelled = self._task.cancel(loss)
+        else:
+            self._timer.cancel()
+            self._timer = self._loop.call_later(min(self._call.seconds_left(), _LONGEST_TIMER), self._look)
+
+    def _stop_watching(self) -> None:
+        if self._is_watching:
+            self._is_watching = False
+            self._timer.cancel()
+            self._unwatch()

@@ -1,0 +1,167 @@
+"""A request for a claim, which many blocks and calls can use at once."""
+
+from __future__ import annotations
+
+import contextlib
+import contextvars
+import dataclasses
+import functools
+import inspect
+import os
+import sys
+import threading
+from collections.abc import Callable, Coroutine, Iterator
+from types import FrameType
+from typing import Any, NamedTuple, ParamSpec, TypeVar, overload
+
+from ._block import Block
+from ._command import Command
+from ._errors import AlreadyDone, UsageError
+from ._held import Held
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+_current: contextvars.ContextVar[Held] = contextvars.ContextVar("kondctl.current")
+
+
+def current() -> Held:
+    """The claim of the innermost decorated function that is running."""
+    try:
+        return _current.get()
+    except LookupError:
+        raise UsageError("current() is only for decorated functions; in a block write `with ... as held`") from None
+
+
+class _Entry(NamedTuple):
+    block: Block
+    frame: FrameType  # that has entered
+    owner: object  # its thread or task
+
+
+class _Reusable:
+    """Each block gets a claim of its own. Python does not tell `__exit__` which block ends, so it finds that out."""
+
+    def __init__(self, command: Command) -> None:
+        self._command = command
+        self._entries: list[_Entry] = []  # changed only by `append` and `remove`, which are atomic
+
+    def __enter__(self) -> Held:
+        entry = _Entry(self._new_block(), sys._getframe(1), threading.get_ident())
+        held = entry.block.__enter__()
+        self._entries.append(entry)
+        return held
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: object) -> None:
+        self._leave(sys._getframe(1), threading.get_ident()).__exit__(kind, error, traceback)
+
+    async def __aenter__(self) -> Held:
+        entry = _Entry(self._new_block(), sys._getframe(1), _current_task())
+        held = await entry.block.__aenter__()
+        self._entries.append(entry)
+        return held
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: object) -> None:
+        await self._leave(sys._getframe(1), _current_task()).__aexit__(kind, error, traceback)
+
+    def __reduce__(self) -> tuple[type, tuple[Command]]:
+        return type(self), (self._command,)
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__} {self._command}>"
+
+    def _new_block(self) -> Block:
+        if self._command.flags.get("holder") is None:
+            return Block(self._command)
+        # All who use one holder's name would otherwise share one claim.
+        return Block(dataclasses.replace(self._command, flags={**self._command.flags, "as": os.urandom(8).hex()}))
+
+    def _leave(self, frame: FrameType, owner: object) -> Block:
+        """A `with` statement leaves in the frame in which it has entered, also in a generator that changes its thread.
+
+        An ExitStack leaves in another frame.
+        """
+        entries = self._entries.copy()
+        own = [one for one in entries if one.frame is frame] or [one for one in entries if one.owner == owner]
+        if not own and len(entries) != 1:
+            raise UsageError(
+                f"{self._command}: {len(entries)} blocks are open, and this thread or task has entered none of them; "
+                "make an object of its own for a block that ends elsewhere"
+            )
+        entry = (own or entries)[-1]
+        self._entries.remove(entry)
+        return entry.block
+
+    def _decorate(self, function: Callable[..., Any], skips_if_done: bool) -> Callable[..., Any]:
+        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+            raise _would_run_later(function)
+        skipped = (AlreadyDone,) if skips_if_done else ()
+
+        @functools.wraps(function)
+        def call(*args: Any, **kwargs: Any) -> Any:
+            with contextlib.ExitStack() as stack:
+                try:
+                    held = stack.enter_context(self._new_block())
+                except skipped:
+                    return None
+                with _as_current(held):
+                    return _refuse_lazy(function, function(*args, **kwargs))
+
+        @functools.wraps(function)
+        async def call_async(*args: Any, **kwargs: Any) -> Any:
+            async with contextlib.AsyncExitStack() as stack:
+                try:
+                    held = await stack.enter_async_context(self._new_block())
+                except skipped:
+                    return None
+                with _as_current(held):
+                    return await function(*args, **kwargs)
+
+        return call_async if inspect.iscoroutinefunction(function) else call
+
+
+class Claim(_Reusable):
+    """Use it by `with`, by `async with`, or as a decorator. Each use asks for a claim of its own."""
+
+    def __call__(self, function: Callable[P, R]) -> Callable[P, R]:
+        return self._decorate(function, skips_if_done=False)
+
+
+class Once(_Reusable):
+    """As a Claim. If the work is done already, a block raises AlreadyDone, and a decorated function returns None."""
+
+    @overload
+    def __call__(self, function: Callable[P, Coroutine[Any, Any, R]]) -> Callable[P, Coroutine[Any, Any, R | None]]: ...
+    @overload
+    def __call__(self, function: Callable[P, R]) -> Callable[P, R | None]: ...
+    def __call__(self, function: Callable[P, Any]) -> Callable[P, Any]:
+        return self._decorate(function, skips_if_done=True)
+
+
+@contextlib.contextmanager
+def _as_current(held: Held) -> Iterator[None]:
+    token = _current.set(held)
+    try:
+        yield
+    finally:
+        _current.reset(token)
+
+
+def _current_task() -> object:
+    import asyncio
+
+    return asyncio.current_task()
+
+
+def _refuse_lazy(function: object, result: R) -> R:
+    """Another decorator can hide that a function is async, or a generator."""
+    if inspect.iscoroutine(result):
+        result.close()
+    if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise _would_run_later(function)
+    return result
+
+
+def _would_run_later(function: object) -> TypeError:
+    name = getattr(function, "__qualname__", function)
+    return TypeError(f"{name} would do its work after the claim is released: put a `with` block inside of it")

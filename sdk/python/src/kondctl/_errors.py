@@ -1,0 +1,88 @@
+"""One exception for each exit code of kondctl. Each has only a message, so it can be pickled."""
+
+from typing import ClassVar
+
+
+class Error(Exception):
+    """The base of all exceptions of this package, and any error that has no class of its own."""
+
+    exit_code: ClassVar[int] = 1
+
+
+class AlreadyDone(Error):
+    """A Once has recorded a success for this key, so the block was not entered."""
+
+    exit_code = 0
+
+
+class UsageError(Error, ValueError):
+    """An argument, the kubeconfig or the environment is wrong."""
+
+    exit_code = 2
+
+
+class Busy(Error):
+    """Nothing is free now, and `blocking` is false."""
+
+    exit_code = 3
+
+
+class NotFound(Error):
+    """The object does not exist, or does not allow your namespace."""
+
+    exit_code = 4
+
+
+class Refused(Error):
+    """A permission is missing, the object can never grant the claim, or a Barrier has failed."""
+
+    exit_code = 5
+
+
+class Unreachable(Error):
+    """The API server or the operator did not answer."""
+
+    exit_code = 6
+
+
+class GateFailed(Error):
+    """A Gate, or one of its conditions, has failed."""
+
+    exit_code = 7
+
+
+class Timeout(Error, TimeoutError):
+    """`timeout` is over."""
+
+    exit_code = 124
+
+
+class Lost(Error):
+    """The claim is lost, or its holder was asked to leave. The work must stop."""
+
+    exit_code = 125
+
+
+class NotInstalled(Error):
+    """This machine has no kondctl that the package can use."""
+
+    exit_code = 127
+
+
+class Interrupted(Error):
+    """SIGINT reached kondctl while it waited."""
+
+    exit_code = 130
+
+
+class Terminated(Error):
+    """SIGTERM, SIGHUP or SIGQUIT reached kondctl while it waited."""
+
+    exit_code = 143
+
+
+_FAILURES = {error.exit_code: error for error in Error.__subclasses__() if error.exit_code}
+
+
+def error_for(exit_code: int, message: str) -> Error:
+    return _FAILURES.get(exit_code, Error)(message)

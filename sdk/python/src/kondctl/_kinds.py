@@ -1,0 +1,81 @@
+"""The kinds whose claims are held. These functions only describe a claim: entering a block asks for it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Literal
+
+from ._claim import Claim, Once
+from ._command import Command, Connection, Duration, duration, refuse_unknown
+from ._errors import UsageError
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class Options(Connection, total=False):
+    """The keyword arguments that all kinds have."""
+
+    blocking: bool
+    """False: raise Busy if nothing is free now."""
+    timeout: Duration | None
+    """Raise Timeout if the claim is not granted within this time."""
+    ttl: Duration | None
+    """How long the claim lives without a renewal."""
+    stop_grace: Duration | None
+    """How long before its end a claim that cannot be renewed counts as lost."""
+    priority: int | None
+    holder: str | None
+    """The holder's name outside of a Pod."""
+    on_lost: Literal["raise", "kill"]
+    """With "kill" the process is also ended, if it has not left the block before another holder can start."""
+
+
+def semaphore(name: str, *, permits: int | None = None, key: str | None = None, **options: Unpack[Options]) -> Claim:
+    """Permits of a Semaphore; by default one. `key` is for a Semaphore with `perKey`."""
+    return Claim(_hold("semaphore", name, {"permits": permits, "key": key}, options))
+
+
+def lease(name: str, *, preemptible: bool = True, **options: Unpack[Options]) -> Claim:
+    """A Lease, which has one holder at a time."""
+    return Claim(_hold("lease", name, {"preemptible": None if preemptible else False}, options))
+
+
+def pool(name: str, *, count: int | None = None, **options: Unpack[Options]) -> Claim:
+    """Items of a Pool; by default one. They are in `Held.item` or `Held.items`."""
+    return Claim(_hold("pool", name, {"count": count}, options))
+
+
+def rwlock(name: str, *, mode: Literal["read", "write"] = "write", **options: Unpack[Options]) -> Claim:
+    """An RWLock, together with other readers or alone."""
+    if mode not in ("read", "write"):
+        raise UsageError(f'mode must be "read" or "write", not {mode!r}')
+    return Claim(_hold("rwlock", name, {mode: True}, options))
+
+
+def once(name: str, *, key: str | None = None, **options: Unpack[Options]) -> Once:
+    """The turn to try a piece of work. A success is recorded if the work ends without an exception."""
+    return Once(_hold("once", name, {"key": key}, options))
+
+
+def claim(
+    kind: str, name: str, *, flags: Mapping[str, str | int | bool] | None = None, **options: Unpack[Options]
+) -> Claim:
+    """A claim of any kind that kondctl has a plugin for. `flags` are that kind's own, without `--`."""
+    return Claim(_hold(kind, name, flags or {}, options))
+
+
+def _hold(kind: str, name: str, own_flags: Mapping[str, object], options: Options) -> Command:
+    refuse_unknown(options, Options)
+    on_lost = options.get("on_lost", "raise")
+    if on_lost not in ("raise", "kill"):
+        raise UsageError(f'on_lost must be "raise" or "kill", not {on_lost!r}')
+    flags = {
+        **{flag: options.get(flag) for flag in (*Connection.__annotations__, "priority", "holder")},
+        "wait": True if options.get("blocking", True) else None,
+        "timeout": duration("timeout", options.get("timeout")),
+        "ttl": duration("ttl", options.get("ttl")),
+        "stop-grace": duration("stop_grace", options.get("stop_grace")),
+        **own_flags,
+    }
+    return Command(kind, "hold", name, flags, kills_on_loss=on_lost == "kill")

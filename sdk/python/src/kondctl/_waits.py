@@ -1,0 +1,111 @@
+"""Barriers and Gates: one waits for them, and holds nothing afterwards."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from ._call import Call
+from ._command import Command, Connection, Duration, duration, refuse_unknown
+from ._errors import UsageError
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+@dataclass(frozen=True)
+class Barrier:
+    """A wait raises Refused if the Barrier has failed. `round` is for a reusable Barrier."""
+
+    _command: Command
+
+    def arrive(
+        self,
+        participant: str | int | None = None,
+        *,
+        round: int | None = None,
+        wait: bool = True,
+        timeout: Duration | None = None,
+    ) -> None:
+        """Arrives, and waits until the Barrier opens. The arrival counts also after a timeout."""
+        _run(self._arrival(participant, round, wait, timeout))
+
+    async def arrive_async(
+        self,
+        participant: str | int | None = None,
+        *,
+        round: int | None = None,
+        wait: bool = True,
+        timeout: Duration | None = None,
+    ) -> None:
+        await _run_async(self._arrival(participant, round, wait, timeout))
+
+    def wait(self, *, round: int | None = None, timeout: Duration | None = None) -> None:
+        """Waits until the Barrier opens, without arriving."""
+        _run(_with(self._command, timeout, round=round))
+
+    async def wait_async(self, *, round: int | None = None, timeout: Duration | None = None) -> None:
+        await _run_async(_with(self._command, timeout, round=round))
+
+    def _arrival(self, participant: object, round: int | None, wait: bool, timeout: Duration | None) -> Command:
+        command = replace(self._command, verb="arrive")
+        return _with(command, timeout, participant=participant, round=round, wait=True if wait else None)
+
+
+@dataclass(frozen=True)
+class Gate:
+    _command: Command
+
+    def wait(self, *, timeout: Duration | None = None) -> None:
+        """Waits until the Gate opens. Raises GateFailed if it cannot open any more."""
+        _run(_with(self._command, timeout))
+
+    async def wait_async(self, *, timeout: Duration | None = None) -> None:
+        await _run_async(_with(self._command, timeout))
+
+
+def barrier(name: str, **connection: Unpack[Connection]) -> Barrier:
+    """A Barrier, at which participants wait for each other."""
+    refuse_unknown(connection, Connection)
+    return Barrier(Command("barrier", "wait", name, connection))
+
+
+def gate(
+    name: str | None = None,
+    *,
+    conditions: str | Sequence[str] = (),
+    selector: str | None = None,
+    count: int | None = None,
+    at_least: int | None = None,
+    **connection: Unpack[Connection],
+) -> Gate:
+    """The stored Gate of this name, or conditions such as "job/migrate". All must be met, or `at_least` so many."""
+    refuse_unknown(connection, Connection)
+    if (name is None) == (not conditions):
+        raise UsageError('gate() takes either a name, or conditions such as conditions=["job/migrate"]')
+    flags = {
+        **connection,
+        "for": [conditions] if isinstance(conditions, str) else list(conditions),
+        "selector": selector,
+        "count": count,
+        "policy": None if at_least is None else "AtLeast",
+        "at-least": at_least,
+    }
+    return Gate(Command("gate", "wait", name, flags))
+
+
+def _with(command: Command, timeout: Duration | None, **flags: object) -> Command:
+    return replace(command, flags={**command.flags, "timeout": duration("timeout", timeout), **flags})
+
+
+def _run(command: Command) -> None:
+    call = Call(command)
+    call.answer()
+    call.end()
+
+
+async def _run_async(command: Command) -> None:
+    call = Call(command)
+    await call.answer_async()
+    await call.end_async()

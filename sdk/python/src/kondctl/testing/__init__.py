@@ -1,0 +1,13 @@
+"""Konductor in one process, for unit tests. It needs no kondctl and no cluster, and runs on any system.
+
+    with kondctl.testing.Fake() as fake:
+        quota = fake.semaphore("api-quota", permits=2)
+        import_everything()
+        assert quota.holders == 0
+"""
+
+from ._fake import Fake
+from ._queues import FakeQueue
+from ._waits import FakeBarrier, FakeGate
+
+__all__ = ["Fake", "FakeBarrier", "FakeGate", "FakeQueue"]

@@ -1,0 +1,106 @@
+"""Stands in for kondctl, the API server and the operator."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from .. import _call
+from .._command import Command, Duration, duration
+from .._errors import NotFound, UsageError
+from ._player import Player
+from ._queues import FakeQueue, FakeRate
+from ._rules import OnceRules, PoolRules, RateRules, Rules, RWLockRules, SemaphoreRules
+from ._waits import FakeBarrier, FakeGate, Waiters, wait_for_gates
+
+if TYPE_CHECKING:
+    from typing_extensions import Self
+
+T = TypeVar("T")
+
+
+class Fake:
+    """Inside of its `with` block the package uses this Fake, in all threads. Its methods create objects.
+
+    A name may be NAMESPACE/NAME. `namespace` is the default, also for the code under test.
+    """
+
+    def __init__(self, namespace: str = "default") -> None:
+        self._namespace = namespace
+        self._lock = threading.Condition()
+        self._waiters = Waiters(self._lock)
+        self._objects: dict[tuple[str, str], Any] = {}  # by kind and NAMESPACE/NAME
+
+    def __enter__(self) -> Self:
+        self._replaced, _call.start = _call.start, self._start
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        _call.start = self._replaced
+
+    def semaphore(self, name: str, *, permits: int, per_key: int | None = None) -> FakeQueue:
+        return self._queue("semaphore", name, SemaphoreRules(permits, per_key))
+
+    def lease(self, name: str) -> FakeQueue:
+        return self._queue("lease", name, Rules())
+
+    def pool(self, name: str, *, items: Sequence[str]) -> FakeQueue:
+        if isinstance(items, str) or len(set(items)) != len(items) or any("," in item for item in items):
+            raise UsageError(f"items must be a list of different texts without commas, not {items!r}")
+        return self._queue("pool", name, PoolRules(list(items)))
+
+    def rwlock(self, name: str) -> FakeQueue:
+        return self._queue("rwlock", name, RWLockRules())
+
+    def once(self, name: str) -> FakeQueue:
+        return self._queue("once", name, OnceRules())
+
+    def rate_limit(self, name: str, *, limit: int, per: Duration = 1, burst: int = 1) -> FakeQueue:
+        period = duration("per", per)
+        assert period
+        return self._create("ratelimit", name, FakeRate(RateRules(limit / period.total_seconds(), burst), self._lock))
+
+    def barrier(self, name: str, *, expected: int, reusable: bool = False) -> FakeBarrier:
+        if expected < 1:
+            raise UsageError(f"expected must be at least 1, not {expected}")
+        return self._create("barrier", name, FakeBarrier(expected, reusable, self._waiters))
+
+    def gate(self, name: str) -> FakeGate:
+        return self._create("gate", name, FakeGate(self._waiters))
+
+    def condition(self, text: str) -> FakeGate:
+        """A condition such as "job/migrate", in all namespaces. Only the same text means the same condition."""
+        with self._lock:
+            condition: FakeGate = self._objects.setdefault(("condition", text), FakeGate(self._waiters))
+            return condition
+
+    def _queue(self, kind: str, name: str, rules: Rules) -> FakeQueue:
+        return self._create(kind, name, FakeQueue(rules, self._lock))
+
+    def _create(self, kind: str, name: str, created: T) -> T:
+        with self._lock:
+            if self._objects.setdefault((kind, self._full_name(name)), created) is not created:
+                raise UsageError(f"{kind} {name} exists already")
+        return created
+
+    def _full_name(self, name: str, namespace: str | None = None) -> str:
+        return name if "/" in name else f"{namespace or self._namespace}/{name}"
+
+    def _start(self, command: Command) -> Player:
+        player = Player(command, self._lock)
+        with self._lock:
+            if command.name is None:
+                wait_for_gates(player, [self.condition(text) for text in command.flags["for"]], self._waiters)
+                return player
+            name = self._full_name(command.name, command.flags.get("namespace"))
+            match self._objects.get((command.kind, name)):
+                case FakeQueue() as queue:
+                    queue._ask(player)
+                case FakeBarrier() as barrier:
+                    barrier._join(player)
+                case FakeGate() as gate:
+                    wait_for_gates(player, [gate], self._waiters)
+                case _:
+                    player.fail(NotFound, f"the Fake has no {command.kind} {name}: create it first")
+        return player

@@ -1,0 +1,121 @@
+"""The fake objects whose claims wait in line and are granted."""
+
+from __future__ import annotations
+
+import itertools
+import threading
+
+from .._child import now
+from .._errors import Busy, Lost, Refused, UsageError
+from .._held import Held
+from ._player import Player, later
+from ._rules import RateRules, Request, Rules, next_to_grant
+
+_tokens = itertools.count(1)
+
+
+class FakeQueue:
+    """A Semaphore, Lease, Pool, RWLock, Once or RateLimit of a Fake."""
+
+    def __init__(self, rules: Rules, lock: threading.Condition) -> None:
+        self._rules = rules
+        self._lock = lock
+        self._waiting: dict[Request, Player] = {}  # the oldest first
+        self._holders: dict[Request, Player] = {}
+        self._tokens: dict[Request, int] = {}
+
+    @property
+    def holders(self) -> int:
+        """How many claims are held."""
+        with self._lock:
+            return len(self._holders)
+
+    @property
+    def waiting(self) -> int:
+        """How many claims wait."""
+        with self._lock:
+            return len(self._waiting)
+
+    def lose(self, held: Held | None = None) -> None:
+        """Makes this claim lost, or all that are held. As after `kubectl delete`, the next holder starts at once."""
+        with self._lock:
+            lost = [one for one in self._holders if held is None or self._tokens[one] == held.token]
+            if not lost:
+                raise UsageError(f"lose(): {held or 'a claim'} is not held on this object")
+            for request in lost:
+                self._lose(self._holders.pop(request))
+            self._decide()
+
+    @staticmethod
+    def _lose(player: Player) -> None:
+        why = "the claim is lost: the test has called lose()"
+        player.on_finish = lambda _: player.end(Lost.exit_code, why)
+        player.say("lost", message=why)
+
+    def _ask(self, player: Player) -> None:
+        flags = player.command.flags
+        units = next((flags[flag] for flag in ("permits", "count") if flags.get(flag) is not None), 1)
+        if type(units) is not int or units < 1:
+            return player.fail(UsageError, f"a claim must ask for a whole number of at least 1, not {units!r}")
+        key = None if flags.get("key") is None else str(flags["key"]).strip()
+        if key is not None and not 0 < len(key.encode()) <= 253:
+            return player.fail(UsageError, "a key must have 1 to 253 bytes")
+        request = Request(units, key, reads="read" in flags, priority=flags.get("priority") or 0)
+        if refusal := self._rules.refusal(request):
+            return player.fail(Refused, refusal)
+        player.on_end = lambda: self._forget(request)
+        self._waiting[request] = player
+        self._decide()
+        if request not in self._waiting:
+            return None
+        if not flags.get("wait"):
+            return player.fail(Busy, "nothing is free now")
+        return player.begin_waiting("its turn has not come")
+
+    def _forget(self, request: Request) -> None:
+        self._tokens.pop(request, None)
+        if self._waiting.pop(request, None) or self._holders.pop(request, None):
+            self._decide()
+
+    def _decide(self) -> None:
+        for done in [one for one in self._waiting if self._rules.is_done(one)]:
+            player = self._waiting.pop(done)
+            player.say("done", message=f"{player.command} has succeeded already")
+            player.end()
+        while request := next_to_grant(self._rules, list(self._waiting), list(self._holders)):
+            player = self._waiting.pop(request)
+            player.stop_waiting()
+            self._rules.grant(request, list(self._holders))
+            token = next(_tokens)
+            claim = f"{str(player.command.name).rpartition('/')[2]}-{token}"
+            self._grant(request, player, token, claim=claim, units=request.units, given=",".join(request.items))
+
+    def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:
+        def release(succeeded: bool) -> None:
+            if succeeded:
+                self._rules.succeed(request)
+            player.end()
+
+        self._holders[request], self._tokens[request] = player, token
+        player.on_finish = release
+        player.say("granted", token=token, **members)
+
+
+class FakeRate(FakeQueue):
+    """Its grants are used up at once, and time makes room for more."""
+
+    _rules: RateRules
+    _timer: threading.Timer | None = None
+
+    def _decide(self) -> None:
+        self._rules.advance(now())
+        super()._decide()
+        if self._timer:
+            self._timer.cancel()
+        if self._waiting and self._rules.rate:
+            first = max(self._waiting, key=lambda request: request.priority)
+            self._timer = later(self._rules.lacking(first) / self._rules.rate, self._lock, self._decide)
+
+    def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:
+        player.say("granted", token=token, usedUp=True, **members)
+        player.end()

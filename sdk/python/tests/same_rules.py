@@ -1,0 +1,337 @@
+"""Cases that the Fake and a real cluster must both pass. `stage` is a Fake, or creates the same objects on a cluster."""
+
+import asyncio
+import contextlib
+import logging
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+import kondctl
+
+CASES = []
+PATIENCE = 60  # seconds
+
+
+def case(function):
+    CASES.append(function)
+    return function
+
+
+def until(condition):
+    limit = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < limit, "it did not happen"
+        time.sleep(0.002)
+
+
+async def until_async(condition):
+    await asyncio.to_thread(until, condition)
+
+
+def is_lost(held):
+    try:
+        held.check()
+    except kondctl.Lost:
+        return True
+    return False
+
+
+def enter(claim):
+    with claim as held:
+        return held
+
+
+def is_busy(kind, name, **options):
+    try:
+        enter(kind(name, blocking=False, **options))
+    except kondctl.Busy:
+        return True
+    return False
+
+
+@contextlib.contextmanager
+def line_behind(holder, queue, claims):
+    """Lets the claims wait in this order while `holder` is held. Gives the future of each one's Held."""
+    with ThreadPoolExecutor(len(claims)) as threads, holder:
+        futures = []
+        for claim in claims:
+            futures.append(threads.submit(enter, claim))
+            until(lambda: queue.waiting == len(futures))
+        yield futures
+
+
+@case
+def semaphore_keeps_its_limit_and_tokens_grow(stage):
+    queue = stage.semaphore("q", permits=3)
+    with kondctl.semaphore("q", permits=2) as first, kondctl.semaphore("q") as second:
+        assert (first.units, second.units, queue.holders) == (2, 1, 2)
+        assert first.claim != second.claim
+        assert is_busy(kondctl.semaphore, "q")
+    assert queue.holders == 0
+    assert first.token < second.token < enter(kondctl.semaphore("q", permits=3)).token
+    assert is_lost(first), "a thread that outlives the block learns of it"
+
+
+@case
+def wrong_requests_raise_the_error_of_their_exit_code(stage):
+    stage.semaphore("q", permits=1)
+    stage.semaphore("keyed", permits=2, per_key=1)
+    for error, words, claim in [
+        (kondctl.NotFound, "missing", kondctl.semaphore("missing", blocking=False)),
+        (kondctl.UsageError, "0", kondctl.semaphore("q", permits=0)),
+        (kondctl.UsageError, "253", kondctl.semaphore("keyed", key="k" * 254)),
+        (kondctl.Refused, "ExceedsLimit", kondctl.semaphore("q", permits=2)),
+        (kondctl.Refused, "ExceedsLimit", kondctl.semaphore("keyed", key="k", permits=2)),
+        (kondctl.Refused, "KeyUnexpected", kondctl.semaphore("q", key="k")),
+        (kondctl.Refused, "KeyMissing", kondctl.semaphore("keyed")),
+    ]:
+        with pytest.raises(error, match=words):
+            enter(claim)
+
+
+@case
+def paused_semaphore_lets_a_claim_wait_until_its_timeout(stage):
+    stage.semaphore("q", permits=0)
+    with pytest.raises(kondctl.Timeout):
+        enter(kondctl.semaphore("q", timeout=stage.moment))
+
+
+@case
+def claims_are_granted_by_priority_then_age(stage):
+    queue = stage.lease("l")
+    claims = [kondctl.lease("l"), kondctl.lease("l"), kondctl.lease("l", priority=5)]
+    with line_behind(kondctl.lease("l"), queue, claims) as futures:
+        pass
+    older, newer, urgent = (future.result().token for future in futures)
+    assert urgent < older < newer
+
+
+@case
+def small_claim_does_not_pass_a_large_one(stage):
+    queue = stage.semaphore("q", permits=2)
+    with line_behind(kondctl.semaphore("q"), queue, [kondctl.semaphore("q", permits=2)]):
+        assert is_busy(kondctl.semaphore, "q")
+
+
+@case
+def full_key_blocks_no_other_key(stage):
+    queue = stage.semaphore("q", permits=2, per_key=1)
+    key = "--wait \"a\" 'b'\nzwölf=[1,2]"
+    with line_behind(kondctl.semaphore("q", key=key), queue, [kondctl.semaphore("q", key=f" {key}\n")]):
+        assert is_busy(kondctl.semaphore, "q", key=key)
+        with kondctl.semaphore("q", key="other", blocking=False):
+            assert is_busy(kondctl.semaphore, "q", key="third")
+
+
+@case
+def pool_gives_the_first_free_items(stage):
+    stage.pool("p", items=["a", "b", "c"])
+    with kondctl.pool("p") as one, kondctl.pool("p", count=2) as two:
+        assert (one.item, two.items) == ("a", ["b", "c"])
+        assert is_busy(kondctl.pool, "p")
+        with pytest.raises(kondctl.UsageError, match="2 items"):
+            _ = two.item
+    assert enter(kondctl.pool("p")).item == "a"
+
+
+@case
+def readers_share_until_a_writer_waits(stage):
+    queue = stage.rwlock("d")
+    with kondctl.rwlock("d", mode="read"):
+        assert not is_busy(kondctl.rwlock, "d", mode="read")
+        assert is_busy(kondctl.rwlock, "d")
+    with line_behind(kondctl.rwlock("d", mode="read"), queue, [kondctl.rwlock("d", mode="write")]):
+        assert is_busy(kondctl.rwlock, "d", mode="read")
+
+
+@case
+def once_runs_until_it_succeeds_and_never_again(stage):
+    stage.once("o")
+    once = kondctl.once("o", key="v1")
+    for failure in (ZeroDivisionError, KeyboardInterrupt, SystemExit):
+        with pytest.raises(failure), once:
+            raise failure
+    assert once(lambda: "ran")() == "ran"
+    assert once(lambda: "ran")() is None
+    with pytest.raises(kondctl.AlreadyDone), once:
+        pytest.fail("the work is done")
+    assert kondctl.once("o", key="v2")(lambda: "ran")() == "ran"
+
+
+@case
+def once_lets_waiting_claims_skip_the_work(stage):
+    queue = stage.once("o")
+    with line_behind(kondctl.once("o"), queue, [kondctl.once("o")]) as (second,):
+        assert is_busy(kondctl.once, "o", key="other work")
+        assert queue.waiting == 1
+    assert isinstance(second.exception(), kondctl.AlreadyDone)
+    assert not is_busy(kondctl.once, "o", key="other work")
+    with pytest.raises(kondctl.AlreadyDone):
+        enter(kondctl.once("o", blocking=False))
+
+
+@case
+def once_records_no_success_of_lost_or_cancelled_work(stage):
+    queue = stage.once("o")
+    with pytest.raises(kondctl.Lost), kondctl.once("o") as held:
+        queue.lose(held)
+        until(lambda: is_lost(held))
+
+    @kondctl.once("o")
+    async def work(is_cancelled):
+        if is_cancelled:
+            asyncio.current_task().cancel()
+            await asyncio.sleep(0)
+        return "ran"
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(work(True))
+    assert [asyncio.run(work(False)), asyncio.run(work(False))] == ["ran", None]
+
+
+@case
+def loss_is_raised_by_check_and_again_on_leaving(stage):
+    queue = stage.semaphore("q", permits=2)
+    with kondctl.semaphore("q") as other:
+        with pytest.raises(kondctl.Lost, match="semaphore q: the claim is lost"), kondctl.semaphore("q") as held:
+            queue.lose(held)
+            until(lambda: is_lost(held))
+        other.check()
+
+
+@case
+def loss_cancels_the_task_and_becomes_lost(stage):
+    queue = stage.lease("l")
+
+    async def lead():
+        with pytest.raises(kondctl.Lost) as raised:
+            async with kondctl.lease("l"):
+                queue.lose()
+                await asyncio.sleep(PATIENCE)
+        assert isinstance(raised.value.__cause__, asyncio.CancelledError)
+        async with kondctl.lease("l") as held:  # the task goes on
+            await asyncio.sleep(0)
+            held.check()
+
+    asyncio.run(lead())
+
+
+@case
+def one_object_serves_many_threads_and_tasks(stage):
+    queue = stage.pool("p", items=["a", "b"])
+    pool, in_use = kondctl.pool("p", holder="one-name"), set()
+
+    @contextlib.contextmanager
+    def using(held):
+        assert held.item not in in_use
+        in_use.add(held.item)
+        yield
+        held.check()  # no other block has released this claim
+        in_use.remove(held.item)
+
+    def in_thread():
+        with pool as held, using(held):
+            time.sleep(0.005)
+        return held.token
+
+    async def in_task():
+        async with pool as held:
+            with using(held):
+                await asyncio.sleep(0.005)
+        return held.token
+
+    async def all_at_once():
+        return await asyncio.gather(*(work for _ in range(4) for work in (in_task(), asyncio.to_thread(in_thread))))
+
+    assert len(set(asyncio.run(all_at_once()))) == 8
+    assert queue.holders == 0
+
+
+@case
+def cancelled_wait_withdraws_its_claim_and_its_reason_is_logged(stage):
+    queue = stage.semaphore("q", permits=0)
+    stage.caplog.set_level(logging.INFO, "kondctl")
+
+    async def cancel_a_wait():
+        task = asyncio.create_task(kondctl.semaphore("q")(asyncio.sleep)(0))
+        await until_async(lambda: queue.waiting == 1 and "waiting for semaphore" in stage.caplog.text)
+        task.cancel()
+        with pytest.raises(asyncio.CancelledError):
+            await task
+        assert queue.waiting == 0
+
+    asyncio.run(cancel_a_wait())
+
+
+@case
+def barrier_counts_each_participant_once(stage):
+    stage.barrier("b", expected=2)
+    barrier = kondctl.barrier("b")
+    barrier.arrive(0, wait=False)
+    with pytest.raises(kondctl.Timeout):
+        barrier.arrive("0", timeout=stage.moment)
+
+    async def wait_and_arrive():
+        await asyncio.gather(barrier.wait_async(), barrier.arrive_async(1))
+
+    asyncio.run(wait_and_arrive())
+    barrier.wait()
+
+
+@case
+def barrier_opens_its_rounds_in_order(stage):
+    stage.barrier("b", expected=1, reusable=True)
+    barrier = kondctl.barrier("b")
+    with pytest.raises(kondctl.UsageError, match="round"):
+        barrier.arrive("a")
+    barrier.arrive("a", round=2, wait=False)
+    with pytest.raises(kondctl.Timeout):
+        barrier.wait(round=2, timeout=stage.moment)
+    barrier.arrive("a", round=1)
+    barrier.wait(round=2)
+
+
+@case
+def failed_barrier_refuses(stage):
+    failing = stage.barrier("b", expected=2)
+    kondctl.barrier("b").arrive("a", wait=False)
+    failing.fail()
+    with pytest.raises(kondctl.Refused):
+        kondctl.barrier("b").wait()
+
+
+@case
+def gate_opens_or_fails(stage):
+    good, bad = stage.gate("good"), stage.gate("bad")
+    with pytest.raises(kondctl.Timeout):
+        kondctl.gate("good").wait(timeout=stage.moment)
+    good.open()
+    bad.fail()
+    asyncio.run(kondctl.gate("good").wait_async())
+    with pytest.raises(kondctl.GateFailed):
+        kondctl.gate("bad").wait()
+
+
+@case
+def gate_needs_all_conditions_or_at_least_so_many(stage):
+    good, bad, later = (f"pod/{name}=Succeeded" for name in ("good", "bad", "later"))
+    stage.condition(good).open()
+    stage.condition(bad).fail()
+    kondctl.gate(conditions=good).wait()
+    kondctl.gate(conditions=[good, bad, later], at_least=1).wait()
+    with pytest.raises(kondctl.GateFailed):
+        kondctl.gate(conditions=[good, bad]).wait()
+    with pytest.raises(kondctl.Timeout):
+        kondctl.gate(conditions=[good, later]).wait(timeout=stage.moment)
+
+
+@case
+def rate_limit_grants_its_burst_and_then_is_busy(stage):
+    stage.rate_limit("r", limit=1, per="1h", burst=2)
+    with pytest.raises(kondctl.Refused):
+        kondctl.rate_limit("r").take(3)
+    kondctl.rate_limit("r").take(2)
+    with pytest.raises(kondctl.Busy):
+        kondctl.rate_limit("r").take(blocking=False)
