@@ -49,10 +49,17 @@ class Rig:
         wait_for("the namespace has its service account", lambda: self.world.api.request("GET", account, expect_ok=False)[0] == 200)
         return name
 
+    def series(self, metric):
+        """The labels and the value of each series of a metric of the API server."""
+        return re.findall(rf'^{metric}\{{(.*)\}} (\S+)$', self.world.api.request("GET", "/metrics")["message"], re.M)
+
+    def writes(self):
+        """How many requests the API server has answered that are no reads: of all clients, also those that failed."""
+        return sum(float(value) for labels, value in self.series("apiserver_request_total") if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels))
+
     def watches(self, *plurals):
         """How many the API server serves now, of objects of these types."""
-        text = self.world.api.request("GET", "/metrics")["message"]
-        lines = re.findall(r'^apiserver_longrunning_requests\{(.*)\} (\S+)$', text, re.M)
+        lines = self.series("apiserver_longrunning_requests")
         wanted = [f'resource="{plural}"' for plural in plurals]
         return sum(float(value) for labels, value in lines if 'verb="WATCH"' in labels and any(one in labels for one in wanted))
 

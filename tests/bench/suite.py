@@ -15,8 +15,10 @@ import observing
 import overload
 import peers
 import plot
+import rates
 import scale
 import scraping
+import sdks
 import starting
 import throughput
 from driver_program import driver
@@ -28,6 +30,7 @@ SCENARIOS = {
     "sizes": footprint.sizes,
     "acquire": latency.acquire,
     "command": command.command,
+    "sdks": sdks.sdks,
     "handoff": latency.handoff,
     "lease": latency.lease,
     "queue": latency.queue,
@@ -45,6 +48,7 @@ SCENARIOS = {
     "many": overload.many,
     "metrics": scraping.metrics,
     "jobs": starting.jobs,
+    "rates": rates.rates,
     "scale": scale.scale,
     "peers": peers.peers,
 }

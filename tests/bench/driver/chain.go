@@ -76,6 +76,35 @@ func acquireRounds(ctx context.Context, o *options, standing bool) error {
 	return nil
 }
 
+// floorBlock: one client creates a claim, sees it granted, and deletes it at once.
+func floorBlock(ctx context.Context, o *options) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	client, events, err := prepare(ctx, o, much, true)
+	if err != nil {
+		return err
+	}
+	for i := range warmUp + o.rounds {
+		began := time.Now()
+		created, err := client.create(ctx, permits, permit(fmt.Sprintf("b%05d", i), queue))
+		if err != nil {
+			return err
+		}
+		client.follow(ctx, permits, created, events)
+		if _, err := await(ctx, events, "Granted"); err != nil {
+			return err
+		}
+		if err := client.delete(ctx, permits, created.GetName()); err != nil {
+			return err
+		}
+		if i >= warmUp {
+			say(map[string]any{"ms": milliseconds(time.Since(began))})
+		}
+		pause(ctx, 30*time.Millisecond, 120*time.Millisecond)
+	}
+	return nil
+}
+
 // handoffRounds: all permits are held; the oldest holder goes, and the next waiter sees that it is granted.
 func handoffRounds(ctx context.Context, o *options, standing bool) error {
 	ctx, cancel := context.WithCancel(ctx)

@@ -41,6 +41,7 @@ type command struct {
 var commands = []command{
 	{"floor-acquire", "rounds of create, record, tell; seen by the client. No Konductor may run", floorAcquire},
 	{"acquire", "the same rounds against a running Konductor", acquire},
+	{"floor-block", "rounds of create, record, tell, delete; until the delete is answered. No Konductor may run", floorBlock},
 	{"floor-handoff", "rounds of delete, record, tell; seen by the next waiter. No Konductor may run", floorHandoff},
 	{"handoff", "the same rounds against a running Konductor", handoff},
 	{"lease", "rounds of create, and of delete: until a client sees that it has the Lease. Against a running Konductor", leaseRounds},
