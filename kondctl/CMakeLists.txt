@@ -29,6 +29,8 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     acquire/place_in_line.cpp
     acquire/renewals.cpp
     acquire/run_machine.cpp
+    acquire/stdio_lines.cpp
+    acquire/stdio_machine.cpp
     acquire/withdrawal.cpp
     wait/awaited_primitive.cpp
     wait/evaluation_machine.cpp
@@ -68,6 +70,8 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     acquire/place_in_line.hpp
     acquire/renewals.hpp
     acquire/run_machine.hpp
+    acquire/stdio_lines.hpp
+    acquire/stdio_machine.hpp
     acquire/withdrawal.hpp
     wait/awaited_primitive.hpp
     wait/evaluation_machine.hpp
@@ -96,6 +100,7 @@ konductor_library(kondctl_terminal BASE_DIR ${PROJECT_SOURCE_DIR}
     commands/man_page.cpp
     commands/object_name.cpp
     commands/primitive_edit.cpp
+    commands/stdio_flags.cpp
     commands/suggestion.cpp
     commands/typed_words.cpp
     commands/unknown_word.cpp
@@ -118,6 +123,7 @@ konductor_library(kondctl_terminal BASE_DIR ${PROJECT_SOURCE_DIR}
     commands/object_name.hpp
     commands/options.hpp
     commands/primitive_edit.hpp
+    commands/stdio_flags.hpp
     commands/suggestion.hpp
     commands/typed_words.hpp
     commands/unknown_word.hpp
@@ -157,6 +163,7 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     holding/claim_lock.cpp
     holding/command_run.cpp
     holding/hold_run.cpp
+    holding/stdio_run.cpp
     holding/tenure.cpp
     tables/claim_order.cpp
     verbs/acquire.cpp
@@ -195,6 +202,7 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     holding/claim_lock.hpp
     holding/command_run.hpp
     holding/hold_run.hpp
+    holding/stdio_run.hpp
     holding/tenure.hpp
     tables/claim_order.hpp
     verbs/actions.hpp

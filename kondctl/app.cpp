@@ -7,6 +7,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/commands/explanation.hpp"
+#include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/typed_words.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -72,7 +73,9 @@ Result<Understood> understand(const std::vector<std::string>& args, const std::s
   const auto by = [&](host::PluginRegistry plugins) {
     host::note_calls(plugins, "kondctl");
     Understood all;
-    all.kinds = std::make_unique<const std::vector<runtime::KindDeclaration>>(plugins.kinds());
+    const bool has_stdio = std::ranges::find(args, "--stdio") != args.end();
+    all.kinds = std::make_unique<const std::vector<runtime::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
+                                                                                        : plugins.kinds());
     all.plugins = std::move(plugins);
     all.line = parse_command_line(args, *all.kinds, variable(participant_variable), program);
     all.trusted_plugin_dirs = look.trusted_plugin_dirs;

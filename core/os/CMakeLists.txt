@@ -8,6 +8,7 @@ konductor_library(os
     file.cpp
     group_guard.cpp
     name_lock.cpp
+    parent_link.cpp
     process.cpp
     signals.cpp
   HEADERS
@@ -20,6 +21,7 @@ konductor_library(os
     file.hpp
     group_guard.hpp
     name_lock.hpp
+    parent_link.hpp
     pipe.hpp
     process.hpp
     signals.hpp

@@ -23,11 +23,11 @@ namespace konductor::io {
 
 namespace {
 
-/// Everything that the guard has to know. The latest message counts. `group` is 0 if there is none.
+/// Everything that the guard has to know. The latest message counts.
 struct Orders {
   std::int64_t kill_at_ns = 0;  // by CLOCK_BOOTTIME; 0: never
-  std::int32_t group = 0;
-  std::int32_t over = 0;
+  std::int32_t target = 0;      // as for kill(2): a group is negative. 0: there is none
+  std::int32_t signal = 0;      // 0: the guard is not needed any more
 };
 
 constexpr int inbox = 3;
@@ -57,8 +57,11 @@ void leave_everything(int socket) {
   for (int file = inbox + 1; file < static_cast<int>(most); ++file) close(file);
 }
 
-[[noreturn]] void kill_and_end(const Orders& orders) {
-  if (orders.group > 1) kill(-orders.group, SIGKILL);
+// `process` is a pidfd of the target, or negative. With it, no later process of the same number gets the signal.
+[[noreturn]] void kill_and_end(const Orders& orders, int process) {
+  const bool is_sent =
+      process >= 0 && (syscall(SYS_pidfd_send_signal, process, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
+  if (!is_sent && orders.target != 0 && orders.target != -1) kill(orders.target, orders.signal);
   _exit(0);
 }
 
@@ -66,24 +69,26 @@ void leave_everything(int socket) {
   leave_everything(socket);
   const int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
   Orders orders;
+  int process = -1;
   std::array<pollfd, 2> files{{{inbox, POLLIN, 0}, {timer, POLLIN, 0}}};
   while (true) {
     // Without a timer the guard still notices the end of its parent.
-    if (poll(files.data(), files.size(), -1) < 0 && errno != EINTR) kill_and_end(orders);
+    if (poll(files.data(), files.size(), -1) < 0 && errno != EINTR) kill_and_end(orders, process);
     if ((files[0].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
       const ssize_t told = recv(inbox, &orders, sizeof orders, 0);
       if (told != static_cast<ssize_t>(sizeof orders)) {
         if (told < 0 && errno == EINTR) continue;
-        kill_and_end(orders);
+        kill_and_end(orders, process);
       }
-      if (orders.over != 0) _exit(0);
+      if (orders.signal == 0) _exit(0);
+      if (orders.target > 0 && process < 0) process = static_cast<int>(syscall(SYS_pidfd_open, orders.target, 0));
       constexpr std::int64_t second = 1'000'000'000;
       const itimerspec at{{0, 0}, {orders.kill_at_ns / second, orders.kill_at_ns % second}};
       timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, nullptr);
       continue;  // read newer orders before an old timer counts
     }
     std::uint64_t rung = 0;
-    if ((files[1].revents & POLLIN) != 0 && read(timer, &rung, sizeof rung) > 0) kill_and_end(orders);
+    if ((files[1].revents & POLLIN) != 0 && read(timer, &rung, sizeof rung) > 0) kill_and_end(orders, process);
   }
 }
 
@@ -97,7 +102,10 @@ Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
 
 GroupGuard::~GroupGuard() {
   if (socket_ >= 0) close(socket_);
-  collect(WNOHANG);
+  // Wait for a guard that has nothing to do. It would stay a zombie if process 1 is a program that collects no orphans.
+  const bool is_idle = target_ == 0 && pid_ > 0;
+  if (is_idle) kill(pid_, SIGKILL);
+  collect(is_idle ? 0 : WNOHANG);
 }
 
 Result<void> GroupGuard::spawn() {
@@ -130,7 +138,12 @@ Result<void> GroupGuard::spawn() {
 }
 
 void GroupGuard::watch(pid_t group) {
-  group_ = group;
+  watch_process(-group, SIGKILL);
+}
+
+void GroupGuard::watch_process(pid_t process, int signal) {
+  target_ = process;
+  signal_ = signal;
   tell();
 }
 
@@ -140,21 +153,21 @@ void GroupGuard::kill_at(runtime::MonoTime time) {
 }
 
 void GroupGuard::done() {
-  group_ = 0;
+  target_ = 0;
   done_ = true;
-  const Orders over{.kill_at_ns = 0, .group = 0, .over = 1};
+  const Orders over;
   send(socket_, &over, sizeof over, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void GroupGuard::tell() const {
-  if (group_ == 0) return;
+  if (target_ == 0) return;
   // The guard takes 0 for "never".
   std::int64_t at = 0;
   if (kill_at_) {
     const auto since_boot = std::chrono::duration_cast<std::chrono::nanoseconds>(kill_at_->time_since_epoch());
     at = std::max<std::int64_t>(1, since_boot.count());
   }
-  const Orders orders{.kill_at_ns = at, .group = group_, .over = 0};
+  const Orders orders{.kill_at_ns = at, .target = target_, .signal = signal_};
   // A suspended guard reads nothing, and its full socket must not block us. It is killed, and look() starts another.
   if (send(socket_, &orders, sizeof orders, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && pid_ > 0) kill(pid_, SIGKILL);
 }

@@ -23,6 +23,8 @@ class GroupGuard {
   /// Tells the guard which group to kill. The group's leader must be a child of ours that was not collected yet, so
   /// that no other process can have its number.
   void watch(pid_t group);
+  /// Tells the guard to send `signal` to one living process, instead of killing a group.
+  void watch_process(pid_t process, int signal);
   /// Sets the time by CLOCK_BOOTTIME. It replaces an earlier one.
   void kill_at(runtime::MonoTime time);
   /// Tells the guard to end, because the group is gone. Call this before the group's leader is collected.
@@ -39,7 +41,8 @@ class GroupGuard {
 
   pid_t pid_ = -1;
   int socket_ = -1;
-  pid_t group_ = 0;
+  pid_t target_ = 0;  // as for kill(2): a group is negative. 0: there is none
+  int signal_ = 0;
   bool done_ = false;
   std::optional<runtime::MonoTime> kill_at_;  // absent: only when this process is gone
 };

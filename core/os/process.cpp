@@ -30,6 +30,10 @@ std::string unique_identity() {
   return std::string(host.data()) + hex.data();
 }
 
+int parent_process() noexcept {
+  return getppid();
+}
+
 void ensure_standard_files() {
   for (const int file : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     // open() returns the lowest free number, which is this one, because those below it are open by now.

@@ -12,6 +12,9 @@ std::string executable_path();
 /// Returns "HOST_8f3a91c0b2d47e65": no other process that may compete with this one has the same text.
 std::string unique_identity();
 
+/// Returns the number of the parent process, or 0 if that is outside of our PID namespace.
+int parent_process() noexcept;
+
 /// Opens /dev/null for each of standard input, output and error that is closed, so that no other file gets its number.
 /// Call this before anything else.
 void ensure_standard_files();

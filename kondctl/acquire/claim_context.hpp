@@ -27,6 +27,12 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
   /// Call this if a claim on such a primitive has expired because it was renewed too rarely.
   void assume_shorter_ttl();
 
+  /// Tells the user why there is no grant yet.
+  void note_waiting(std::string why) {
+    step.waiting = why;
+    note(std::move(why));
+  }
+
   /// Reads the answer to a request, and remembers whether the request succeeded.
   Result<nlohmann::json> read(const Answered& event, Ask asked);
   /// Plans the same request again after a pause. Tells the user the first time.

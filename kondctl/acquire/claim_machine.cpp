@@ -173,7 +173,7 @@ void ClaimMachine::Impl::on_primitive(const Result<json>& answer) {
   absence_.end();
   context_.not_ready = why_not_ready(*answer);
   const ClaimWish& wish = context_.wish;
-  if (wish.wait && !context_.not_ready.empty()) context_.note(why_silent(context_) + "; waiting");
+  if (wish.wait && !context_.not_ready.empty()) context_.note_waiting(why_silent(context_) + "; waiting");
   const Duration most{primitive->ttl};
   if (wish.ttl && most > Duration{0} && *wish.ttl > most) {
     context_.note(fmt::format("asked for a ttl of {}, got {}: spec.ttl of {} is the limit", kube::to_string(*wish.ttl),
@@ -189,7 +189,7 @@ void ClaimMachine::Impl::on_absence(Absence::Kind kind) {
   const std::string subject = subject_of(context_.wish);
   const bool is_new = absence_.begin(context_.now.mono, kind);
   if (!context_.wish.wait) return finish({ExitCode::no_such_object, subject + " " + absence_.state(), std::nullopt});
-  if (is_new) context_.note(absence_.announcement(subject));
+  if (is_new) context_.note_waiting(absence_.announcement(subject));
   slot_.plan(Ask::look_up, context_.now.mono + absence_.pause(context_.delay));
 }
 
@@ -263,7 +263,7 @@ void ClaimMachine::Impl::on_due(Due due) {
   }
   if (!context_.wish.wait) return give_up(out_of_patience(context_, view()), context_.started + settings.patience);
   said_silent_ = true;
-  context_.note(why_silent(context_) + "; still waiting");
+  context_.note_waiting(why_silent(context_) + "; still waiting");
 }
 
 // ---- what to send

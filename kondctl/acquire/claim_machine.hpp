@@ -52,6 +52,7 @@ struct ClaimStep : DialogueStep {
   std::optional<ClaimOutcome> finish;  // set once, when the machine has ended
   std::optional<std::string> claim;    // UID of the claim that this process uses or deletes from now on
   std::string claim_name;              // the name of the claim, which is not always the wished one
+  std::string waiting;                 // the note that says why there is no grant yet; empty: none does
 };
 
 /// Gets one claim. Looks up the primitive, creates the claim or finds an existing one, and watches it until it is

@@ -355,7 +355,7 @@ void GrantWait::tell_progress() {
   const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
   if (!waits) return progress_.nothing();
   progress_.about(view().claim.status.reason, progress_words(context_, view(), line_.words()));
-  if (auto words = progress_.take_due(context_.now.mono)) context_.note(with_holders(std::move(*words)));
+  if (auto words = progress_.take_due(context_.now.mono)) context_.note_waiting(with_holders(std::move(*words)));
 }
 
 /// Adds the holders to the first message. They come from the primitive that was read before the claim was created, so

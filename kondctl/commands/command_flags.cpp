@@ -43,7 +43,10 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
                               leaf.kind->names.singular));
   }
   if (leaf.action == Action::run) add_run_flags(app);
-  if (leaf.action == Action::hold) add_hold_flags(app);
+  if (leaf.action == Action::hold) {
+    add_hold_flags(app);
+    add_stdio_flags(app, leaf.command);
+  }
   const bool hands_over = leaf.action == Action::hand_over || leaf.action == Action::step_down;
   if (leaf.action == Action::release || leaf.action == Action::renew || hands_over)
     add_known_claim_flags(app, *leaf.kind);
@@ -120,6 +123,17 @@ void CommandTree::Impl::add_hold_flags(CLI::App& app) {
                 "If renewals fail, report the claim as not held this long before it expires (default 10s; less if the "
                 "TTL is short)");
   app.add_flag("--keep", raw_.keep, "On SIGTERM, do not release the claim: it ends with its Pod, or after its TTL");
+}
+
+// If the kind declares a flag of one of these names, the kind's flag counts.
+void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration* command) {
+  if (declares(command, "stdio") || declares(command, "parent-pid") || declares(command, "signal-parent")) return;
+  app.add_flag("--stdio", raw_.stdio,
+               "For programs: print a JSON line for each event, and release the claim when standard input or the "
+               "parent process ends");
+  add_host_flag(app, "parent-pid", "PID", "With --stdio: exit with 2 unless this process is the parent of kondctl");
+  add_host_flag(app, "signal-parent", "SIGNAL",
+                "With --parent-pid: send this signal, such as KILL, if the parent's work outlasts the claim");
 }
 
 void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const KindDeclaration& kind) {

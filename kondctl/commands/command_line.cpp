@@ -3,6 +3,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/typed_words.hpp"
 #include "kondctl/commands/unknown_word.hpp"
@@ -280,6 +281,7 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   if (const auto ok = take_name(raw, invocation); !ok) return ok.error();
   if (const auto ok = check_evaluated(raw, invocation); !ok) return ok.error();
   if (const auto ok = take_claim_flags(raw, invocation.claim); !ok) return ok.error();
+  if (const auto ok = take_stdio_flags(raw, invocation.claim.holding); !ok) return ok.error();
   invocation.claim.wait = invocation.claim.wait || invocation.kind->always_waits;
   if (const auto ok = take_declared_flags(raw, invocation); !ok) return ok.error();
   if (const auto ok = take_primitive_flags(invocation); !ok) return ok.error();

@@ -24,6 +24,7 @@ struct RawCommandLine {
   bool watch = false;
   bool wait = false;
   bool keep = false;
+  bool stdio = false;
   std::string format = "table";
   std::string topic;
   std::string folder;

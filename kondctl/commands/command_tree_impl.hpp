@@ -50,6 +50,7 @@ class CommandTree::Impl {
   void add_acquire_flags(CLI::App& app, const runtime::KindDeclaration& kind);
   void add_run_flags(CLI::App& app);
   void add_hold_flags(CLI::App& app);
+  void add_stdio_flags(CLI::App& app, const runtime::CommandDeclaration* command);
   void add_known_claim_flags(CLI::App& app, const runtime::KindDeclaration& kind);
   void add_join_flags(CLI::App& app, const runtime::KindDeclaration& kind);
   void add_primitive_flags(CLI::App& app, const runtime::KindDeclaration& kind);

@@ -30,7 +30,10 @@ struct HoldingOptions {
   std::optional<runtime::Duration> stop_grace;  // the time to stop in before the claim is lost
   std::string ready_file;
   std::string probe_address;
-  bool keep = false;  // do not release the claim at the end
+  bool keep = false;          // do not release the claim at the end
+  bool stdio = false;         // the parent process does the work
+  std::optional<int> parent;  // the process that must be the parent
+  int parent_signal = 0;      // for the parent, if its work outlasts the claim; 0: none
 };
 
 /// The host's own flags for actions that make or end claims. They are the same for every kind.

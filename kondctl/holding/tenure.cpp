@@ -45,11 +45,13 @@ bool Tenure::resume(const DialogueEvent& event, Now now, DialogueStep& step) {
 bool Tenure::acquire(const DialogueEvent& event, Now now, DialogueStep& step) {
   ClaimStep next = claim_->resume(event, now);
   lock_.reserve(next, wish_.claim);
+  if (hooks_.asking) hooks_.asking(next);
   const auto outcome = std::move(next.finish);
   step = std::move(next);
   if (!outcome) return true;
   // Other commands must not exit with 0 then: their callers would take that for a grant.
-  if (outcome->is_done_already && session_.invocation.action == runtime::Action::run) {
+  const Invocation& typed = session_.invocation;
+  if (outcome->is_done_already && (typed.action == runtime::Action::run || typed.claim.holding.stdio)) {
     session_.console.note(outcome->message);
     end(static_cast<int>(ExitCode::done));
     return false;

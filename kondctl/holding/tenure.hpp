@@ -23,6 +23,8 @@ class Tenure {
     std::function<void(const std::string& problem)> released;
     // Called at each turn while the claim is held; returns when to call again.
     std::function<std::optional<MonoTime>()> look;
+    // Sees each step up to the grant or the refusal; may be empty.
+    std::function<void(const ClaimStep& step)> asking = {};
   };
 
   Tenure(Session& session, ClaimWish wish, Hooks hooks);

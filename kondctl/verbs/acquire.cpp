@@ -26,25 +26,6 @@ std::string how_to_release(const KindDeclaration& kind, const ClaimPlace& place)
   return release_command(kind, place.primitive, place.claim);
 }
 
-nlohmann::json describe(const KindDeclaration& kind, const ClaimPlace& place, const ClaimOutcome::Grant& grant) {
-  nlohmann::json facts = {{"kind", kind.names.kind},
-                          {"name", place.primitive.name},
-                          {"namespace", place.primitive.ns},
-                          {"claim", place.claim.name},
-                          {"uid", grant.uid},
-                          {"token", grant.token},
-                          {"units", grant.units},
-                          {"ttl", kube::to_string(grant.ttl)},
-                          {"lifetime", to_string(grant.lifetime)},
-                          {"holder", place.identity.holder},
-                          {"adopted", grant.adopted},
-                          {"release", how_to_release(kind, place)}};
-  if (!grant.given.empty()) facts["given"] = grant.given;
-  if (grant.is_used_up)
-    for (const char* member : {"ttl", "lifetime", "release"}) facts.erase(member);
-  return facts;
-}
-
 std::string sentence(const KindDeclaration& kind, const ClaimPlace& place, const ClaimOutcome::Grant& grant) {
   std::string text = grant.adopted && !grant.is_used_up ? "still granted " : "granted ";
   text += kind.names.singular + " " + kube::to_string(place.primitive) + ": claim " + place.claim.name;
@@ -89,9 +70,28 @@ ExitCode withdraw_unheard(Session& session, const ClaimPlace& place, const Claim
 
 }  // namespace
 
+nlohmann::json facts_of_grant(const KindDeclaration& kind, const ClaimPlace& place, const ClaimOutcome::Grant& grant) {
+  nlohmann::json facts = {{"kind", kind.names.kind},
+                          {"name", place.primitive.name},
+                          {"namespace", place.primitive.ns},
+                          {"claim", place.claim.name},
+                          {"uid", grant.uid},
+                          {"token", grant.token},
+                          {"units", grant.units},
+                          {"ttl", kube::to_string(grant.ttl)},
+                          {"lifetime", to_string(grant.lifetime)},
+                          {"holder", place.identity.holder},
+                          {"adopted", grant.adopted},
+                          {"release", how_to_release(kind, place)}};
+  if (!grant.given.empty()) facts["given"] = grant.given;
+  if (grant.is_used_up)
+    for (const char* member : {"ttl", "lifetime", "release"}) facts.erase(member);
+  return facts;
+}
+
 void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant) {
   const KindDeclaration& kind = *session.invocation.kind;
-  print_claim(session, place, describe(kind, place, grant), sentence(kind, place, grant));
+  print_claim(session, place, facts_of_grant(kind, place, grant), sentence(kind, place, grant));
 }
 
 ExitCode acquire(Session& session) {

@@ -84,6 +84,9 @@ void name_own_claim(ClaimPlace& place, const std::string& name);
 /// Prints what was done to a claim, in the format of -o: `facts` as JSON or YAML, or otherwise the sentence. If the
 /// claim is in another namespace than its primitive, the JSON also says in which.
 void print_claim(Session& session, const ClaimPlace& place, const nlohmann::json& facts, const std::string& sentence);
+/// Returns a grant as -o json shows it.
+[[nodiscard]] nlohmann::json facts_of_grant(const runtime::KindDeclaration& kind, const ClaimPlace& place,
+                                            const ClaimOutcome::Grant& grant);
 /// Prints a grant as the result.
 void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant);
 

@@ -56,13 +56,14 @@ Result<ClaimPlace> place_claim(const Session& session) {
   place.claim = {*ns, session.invocation.claim.claim};
   place.identity = std::move(*identity);
   if (place.claim.name.empty()) {
-    // A consumed grant is for one process. So each gets a claim of its own, also in one Pod.
-    if (session.invocation.kind->consumes()) {
+    // A consumed grant is for one process, and so is one for a parent. So each gets a claim of its own, also in one
+    // Pod.
+    const ClaimOptions& asked = session.invocation.claim;
+    if (session.invocation.kind->consumes() || (asked.holding.stdio && asked.slot.empty() && !asked.holder)) {
       std::random_device random;
       place.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
     }
-    name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot,
-                                      session.invocation.claim.identity}));
+    name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
   }
   return place;
 }

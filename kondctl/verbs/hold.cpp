@@ -1,16 +1,60 @@
 #include "kondctl/holding/hold_run.hpp"
+#include "kondctl/holding/stdio_run.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "os/process.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <csignal>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::kondctl {
+
+namespace {
+
+// After its parent's death a process gets another parent, which must not get the signal.
+Result<std::unique_ptr<io::GroupGuard>> guard_for_parent(const HoldingOptions& asked) {
+  if (asked.parent && *asked.parent != io::parent_process()) {
+    return Error{Errc::bad_config,
+                 fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
+                             "ended, or a script between them must start kondctl with exec",
+                             *asked.parent, io::parent_process()),
+                 0};
+  }
+  if (asked.parent == 1 && asked.parent_signal == SIGKILL) {
+    return Error{Errc::bad_config,
+                 "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
+                 "whose handler exits, or start the program under an init process",
+                 0};
+  }
+  if (asked.parent_signal == 0) return std::unique_ptr<io::GroupGuard>{};
+  return io::GroupGuard::start();
+}
+
+ExitCode hold_for_parent(Session& session, ClaimPlace place) {
+  const HoldingOptions& asked = session.invocation.claim.holding;
+  auto guard = guard_for_parent(asked);
+  if (!guard) return report(session.console, guard.error());
+  RunSettings settings;
+  settings.stop_grace = asked.stop_grace.value_or(settings.stop_grace);
+  const auto describe = [&](const ClaimOutcome::Grant& grant) {
+    place.claim.name = grant.claim;
+    nlohmann::json facts = facts_of_grant(*session.invocation.kind, place, grant);
+    facts["claimNamespace"] = place.claim.ns;
+    return facts;
+  };
+  StdioRun holding(session, wish_for(session, place), settings, describe, std::move(*guard));
+  return static_cast<ExitCode>(holding.run(claim_settings(session)));
+}
+
+}  // namespace
 
 ExitCode hold(Session& session) {
   auto place = place_claim(session);
   if (!place) return report(session.console, place.error());
   const HoldingOptions& asked = session.invocation.claim.holding;
+  if (asked.stdio) return hold_for_parent(session, std::move(*place));
   HoldOptions options;
   options.ready_file = asked.ready_file;
   options.probe_address = asked.probe_address;

@@ -18,6 +18,7 @@ konductor_test(NAME unit_kondctl_claim
     remote_join_test.cpp
     run_machine_test.cpp
     same_holder_test.cpp
+    stdio_machine_test.cpp
     succession_test.cpp
     wait_faults_test.cpp
     wait_machine_test.cpp

@@ -1,0 +1,63 @@
+#include "kondctl/acquire/stdio_lines.hpp"
+
+#include "kube/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+constexpr int stdio_version = 1;
+
+double seconds_since_boot(MonoTime time) {
+  return std::chrono::duration<double>(time.time_since_epoch()).count();
+}
+
+std::string_view name_of(Notice::Event event) {
+  switch (event) {
+    case Notice::Event::granted: return "granted";
+    case Notice::Event::renewed: return "renewed";
+    case Notice::Event::revoking: return "revoking";
+    case Notice::Event::lost: break;
+  }
+  return "lost";
+}
+
+}  // namespace
+
+nlohmann::json members_of(const Notice& notice) {
+  nlohmann::json members = {{"event", name_of(notice.event)}, {"deadline", seconds_since_boot(notice.deadline)}};
+  if (notice.stop_at) members["stopAt"] = seconds_since_boot(*notice.stop_at);
+  if (!notice.message.empty()) members["message"] = notice.message;
+  return members;
+}
+
+std::optional<WorkEnded> parse_stdio_line(std::string_view line) {
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // .NET and PowerShell begin a stream with it
+  if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
+  const std::string word = kube::in_lower_case(kube::trimmed(line));
+  if (word != "release" && word != "succeeded") return std::nullopt;
+  return WorkEnded{word == "succeeded"};
+}
+
+void StdioBacklog::add(nlohmann::json members, MonoTime now) {
+  members["version"] = stdio_version;
+  members["now"] = seconds_since_boot(now);
+  Line line{members.at("event").get<std::string>(),
+            members.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n"};
+  if (!lines_.empty() && lines_.back().event == line.event) lines_.pop_back();
+  lines_.push_back(std::move(line));
+}
+
+std::string StdioBacklog::take() {
+  if (lines_.empty()) return {};
+  std::string text = std::move(lines_.front().text);
+  lines_.pop_front();
+  return text;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "kondctl/acquire/stdio_machine.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+
+/// The format of `hold --stdio`, which docs/stdio.md promises to other programs.
+namespace konductor::kondctl {
+
+/// Returns the members of the line for a notice.
+[[nodiscard]] nlohmann::json members_of(const Notice& notice);
+
+/// Returns what a line of standard input says. Letter case, and blanks around the word, do not count. Returns nothing
+/// for an unknown word.
+[[nodiscard]] std::optional<WorkEnded> parse_stdio_line(std::string_view line);
+
+/// The lines that the reader has no room for yet. They stay few, however long it does not read: a line replaces the one
+/// before it, if that is of the same event.
+class StdioBacklog {
+ public:
+  /// `members` has the member `event`.
+  void add(nlohmann::json members, MonoTime now);
+  /// Removes the first line, and returns it with its line break. Empty if there is none.
+  [[nodiscard]] std::string take();
+
+ private:
+  struct Line {
+    std::string event;
+    std::string text;
+  };
+  std::deque<Line> lines_;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,83 @@
+#include "kondctl/commands/stdio_flags.hpp"
+
+#include "kondctl/commands/flag_value.hpp"
+#include "kube/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <fmt/format.h>
+#include <limits>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+constexpr IntegerRange process_range{1, std::numeric_limits<int>::max()};
+constexpr IntegerRange signal_range{1, 64};
+
+Result<int> parse_signal(const std::string& text) {
+  constexpr std::array<std::pair<std::string_view, int>, 7> names{{{"kill", SIGKILL},
+                                                                   {"term", SIGTERM},
+                                                                   {"int", SIGINT},
+                                                                   {"hup", SIGHUP},
+                                                                   {"quit", SIGQUIT},
+                                                                   {"usr1", SIGUSR1},
+                                                                   {"usr2", SIGUSR2}}};
+  const std::string word = kube::in_lower_case(kube::trimmed(text));
+  for (const auto& [name, number] : names) {
+    if (word == name || word == fmt::format("sig{}", name)) return number;
+  }
+  if (const auto number = parse_integer_flag("signal-parent", word, signal_range)) return static_cast<int>(*number);
+  return Error{Errc::bad_config,
+               "--signal-parent must be KILL, TERM, INT, HUP, QUIT, USR1, USR2 or a number from 1 to 64, not " +
+                   kube::quoted(text),
+               0};
+}
+
+}  // namespace
+
+std::vector<runtime::KindDeclaration> with_hold(std::vector<runtime::KindDeclaration> kinds) {
+  using runtime::Action;
+  using runtime::CommandDeclaration;
+  for (runtime::KindDeclaration& kind : kinds) {
+    auto& commands = kind.commands;
+    if (std::ranges::find(commands, "hold", &CommandDeclaration::verb) != commands.end()) continue;
+    for (const Action action : {Action::hold, Action::run, Action::acquire}) {
+      const auto model = std::ranges::find(commands, action, &CommandDeclaration::action);
+      if (model == commands.end()) continue;
+      CommandDeclaration hold = *model;
+      hold.action = Action::hold;
+      hold.verb = "hold";
+      hold.summary = "Get a claim for the program that starts kondctl; only with --stdio";
+      commands.push_back(std::move(hold));
+      break;
+    }
+  }
+  return kinds;
+}
+
+Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options) {
+  const auto mistake = [](const char* text) { return Error{Errc::bad_config, text, 0}; };
+  options.stdio = raw.stdio;
+  if (!raw.stdio) {
+    if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
+    return mistake("--parent-pid and --signal-parent need --stdio");
+  }
+  if (raw.keep || raw.has("ready-file") || raw.has("probe-address"))
+    return mistake("--keep, --ready-file and --probe-address are for sidecars, and cannot be used with --stdio");
+  if (raw.has("parent-pid")) {
+    const auto parent = parse_integer_flag("parent-pid", raw.text("parent-pid"), process_range);
+    if (!parent) return parent.error();
+    options.parent = static_cast<int>(*parent);
+  }
+  if (!raw.has("signal-parent")) return {};
+  if (!options.parent) return mistake("--signal-parent needs --parent-pid, so that no other process gets the signal");
+  const auto number = parse_signal(raw.text("signal-parent"));
+  if (!number) return number.error();
+  options.parent_signal = *number;
+  return {};
+}
+
+}  // namespace konductor::kondctl
