@@ -7,7 +7,7 @@ import time
 
 class TcpProxy:
     def __init__(self, port, address="127.0.0.1"):
-        self.port_behind = port
+        self.host_behind, self.port_behind = "127.0.0.1", port
         six = ":" in address
         self.listener = socket.create_server((address, 0), family=socket.AF_INET6 if six else socket.AF_INET)
         self.url = f"https://{'[' + address + ']' if six else address}:{self.listener.getsockname()[1]}"
@@ -29,7 +29,7 @@ class TcpProxy:
                 self.refused += 1
                 return
             try:
-                server = socket.create_connection(("127.0.0.1", self.port_behind))
+                server = socket.create_connection((self.host_behind, self.port_behind))
             except OSError:
                 client.close()
                 return
