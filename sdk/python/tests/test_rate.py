@@ -7,9 +7,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from kondctl.testing import Fake
 
 import kondctl
+from kondctl.testing import Fake
 
 PATIENCE = 60
 

@@ -7,9 +7,9 @@ import random
 from dataclasses import dataclass, field
 
 import pytest
-from kondctl._rate_batches import Batch, Stock
 
 from kondctl import _rate_batches as batches
+from kondctl._rate_batches import Batch, Stock
 
 TWO = Stock(batches=(Batch(2, expires=10), Batch(5, expires=11)))
 
