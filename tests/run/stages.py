@@ -35,9 +35,10 @@ def failures(text: str) -> Iterator[str]:
 
 def counts_in(text: str) -> list[tuple[int, int]]:
     """How many tests passed and failed, by each closing line of a runner."""
+    # The runners that are made of pytest print its closing line before their own.
+    own = PLAIN.findall(text) or [(passed, failed or "0") for failed, passed in PYTEST.findall(text)]
     return [*((int(total) - int(failed), int(failed)) for failed, total in CTEST.findall(text)),
-            *((int(passed), int(failed)) for passed, failed in PLAIN.findall(text)),
-            *((int(passed), int(failed or 0)) for failed, passed in PYTEST.findall(text))]
+            *((int(passed), int(failed)) for passed, failed in own)]
 
 
 @contextlib.contextmanager
