@@ -4,6 +4,7 @@ import importlib.machinery
 import importlib.util
 import pathlib
 import sys
+import tomllib
 import unittest
 
 PACKAGING = pathlib.Path(__file__).resolve().parents[2] / "packaging"
@@ -70,6 +71,10 @@ class Release(unittest.TestCase):
         for chart in CHARTS:
             about = description(packed(chart, "konductor.io", version()))
             self.assertEqual((about["name"], about["version"]), (chart.name, version()))
+
+    def test_the_package_for_python_has_the_version_of_the_project(self) -> None:
+        project = tomllib.loads((PACKAGING.parent / "sdk/python/pyproject.toml").read_text())["project"]
+        self.assertEqual(project["version"], version())
 
     def test_charts_have_a_path_that_the_registry_allows(self) -> None:
         repository = script("publish").chart_repository
