@@ -14,3 +14,7 @@ def commands_of(text: str) -> list[str]:
             prompted = [line[2:] for line in lines if line.startswith("$ ")]
             found += prompted or lines
     return found
+
+
+def first_block(text: str, language: str) -> str:
+    return next(block for found, block in BLOCK.findall(text) if found == language)
