@@ -1,0 +1,228 @@
+"""What every client must do. After each scenario Stage.judge also checks the limit and the tokens."""
+import time
+from collections.abc import Callable
+
+from conformance.holder import Holder
+from conformance.network import forgetful_proxy, refusing, silent
+from conformance.stage import Stage
+from harness.kinds import phase
+from harness.teams import ALL
+
+Scenario = Callable[[Stage], None]
+SCENARIOS: list[Scenario] = []
+SHORT_TTL = 6  # seconds, of a claim that is to be lost
+BUSY, NOT_FOUND, REFUSED, TIMEOUT, LOST, KILLED, CANCELLED = 3, 4, 5, 124, 125, 137, 143
+
+
+def scenario(function: Scenario) -> Scenario:
+    SCENARIOS.append(function)
+    return function
+
+
+def follows(later: Holder, earlier: Holder) -> None:
+    later.works(after=later.works().first + 0.3)  # time for the earlier one to show that it still works
+    assert earlier.last < later.first, f"{earlier} still worked {earlier.last - later.first:.2f} s after {later} began"
+
+
+def stops_at_the_next_renewal(holder: Holder, ttl: int) -> None:
+    """At the latest: a client with a watch stops at once. One that waits for its deadline takes more than half of the TTL."""
+    since = time.time()
+    holder.exits(LOST)
+    assert holder.last < since + ttl / 2, f"{holder} worked for another {holder.last - since:.1f} s"
+
+
+@scenario
+def holds_and_releases(stage: Stage) -> None:
+    stage.semaphore(1)
+    holder = stage.start().works()
+    assert phase(stage.claim_of(holder)) == "Granted"
+    holder.finish()
+    assert not stage.claims(), f"{holder} has exited before it released its claim"
+
+
+@scenario
+def takes_several_permits(stage: Stage) -> None:
+    stage.semaphore(3)
+    first = stage.holds(permits=2)
+    stage.holds()
+    second = stage.waits(permits=2)
+    first.finish()
+    follows(second, first)
+
+
+@scenario
+def fails_if_busy(stage: Stage) -> None:
+    stage.semaphore(1)
+    stage.holds()
+    stage.start().is_refused(BUSY)
+    stage.has_claims(1)
+
+
+@scenario
+def fails_if_the_semaphore_is_missing(stage: Stage) -> None:
+    for holder in (stage.start(), stage.start("--wait", "--timeout=2s")):
+        holder.is_refused(NOT_FOUND)
+
+
+@scenario
+def fails_if_it_asks_for_more_than_the_limit(stage: Stage) -> None:
+    stage.semaphore(2)
+    stage.start("--wait", permits=3).is_refused(REFUSED)
+    stage.has_claims(0)
+
+
+@scenario
+def withdraws_at_the_timeout(stage: Stage) -> None:
+    """In one of four attempts: a client that keeps its timeout cannot wait long for a slow server."""
+    stage.semaphore(0)
+    for _ in range(4):
+        holder = stage.start("--wait", "--timeout=2s")
+        holder.is_refused(TIMEOUT)
+        assert time.time() >= holder.started + 2, f"{holder} gave up before its timeout"
+        if not (left := stage.claims()):
+            return
+        stage.world.api.delete(stage.ns, "permits", left[0]["metadata"]["name"], expect_ok=False)
+    raise AssertionError(f"{holder} leaves its claim behind")
+
+
+@scenario
+def withdraws_if_the_wait_is_cancelled(stage: Stage) -> None:
+    stage.semaphore(0)
+    holder = stage.waits()
+    holder.process.terminate()
+    holder.is_refused(CANCELLED)
+    stage.has_claims(0)
+
+
+@scenario
+def is_served_in_order(stage: Stage) -> None:
+    stage.semaphore(1)
+    line = [stage.holds(), *(stage.waits() for _ in range(3))]
+    tokens = [holder.works().finish().token for holder in line]
+    assert tokens == sorted(set(tokens)), f"the tokens do not grow: {tokens}"
+
+
+@scenario
+def waits_only_for_its_key(stage: Stage) -> None:
+    key = '-a "b" $c\\é'
+    stage.semaphore(3, perKey={"permits": 1})
+    first = stage.holds(f"--key={key}")
+    assert stage.claim_of(first)["spec"]["key"] == key
+    second = stage.waits(f"--key={key}")
+    stage.holds("--key=another")
+    first.finish()
+    follows(second, first)
+
+
+@scenario
+def renews_while_it_holds_and_while_it_waits(stage: Stage) -> None:
+    ttl = 9
+    stage.semaphore(1)
+    first, second = stage.holds(ttl=ttl), stage.waits(ttl=ttl)
+    claims = {claim["metadata"]["uid"] for claim in stage.claims()}
+    first.works(after=time.time() + ttl + 1).finish()
+    assert stage.claim_of(second.works())["metadata"]["uid"] in claims, f"{second} has lost its place in line"
+    second.finish()
+
+
+@scenario
+def stops_if_its_claim_is_deleted(stage: Stage) -> None:
+    stage.semaphore(1)
+    holder = stage.holds(ttl=45)
+    stage.world.api.delete(stage.ns, "permits", stage.claim_of(holder)["metadata"]["name"])
+    stops_at_the_next_renewal(holder, ttl=45)
+    stage.has_claims(0)
+
+
+@scenario
+def leaves_if_it_is_asked_to(stage: Stage) -> None:
+    stage.semaphore(2, perKey={"permits": 1, "whenBusy": "Replace"})
+    old = stage.holds("--key=k", ttl=45)
+    new = stage.start("--wait", "--key=k")
+    stops_at_the_next_renewal(old, ttl=45)
+    follows(new, old)
+    stage.has_claims(1)
+
+
+@scenario
+def stops_in_time_if_it_is_cut_off(stage: Stage) -> None:
+    """The Semaphore allows a shorter TTL than the holder asks for, and that one counts."""
+    stage.semaphore(1, ttl=f"{SHORT_TTL}s")
+    proxy = stage.proxy()
+    holder = stage.holds(server=proxy.url)
+    with silent(proxy):
+        stage.world.api.patch(stage.ns, "semaphores", "q", {"spec": {"ttl": None}})
+        follows(stage.holds(), holder)
+    holder.exits(LOST)
+
+
+@scenario
+def survives_a_short_outage(stage: Stage) -> None:
+    """The outage covers the first renewal."""
+    ttl = 24
+    stage.semaphore(1)
+    proxy = stage.proxy()
+    holder = stage.holds(ttl=ttl, server=proxy.url)
+    with refusing(proxy):
+        holder.works(after=holder.first + ttl / 3 + 0.2)
+    assert proxy.refused, f"{holder} has not tried to renew within a third of its TTL"
+    stage.is_renewed(holder)
+    holder.works(after=time.time()).finish()
+
+
+@scenario
+def finds_its_claim_if_the_answer_is_lost(stage: Stage) -> None:
+    stage.semaphore(1)
+    with forgetful_proxy(stage.world, stage.kubeconfig()) as proxy:
+        holder = stage.holds(server=proxy.url)
+        assert proxy.has_lost
+        holder.finish()
+    stage.has_claims(0)
+
+
+@scenario
+def does_no_work_after_a_freeze(stage: Stage) -> None:
+    stage.semaphore(1)
+    holder = stage.holds(ttl=SHORT_TTL)
+    with holder.frozen():
+        rival = stage.holds()
+    follows(rival, holder)
+    holder.exits(LOST)
+
+
+@scenario
+def frees_its_place_if_it_is_killed(stage: Stage) -> None:
+    """Only the first process is killed: nothing that it has started may go on to work or to renew."""
+    stage.semaphore(1)
+    holder = stage.holds(ttl=SHORT_TTL)
+    holder.process.kill()
+    follows(stage.holds(), holder.exits(KILLED))
+
+
+@scenario
+def uses_a_semaphore_of_another_namespace(stage: Stage) -> None:
+    """The holder has no right there."""
+    home = stage.stack.enter_context(stage.world.namespace())
+    stage.semaphore(1, ns=home)
+    stage.start(name=f"{home}/q").is_refused(NOT_FOUND)
+    stage.world.api.patch(home, "semaphores", "q", {"spec": {"allowedNamespaces": ALL}})
+    holder = stage.holds(name=f"{home}/q")
+    assert stage.claim_of(holder)["spec"]["namespace"] == home
+    holder.finish()
+    stage.has_claims(0)
+
+
+@scenario
+def holds_as_a_pod_and_as_a_user_under_the_guards(stage: Stage) -> None:
+    stage.semaphore(2)
+    in_pod, outside = stage.holds(pod="pod-a", ttl=12), stage.holds(ttl=12)
+    claim, pod = stage.claim_of(in_pod), {"name": "pod-a", "uid": stage.cast.uids["pod-a"]}
+    assert claim["spec"].get("pod") == pod, f"the claim does not name its Pod: {claim}"
+    assert [owner["uid"] for owner in claim["metadata"].get("ownerReferences", [])] == [pod["uid"]], f"the Pod does not own {claim}"
+    stage.is_renewed(in_pod)
+    in_pod.finish()
+    outside.finish()
+    stage.has_claims(0)
+
+
+UNDER_THE_GUARDS = (holds_as_a_pod_and_as_a_user_under_the_guards,)  # they are the cluster's, so the caller applies them
