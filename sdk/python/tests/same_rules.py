@@ -82,10 +82,10 @@ def wrong_requests_raise_the_error_of_their_exit_code(stage):
         (kondctl.NotFound, "missing", kondctl.semaphore("missing", blocking=False)),
         (kondctl.UsageError, "0", kondctl.semaphore("q", permits=0)),
         (kondctl.UsageError, "253", kondctl.semaphore("keyed", key="k" * 254)),
-        (kondctl.Refused, "ExceedsLimit", kondctl.semaphore("q", permits=2)),
-        (kondctl.Refused, "ExceedsLimit", kondctl.semaphore("keyed", key="k", permits=2)),
-        (kondctl.Refused, "KeyUnexpected", kondctl.semaphore("q", key="k")),
-        (kondctl.Refused, "KeyMissing", kondctl.semaphore("keyed")),
+        (kondctl.Refused, "asks for 2", kondctl.semaphore("q", permits=2)),
+        (kondctl.Refused, "asks for 2", kondctl.semaphore("keyed", key="k", permits=2)),
+        (kondctl.Refused, "has no perKey", kondctl.semaphore("q", key="k")),
+        (kondctl.Refused, "has perKey", kondctl.semaphore("keyed")),
     ]:
         with pytest.raises(error, match=words):
             enter(claim)

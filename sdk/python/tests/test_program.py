@@ -67,6 +67,16 @@ def test_unknown_events_are_ignored_and_a_failed_release_is_logged(play, caplog)
     assert caplog.messages == ["lease l: no answer to succeeded"]
 
 
+def test_check_waits_for_the_renewal_that_found_the_pipe_full(play, monkeypatch):
+    renewed = """echo '{"version":1,"event":"renewed","stopAt":%s}'"""
+    play(f"{GRANT % 1e12}; read line; {renewed % 1}; /bin/sleep 0.1; {renewed % 1e12}; read line")
+    monkeypatch.setattr("kondctl._call._FULL_PIPE_PATIENCE", 60)
+    with kondctl.lease("l") as held:
+        held._call._child._stdin.write(b"go on\n")
+        held._call._child.wait(60)
+        held.check()
+
+
 def test_loss_that_kondctl_reports_only_at_its_end_is_raised(play):
     play(f"""{GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":125,"message":"late"}}'""")
     with pytest.raises(kondctl.Lost, match="late"):

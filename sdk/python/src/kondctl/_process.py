@@ -55,7 +55,8 @@ class Process:
             if not self._holds:
                 self._has_result = True
             elif (event := _parse(line)) is None:
-                self._ended = _ended(NotInstalled.exit_code, f"{self._program} printed {line[:200]!r}, {_OTHER_VERSION}")
+                problem = f"{self._program} printed {line[:200]!r}, {_OTHER_VERSION}"
+                self._ended = _ended(NotInstalled.exit_code, problem)
                 self.kill()
                 self._stdout.is_over = True
                 break

@@ -45,13 +45,14 @@ class SemaphoreRules(Rules):
 
     def refusal(self, request: Request) -> str | None:
         if self.per_key and request.key is None:
-            return "KeyMissing: the Semaphore has perKey"
+            return "the semaphore has perKey, so each claim needs a key"
         if not self.per_key and request.key is not None:
-            return "KeyUnexpected: the Semaphore has no perKey"
+            return "the claim has a key, but the semaphore has no perKey"
         return _exceeds(request, min(self.permits, self.per_key or self.permits))
 
     def fits_key(self, request: Request, holders: Sequence[Request]) -> bool:
-        return not self.per_key or _units([request, *(one for one in holders if one.key == request.key)]) <= self.per_key
+        of_key = [one for one in holders if one.key == request.key]
+        return not self.per_key or _units([request, *of_key]) <= self.per_key
 
     def fits(self, request: Request, holders: Sequence[Request]) -> bool:
         return _units([request, *holders]) <= self.permits
@@ -130,4 +131,4 @@ def _units(requests: Sequence[Request]) -> int:
 
 def _exceeds(request: Request, limit: int) -> str | None:
     """A limit of 0 pauses the object, and refuses nothing."""
-    return f"ExceedsLimit: it asks for {request.units}, and the limit is {limit}" if 0 < limit < request.units else None
+    return f"the claim asks for {request.units}, and the limit is {limit}" if 0 < limit < request.units else None
