@@ -164,6 +164,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
     const bool silent =
         wish.wait && claim.status.phase == Phase::expired && claim.status.reason == runtime::ttl_expired;
+    if (!wish.wait && !wish.leaves_denial) return GiveUp{decided_against(wish, view)};
     if (!silent) return decided_against(wish, view);
     const std::string how = wish.is_elsewhere()
                                 ? "the claim expired" + view.because()

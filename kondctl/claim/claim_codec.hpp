@@ -39,6 +39,7 @@ struct ClaimWish {
   runtime::ClaimLifetime lifetime = runtime::ClaimLifetime::unsaid;
   std::optional<std::int64_t> priority;
   bool wait = false;
+  bool leaves_denial = true;  // a claim that does not wait stays after its denial, so that `status` can show why
   // From flags and fixed values of the command; paths start at the claim's root.
   std::vector<runtime::FixedValue> fields;
 

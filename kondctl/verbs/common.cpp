@@ -139,6 +139,7 @@ ClaimWish wish_for(const Session& session, const ClaimPlace& place) {
   wish.lifetime = renews ? runtime::ClaimLifetime::ttl : invocation.claim.lifetime;
   wish.priority = invocation.claim.priority;
   wish.wait = invocation.claim.wait;
+  wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
   return wish;
 }
