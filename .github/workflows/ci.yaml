@@ -12,6 +12,10 @@ jobs:
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [bash .ci/run, make sanitizers]
     container:
       image: debian:12
       options: --privileged --init # the tests start a Kubernetes node
@@ -23,4 +27,4 @@ jobs:
         fetch-depth: 0 # the lint asks which files the first release had
         persist-credentials: false
     - run: git config --global --add safe.directory "$PWD"
-    - run: bash .ci/run
+    - run: ${{ matrix.command }}

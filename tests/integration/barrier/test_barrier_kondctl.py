@@ -94,6 +94,7 @@ def test_all_who_wait_end_when_it_is_deleted(world):
         assert codes == [4] * 20 and time.monotonic() - began < 30, codes
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_a_thousand_who_wait_end_when_it_is_deleted(world):
     with a_barrier(world, 1001) as ns:

@@ -4,6 +4,7 @@ import signal
 import subprocess
 from typing import NamedTuple
 
+import pytest
 from harness.client import end_of, until_said
 from harness.verdicts import (
     FAILS,
@@ -250,6 +251,7 @@ def selections(scene):
         Row("pod", "=Deleted", WAITS, "app=leaving"), Row("pod", "=Exists", WAITS, "app=none")]
 
 
+@pytest.mark.long
 def test_verdicts_agree_with_kubectl_wait(world):
     with new_scene(world) as scene:
         makers = (jobs, workloads, selections, conditions, generations, values, paths, phases, terminating, existence)
