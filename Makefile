@@ -7,7 +7,7 @@ export CCACHE_SLOPPINESS := pch_defines,time_macros
 JOBS ?= $(shell packaging/jobs)
 TESTS := unit test sdks faults integration e2e short-chaos sanitizers
 
-.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish lint format clean
+.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish docs lint format clean
 
 help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -99,6 +99,10 @@ $(error publish needs a registry: make publish REGISTRY=registry.example.com/tea
 endif
 publish: release ## copy the images and charts of a release to REGISTRY=HOST/PATH
 	@packaging/publish dist $(REGISTRY)
+
+docs: ## the manual as a site with search, in build/site; fails at a broken link
+	@packaging/setup --docs
+	@/usr/bin/mkdocs build
 
 lint: ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
 	@packaging/setup --lint

@@ -1,0 +1,74 @@
+"""Hooks for mkdocs.yml. They make a site of pages that are written for the repository. Each warning fails the build."""
+import logging
+import os
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+ROOT = Path(__file__).resolve().parents[1]
+DOCS = ROOT / "docs"
+log = logging.getLogger("mkdocs.hooks")
+linked_files: set[Path] = set()  # outside of docs/
+
+
+def with_siblings(title: str, page: str) -> dict[str, Any]:
+    """A README.md brings the other pages of its directory."""
+    others = sorted(str(one.relative_to(DOCS)) for one in (DOCS / page).parent.glob("*.md") if one.name != "README.md")
+    return {title: [page, *others] if page.endswith("README.md") and others else page}
+
+
+def on_config(config: Any) -> None:
+    config["nav"] = [{"Index": "README.md"}]
+    for section in (DOCS / "README.md").read_text().split("\n## ")[1:]:
+        rows = re.findall(r"^\| \[(.+?)\]\((.+?)\)", section, re.MULTILINE)
+        config["nav"].append({section.partition("\n")[0]: [with_siblings(*row) for row in rows]})
+
+
+def on_nav(nav: Any, files: Any, **_: Any) -> None:
+    for file in files.documentation_pages():
+        if file.page not in nav.pages:
+            log.warning("docs/%s is in no table of docs/README.md: add a row", file.src_path)
+
+
+def copy_of(file: Path) -> str:
+    return f"repository/{file.relative_to(ROOT)}.txt"
+
+
+def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
+    def retarget(link: re.Match[str]) -> str:
+        target = (Path(page.file.abs_src_path).parent / link["path"]).resolve()
+        if target.is_relative_to(DOCS) or not target.is_file():
+            return link[0]
+        linked_files.add(target)
+        # As HTML, because mkdocs refuses a link to a file that is not in docs/.
+        return f'<a href="{os.path.relpath(copy_of(target), page.url or ".")}">{link["text"]}</a>'
+
+    markdown = re.sub(r"\[(?P<text>[^]]+)\]\((?P<path>\.\./[^)#]+)[^)]*\)", retarget, markdown)
+    # GitHub needs \| for a bar in a table, also in code. There Python-Markdown would show the backslash.
+    return re.sub(r"(?m)^\|.*", lambda row: re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), row[0]), markdown)
+
+
+def check_addresses(site: Path) -> None:
+    """mkdocs 1.4 checks no anchors."""
+    pages = {page: page.read_text() for page in site.rglob("index.html")}
+    for page, html in pages.items():
+        for tag, address in re.findall(r'<(\w+)[^<>]*? (?:href|src)="([^"]*)"', html):
+            url = urlsplit(address)
+            target = (page.parent / unquote(url.path)).resolve()
+            target = target / "index.html" if target.is_dir() else target
+            if url.netloc:
+                if tag != "a":
+                    log.warning("%s loads %s from another host", page, address)
+            elif not target.exists() or (url.fragment and f'id="{unquote(url.fragment)}"' not in pages.get(target, "")):
+                log.warning("%s links to %s, which the site does not have", page, address)
+
+
+def on_post_build(config: Any) -> None:
+    site = Path(config["site_dir"]).resolve()
+    for file in linked_files:
+        copy = site / copy_of(file)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, copy)
+    check_addresses(site)
