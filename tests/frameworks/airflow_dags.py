@@ -6,8 +6,9 @@ from airflow.sdk import DAG
 from kondctl.airflow import WaitingJobOperator
 
 PARAMS = {"namespace": "", "needs": "semaphore/q", "key": "", "script": "true", "kubeconfig": ""}
+# No shorter job_poll_interval: Airflow fails a task that resumes while its first worker process still exits.
 POD = {"task_id": "work", "namespace": "{{ params.namespace }}", "image": "example.com/work:1", "cmds": ["sh", "-c", "{{ params.script }}"],
-       "env_vars": {"TRY": "{{ ti.try_number }}"}, "termination_grace_period": 1, "job_poll_interval": 1}
+       "env_vars": {"TRY": "{{ ti.try_number }}"}, "termination_grace_period": 1}
 WAITING = {**POD, "needs": ["{{ params.needs }}"]}
 RETRY = {"retries": 1, "retry_delay": timedelta(0)}
 

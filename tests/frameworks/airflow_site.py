@@ -54,8 +54,7 @@ class Site:
     def environment(self, namespace: str = "") -> dict[str, str]:
         connection = {"conn_type": "kubernetes", "extra": {"kube_config_path": str(self.kubeconfig), "namespace": namespace}}
         settings = {
-            "CORE__LOAD_EXAMPLES": "False", "CORE__DAGS_ARE_PAUSED_AT_CREATION": "False",
-            "CORE__PARALLELISM": "1",  # with more, Airflow fails a task that resumes while its first worker process still exits
+            "CORE__LOAD_EXAMPLES": "False", "CORE__DAGS_ARE_PAUSED_AT_CREATION": "False", "CORE__PARALLELISM": "2",
             "CORE__SIMPLE_AUTH_MANAGER_ALL_ADMINS": "True", "CORE__EXECUTION_API_SERVER_URL": f"{self.url}/execution/",
             "API__HOST": "127.0.0.1", "API__PORT": str(self.port), "API__BASE_URL": self.url, "API_AUTH__JWT_SECRET": self.secret,
             "SCHEDULER__TRIGGER_TIMEOUT_CHECK_INTERVAL": "2", "DAG_PROCESSOR__MIN_FILE_PROCESS_INTERVAL": "3600",
