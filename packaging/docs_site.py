@@ -36,6 +36,11 @@ def copy_of(file: Path) -> str:
     return f"repository/{file.relative_to(ROOT)}.txt"
 
 
+def with_plain_bars(row: re.Match[str]) -> str:
+    """GitHub needs a backslash before a bar in a table, also in code. There Python-Markdown would show it."""
+    return re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), row[0])
+
+
 def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
     def retarget(link: re.Match[str]) -> str:
         target = (Path(page.file.abs_src_path).parent / link["path"]).resolve()
@@ -46,8 +51,7 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
         return f'<a href="{os.path.relpath(copy_of(target), page.url or ".")}">{link["text"]}</a>'
 
     markdown = re.sub(r"\[(?P<text>[^]]+)\]\((?P<path>\.\./[^)#]+)[^)]*\)", retarget, markdown)
-    # GitHub needs \| for a bar in a table, also in code. There Python-Markdown would show the backslash.
-    return re.sub(r"(?m)^\|.*", lambda row: re.sub(r"`[^`]*`", lambda code: code[0].replace(r"\|", "|"), row[0]), markdown)
+    return re.sub(r"(?m)^\|.*", with_plain_bars, markdown)
 
 
 def check_addresses(site: Path) -> None:

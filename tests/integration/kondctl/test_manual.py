@@ -1,0 +1,45 @@
+"""The manual is up to date with the programs, and its links lead somewhere. These tests need no cluster."""
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+from harness.world import BUILD, ROOT
+
+pytestmark = pytest.mark.main
+
+
+def without_blocks(page: Path) -> str:
+    return re.sub(r"(?ms)^ *```.*?^ *```$", "", page.read_text())
+
+
+def anchors(page: Path) -> set[str]:
+    """As GitHub makes them of the headings."""
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.+)", without_blocks(page))}
+
+
+def broken_links(page: Path) -> list[str]:
+    broken = []
+    for link in re.findall(r"\]\((?!\w+:)([^)\s]+)\)", re.sub(r"`[^`\n]*`", "", without_blocks(page))):
+        path, _, anchor = link.partition("#")
+        target = page.parent / path if path else page
+        if not target.exists() or (anchor and anchor not in anchors(target)):
+            broken.append(link)
+    return broken
+
+
+def test_reference_is_what_the_plugins_declare():
+    subprocess.run([ROOT / "packaging/reference", "--check"], env={**os.environ, "KONDUCTOR_BUILD": str(BUILD)}, check=True)
+
+
+def test_links_and_anchors_exist():
+    pages = subprocess.check_output(["git", "ls-files", "*.md"], cwd=ROOT, text=True).splitlines()
+    assert "docs/README.md" in pages
+    assert [f"{page}: {link}" for page in pages for link in broken_links(ROOT / page)] == []
+
+
+def test_broken_links_are_found(tmp_path):
+    page = tmp_path / "page.md"
+    page.write_text("# Is `it` there?\n```\n# comment\n[a](code.md)\n```\n[b](#is-it-there) [c](page.md#comment) [`d`](gone.md) [e](https://example.com)\n")
+    assert broken_links(page) == ["page.md#comment", "gone.md"]
