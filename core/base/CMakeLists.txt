@@ -3,6 +3,7 @@ konductor_library(base
     error.cpp
   HEADERS
     error.hpp
+    prefetch.hpp
   LINK
     Boost::headers
     konductor_fmt)

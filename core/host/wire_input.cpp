@@ -1,5 +1,7 @@
 #include "host/wire_input.hpp"
 
+#include "base/prefetch.hpp"
+
 #include <cstddef>
 #include <span>
 
@@ -74,6 +76,11 @@ void carry_observed(Wire& wire, Struct& object) {
   wire.number(object.has_status);
 }
 
+void prefetch_texts(const konductor_claim& claim) {
+  for (const konductor_str text : {claim.uid, claim.key, claim.holder}) prefetch(text.data, text.size);
+  for (const auto& value : std::span(claim.fields, claim.field_count)) prefetch(value.string.data, value.string.size);
+}
+
 // The least numbers of bytes. They keep a wrong count from taking much memory.
 constexpr std::size_t least_claim = 20;
 constexpr std::size_t least_value = 4;
@@ -84,7 +91,9 @@ constexpr std::size_t least_observed = 10;
 void write_input(WireWriter& to, const konductor_input& input) {
   carry_primitive(to, input);
   to.number(input.claim_count);
-  for (const auto* claim : std::span(input.claims, input.claim_count)) {
+  for (std::size_t i = 0; i < input.claim_count; ++i) {
+    if (i + prefetch_distance < input.claim_count) prefetch_texts(*input.claims[i + prefetch_distance]);
+    const konductor_claim* claim = input.claims[i];
     carry_claim(to, *claim);
     to.number(claim->field_count);
     for (const auto& value : std::span(claim->fields, claim->field_count)) carry_value(to, value);
@@ -102,9 +111,11 @@ const konductor_input* InputReader::read(WireReader& from) {
 }
 
 void InputReader::read_claims(WireReader& from) {
-  claims_.resize(from.take_count(least_claim));
+  const std::size_t count = from.take_count(least_claim);
+  if (claims_.size() < count) claims_.resize(count);  // small and large inputs take turns, and growing clears memory
+  const auto claims = std::span(claims_).first(count);
   values_.clear();
-  for (auto& claim : claims_) {
+  for (auto& claim : claims) {
     claim.struct_size = sizeof(claim);
     carry_claim(from, claim);
     claim.field_count = from.take_count(least_value);
@@ -114,7 +125,7 @@ void InputReader::read_claims(WireReader& from) {
   // The values have moved while they grew.
   claim_pointers_.clear();
   const konductor_value* next = values_.data();
-  for (auto& claim : claims_) {
+  for (auto& claim : claims) {
     claim.fields = next;
     next += claim.field_count;
     claim_pointers_.push_back(&claim);
