@@ -282,7 +282,8 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   if (const auto ok = check_evaluated(raw, invocation); !ok) return ok.error();
   if (const auto ok = take_claim_flags(raw, invocation.claim); !ok) return ok.error();
   if (const auto ok = take_stdio_flags(raw, invocation.claim.holding); !ok) return ok.error();
-  invocation.claim.wait = invocation.claim.wait || invocation.kind->always_waits;
+  // A program can tell "busy" from "done", and so may ask without waiting.
+  invocation.claim.wait = invocation.claim.wait || (invocation.kind->always_waits && !raw.stdio);
   if (const auto ok = take_declared_flags(raw, invocation); !ok) return ok.error();
   if (const auto ok = take_primitive_flags(invocation); !ok) return ok.error();
   if (const auto ok = take_round(raw, invocation); !ok) return ok.error();

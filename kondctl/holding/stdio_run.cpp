@@ -19,6 +19,7 @@ namespace {
 
 constexpr std::size_t longest_input_line = 1024;
 constexpr std::chrono::seconds last_line_patience{1};
+constexpr std::chrono::seconds withdrawal_patience{5};
 
 }  // namespace
 
@@ -42,6 +43,8 @@ StdioRun::StdioRun(Session& session, ClaimWish wish, RunSettings settings, Descr
 }
 
 int StdioRun::run(ClaimSettings settings) {
+  // A claim that is left behind may be granted, and would then block others for its whole TTL.
+  settings.deadline_grace = settings.interrupt_grace = withdrawal_patience;
   await_signal();
   int code = tenure_.run(std::move(settings));
   if (!tenure_.was_granted()) {

@@ -9,7 +9,7 @@ from collections.abc import Callable
 
 from ._child import Child, Event, log, now
 from ._command import Command
-from ._errors import AlreadyDone, Busy, Error, Lost, error_for
+from ._errors import AlreadyDone, Error, Lost, error_for
 from ._process import Process
 
 start: Callable[[Command], Child] = Process  # `testing` replaces it
@@ -163,8 +163,6 @@ class Call:
         match event["event"]:
             case "waiting":
                 log.info("%s", event["message"])
-                if self.command.kind == "once" and not self.command.flags["wait"]:  # kondctl waits even so
-                    self._refusal = Busy(event["message"])
             case "granted":
                 self._grant, self._stop_at = event, event.get("stopAt", math.inf)
             case "renewed":
