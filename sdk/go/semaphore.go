@@ -1,6 +1,9 @@
 package konductor
 
-import "context"
+import (
+	"context"
+	"strings"
+)
 
 // A Semaphore limits how many holders work at the same time. Each call makes a claim of its own, so goroutines of one
 // process are separate holders.
@@ -17,10 +20,11 @@ func (c *Client) Semaphore(name string, options ...Option) Semaphore {
 }
 
 // Key returns the same Semaphore for one key, such as a customer. The Semaphore must have spec.perKey.
-// A key has 1 to 253 bytes, and no blanks at its ends.
+// A key is a text of 1 to 253 bytes. Blanks at its ends do not count, as in kondctl.
 //
 //	err := client.Semaphore("sync").Key("customer-42").Do(ctx, 1, syncCustomer)
 func (s Semaphore) Key(key string) Semaphore {
+	key = strings.Trim(key, " \t\r\n")
 	s.key = &key
 	return s
 }

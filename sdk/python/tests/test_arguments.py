@@ -1,7 +1,9 @@
 """From the arguments of a function to the words of kondctl, and from its exit codes to exceptions."""
 
+import enum
 import math
 import pickle
+import uuid
 from datetime import timedelta
 from pathlib import PurePosixPath
 
@@ -31,6 +33,19 @@ def test_arguments_become_words(made, words):
     assert pickle.loads(pickle.dumps(made))._command == made._command
 
 
+@pytest.mark.parametrize(
+    ("key", "text"),
+    [
+        (enum.Enum("Customer", {"A": "acme"}, type=str).A, "acme"),
+        (enum.Enum("Shard", {"X": 42}, type=int).X, "42"),
+        (42, "42"),
+        (uuid.UUID(int=1), "00000000-0000-0000-0000-000000000001"),
+    ],
+)
+def test_key_is_the_text_of_its_value(key, text):
+    assert kondctl.semaphore("q", key=key)._command.words() == kondctl.semaphore("q", key=text)._command.words()
+
+
 @pytest.mark.parametrize("value", [90, 90.0, "90s", " 1m30s\n", "1.5m", "0.025h", "90000ms", timedelta(seconds=90)])
 def test_duration_has_many_forms(value):
     assert duration("ttl", value) == timedelta(seconds=90)
@@ -53,6 +68,7 @@ def test_wrong_duration_is_refused_by_name(value):
         (lambda: kondctl.semaphore("q", key="a\0b"), "key must not contain NUL"),
         (lambda: kondctl.semaphore("q", key="\ud800"), "key is no valid text"),
         (lambda: kondctl.semaphore("q", key=b"a"), "key must be a str"),
+        (lambda: kondctl.semaphore("q", key=42.0), "key must be a str"),
         (lambda: kondctl.semaphore("q", key=("a", "b")), "key must be a str"),
         (lambda: kondctl.lease("l", on_lost="exit"), "on_lost must be"),
         (lambda: kondctl.rwlock("d", mode="r"), "mode must be"),

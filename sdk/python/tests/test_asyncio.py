@@ -1,6 +1,7 @@
 """The cancellation for a lost claim, beside those of others."""
 
 import asyncio
+import contextlib
 import functools
 import sys
 
@@ -37,6 +38,20 @@ async def test_loss_without_an_await_leaves_no_cancellation_behind(queue):
         async with kondctl.semaphore("q") as held:
             queue.lose()
             held.check()
+    await assert_not_cancelled()
+
+
+@in_loop
+async def test_loss_in_a_generator_reaches_the_consumer_that_closes_it(queue):
+    async def rows():
+        async with kondctl.semaphore("q"):
+            yield 1
+
+    with pytest.raises(kondctl.Lost):
+        async with contextlib.aclosing(rows()) as closed:
+            async for _ in closed:
+                queue.lose()
+                await asyncio.sleep(PATIENCE)
     await assert_not_cancelled()
 
 

@@ -35,7 +35,9 @@ class Canceller:
             return False
         if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before:
             return False
-        return isinstance(error, asyncio.CancelledError)
+        # A block in a generator sees only that the cancelled task closes the generator.
+        is_closed_by_task = isinstance(error, GeneratorExit) and asyncio.current_task() is self._task
+        return is_closed_by_task or isinstance(error, asyncio.CancelledError)
 
     def _look(self) -> None:
         if not self._is_watching:

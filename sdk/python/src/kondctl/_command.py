@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import enum
 import math
 import os
 import re
+import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import timedelta
@@ -80,7 +82,13 @@ def refuse_unknown(options: Mapping[str, object], known: type) -> None:
             raise TypeError(f"unexpected keyword argument {option!r}")
 
 
+def _without_enum(value: object) -> object:
+    """A member would be formatted as "Class.NAME", which is another key than the text that it equals."""
+    return value.value if isinstance(value, enum.Enum) else value
+
+
 def _flag(flag: str, value: object) -> str:
+    value = _without_enum(value)
     if value is True:
         return f"--{flag}"
     if value is False:
@@ -89,7 +97,7 @@ def _flag(flag: str, value: object) -> str:
         value = f"{math.ceil(value / _MILLISECOND)}ms"
     elif isinstance(value, os.PathLike):
         value = os.fspath(value)
-    elif isinstance(value, int | float):
+    elif isinstance(value, int | uuid.UUID):
         value = str(value)
     return f"--{flag}={_text(flag, value)}"
 
@@ -102,6 +110,7 @@ def _operand(what: str, given: object) -> str:
 
 
 def _text(what: str, value: object) -> str:
+    value = _without_enum(value)
     if not isinstance(value, str):
         raise UsageError(f"{what} must be a str, not {type(value).__name__}")
     if not value:

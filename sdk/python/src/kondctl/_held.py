@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NoReturn
+
 from ._call import Call
 from ._child import Event
 from ._errors import Lost, UsageError
@@ -41,6 +43,9 @@ class Held:
             raise Lost(loss)
         if self._call.is_finishing:
             raise Lost(f"{self._call.command}: the claim is released, because its block has ended")
+
+    def __reduce__(self) -> NoReturn:
+        raise UsageError(f"{self._call.command} is held by this process: give another one `token`, and check() here")
 
     def __repr__(self) -> str:
         return f"<Held {self._call.command}: claim {self.claim}, token {self.token}>"

@@ -150,10 +150,10 @@ class _Lines:
         self._rest = b""
 
     def read(self) -> list[str]:
-        while chunk := self.pipe.read(65536):
-            self._rest += chunk
-        self.is_over = chunk is not None  # None: nothing more for now
-        if self.is_over:
+        with contextlib.suppress(BlockingIOError):
+            while chunk := os.read(self.pipe.fileno(), 65536):  # under gevent, `pipe.read` would wait
+                self._rest += chunk
+            self.is_over = True
             self._rest += b"\n"
         *lines, self._rest = self._rest.split(b"\n")
         return [line.decode(errors="replace") for line in lines if line]
