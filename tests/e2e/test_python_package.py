@@ -35,6 +35,14 @@ def debian(world, ns):
         yield root
 
 
+def commit_sdk(repository):
+    """Into a new repository. Not a clone, which might be shallow: from a shallow one, pip lets git 2.39 start processes without end."""
+    output_of("git", "init", "--bare", repository)
+    git = ["git", "-C", ROOT, f"--git-dir={repository}", "--work-tree=.", "-c", "user.name=test", "-c", "user.email=test@example.com"]
+    output_of(*git, "add", "sdk/python")
+    output_of(*git, "commit", "--no-gpg-sign", "--message=SDK")
+
+
 def import_image(world, root, name):
     tree = Tree()
     for path in root.path.rglob("*"):
@@ -68,7 +76,7 @@ def test_the_wheel_runs_the_first_example_with_its_own_kondctl(world, ns, debian
 def test_the_package_from_a_git_url_runs_the_first_example_with_the_kondctl_in_path(world, ns, debian):
     backend = tomllib.loads((ROOT / "sdk/python/pyproject.toml").read_text())["build-system"]["requires"]
     output_of(sys.executable, "-m", "pip", "download", "--dest", debian.path / "packages", *backend)
-    output_of("git", "clone", "--bare", "--depth=1", ROOT.as_uri(), debian.path / "packages/konductor.git")
+    commit_sdk(debian.path / "packages/konductor.git")
     debian.run(PYTHON, "-m", "pip", "install", "--no-index", "--find-links=/packages", "git+file:///packages/konductor.git#subdirectory=sdk/python")
     assert not any(debian.path.glob(BUNDLE))
     without = debian.process(PYTHON, EXAMPLE)
