@@ -122,7 +122,7 @@ void expect_known_to_the_host(runtime::KindDeclaration kind, const std::vector<r
       // A kind may have words of its own for these.
       const bool writes = actions[i] == runtime::Action::create || actions[i] == runtime::Action::set;
       if (writes && (name == "--ttl" || name == "--priority")) continue;
-      if (name == "--lifetime") continue;
+      if (name == "--lifetime" || name == "--stdio" || name == "--parent-pid" || name == "--signal-parent") continue;
       EXPECT_TRUE(host::is_host_flag(actions[i], name.substr(2))) << commands[i].name << " " << name;
     }
   }
@@ -136,6 +136,18 @@ TEST(HostFlags, are_all_refused_to_plugins) {
                       Action::step_down, Action::show, Action::list, Action::create, Action::delete_, Action::set});
   expect_known_to_the_host(party_kind(), {Action::join, Action::release, Action::wait_for_phase});
   expect_known_to_the_host(mobile_kind(), {Action::evaluate});
+}
+
+// Plugins from before these flags may have their names.
+TEST(HostFlags, of_stdio_yield_to_a_plugin) {
+  for (const std::string name : {"stdio", "parent-pid", "signal-parent"}) {
+    runtime::KindDeclaration kind = widget_kind();
+    kind.commands = {{runtime::Action::hold, "hold", "Holds it", {{name, "TEXT", "Its own", "spec.own"}}, {}}};
+    const std::vector<std::string> args = {"widget", "hold", "q", "--" + name + "=7"};
+    const auto raw = CommandTree(std::span(&kind, 1)).parse(args);
+    ASSERT_TRUE(std::holds_alternative<RawCommandLine>(raw)) << name;
+    EXPECT_TRUE(std::get<RawCommandLine>(raw).has_declared(name)) << name;
+  }
 }
 
 TEST(UnknownFlag, is_named_and_guessed_at) {
