@@ -27,19 +27,12 @@ def test_one_plugin_is_upgraded_alone(world: World, release: Release) -> None:
 
 
 @with_each_release
-def test_an_older_operator_takes_a_newer_plugin(world: World, release: Release) -> None:
+def test_an_operator_from_before_the_stable_abi_refuses_a_newer_plugin_and_says_why(world: World, release: Release) -> None:
     plugins = world.dir / f"newer-semaphore-{release.commit}"
     plugins.mkdir(mode=0o755)
     put(BUILD / "lib/konductor/1/semaphore.so", plugins)
-    operator = release.operator(plugin_dir=plugins)
-    with crds_as_before(world), world.namespace() as ns:
-        release.apply_manifests(plugins)
-        try:
-            operator.start()
-            with handoffs(world, ns, NUMBER) as going:
-                wait_for("claims are handed on", lambda: len(going.waits) > 2 * NUMBER, 60)
-        finally:
-            operator.kill()
+    done = world.run(str(release.konductor), "manifests", "--plugin-dir", str(plugins), check=False)
+    assert done.returncode == 2 and "semaphore.so is of plugin ABI 1, expected draft 1" in done.stderr, done.stderr
 
 
 def test_objects_of_a_removed_plugin_are_kept_until_it_returns(world: World) -> None:
