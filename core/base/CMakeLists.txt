@@ -3,7 +3,6 @@ konductor_library(base
     error.cpp
   HEADERS
     error.hpp
-    prefetch.hpp
   LINK
     Boost::headers
     konductor_fmt)

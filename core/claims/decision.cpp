@@ -1,6 +1,5 @@
 #include "claims/decision.hpp"
 
-#include "base/prefetch.hpp"
 #include "claims/turns.hpp"
 #include "kube/resource_version.hpp"
 
@@ -239,10 +238,7 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
 
 Result<Decision> decide(const DecisionInput& input) {
   Builder builder(input, input.claims.size());
-  for (std::size_t i = 0; i < input.claims.size(); ++i) {
-    if (i + prefetch_distance < input.claims.size()) prefetch(input.claims[i + prefetch_distance], sizeof(KnownClaim));
-    builder.add(*input.claims[i]);
-  }
+  for (auto* known : input.claims) builder.add(*known);
   return builder.finish();
 }
 

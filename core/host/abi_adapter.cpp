@@ -1,6 +1,5 @@
 #include "host/abi_adapter.hpp"
 
-#include "base/prefetch.hpp"
 #include "host/sink.hpp"
 
 #include <algorithm>
@@ -124,14 +123,10 @@ class CInput {
  private:
   void fill_claims(const Observation& observation) {
     const auto count = observation.claims.size();
-    if (claims_.size() < count) claims_.resize(count);  // small and large inputs take turns, and growing clears memory
+    claims_.resize(count);
     claim_pointers_.resize(count);
     values_.resize(count * types_.size());
     for (std::size_t i = 0; i < count; ++i) {
-      if (i + prefetch_distance < count) {
-        const auto later = observation.claims[i + prefetch_distance].fields;
-        prefetch(later.data(), later.size_bytes());
-      }
       claims_[i] = c_claim(observation.claims[i]);
       claims_[i].fields = values_.data() + i * types_.size();
       claims_[i].field_count = types_.size();

@@ -1,7 +1,5 @@
 #include "host/wire_input.hpp"
 
-#include "base/prefetch.hpp"
-
 #include <cstddef>
 #include <span>
 
@@ -76,11 +74,6 @@ void carry_observed(Wire& wire, Struct& object) {
   wire.number(object.has_status);
 }
 
-void prefetch_texts(const konductor_claim& claim) {
-  for (const konductor_str text : {claim.uid, claim.key, claim.holder}) prefetch(text.data, text.size);
-  for (const auto& value : std::span(claim.fields, claim.field_count)) prefetch(value.string.data, value.string.size);
-}
-
 // The least numbers of bytes. They keep a wrong count from taking much memory.
 constexpr std::size_t least_claim = 20;
 constexpr std::size_t least_value = 4;
@@ -91,9 +84,7 @@ constexpr std::size_t least_observed = 10;
 void write_input(WireWriter& to, const konductor_input& input) {
   carry_primitive(to, input);
   to.number(input.claim_count);
-  for (std::size_t i = 0; i < input.claim_count; ++i) {
-    if (i + prefetch_distance < input.claim_count) prefetch_texts(*input.claims[i + prefetch_distance]);
-    const konductor_claim* claim = input.claims[i];
+  for (const auto* claim : std::span(input.claims, input.claim_count)) {
     carry_claim(to, *claim);
     to.number(claim->field_count);
     for (const auto& value : std::span(claim->fields, claim->field_count)) carry_value(to, value);
@@ -111,11 +102,9 @@ const konductor_input* InputReader::read(WireReader& from) {
 }
 
 void InputReader::read_claims(WireReader& from) {
-  const std::size_t count = from.take_count(least_claim);
-  if (claims_.size() < count) claims_.resize(count);  // small and large inputs take turns, and growing clears memory
-  const auto claims = std::span(claims_).first(count);
+  claims_.resize(from.take_count(least_claim));
   values_.clear();
-  for (auto& claim : claims) {
+  for (auto& claim : claims_) {
     claim.struct_size = sizeof(claim);
     carry_claim(from, claim);
     claim.field_count = from.take_count(least_value);
@@ -125,7 +114,7 @@ void InputReader::read_claims(WireReader& from) {
   // The values have moved while they grew.
   claim_pointers_.clear();
   const konductor_value* next = values_.data();
-  for (auto& claim : claims) {
+  for (auto& claim : claims_) {
     claim.fields = next;
     next += claim.field_count;
     claim_pointers_.push_back(&claim);
