@@ -2,6 +2,7 @@
 
 #include <csignal>
 #include <sys/signalfd.h>
+#include <utility>
 
 namespace konductor::io {
 
@@ -26,6 +27,14 @@ void hear(boost::asio::signal_set& heard, std::span<const int> numbers) {
     if (sigismember(&ours, number) == 1) heard.add(number);
   }
   pthread_sigmask(SIG_UNBLOCK, &ours, nullptr);
+}
+
+void await_signals(boost::asio::signal_set& heard, std::function<void(int number)> handle) {
+  heard.async_wait([&heard, handle = std::move(handle)](const boost::system::error_code& error, int number) {
+    if (error) return;
+    handle(number);
+    await_signals(heard, handle);
+  });
 }
 
 PendingSignals::PendingSignals(const boost::asio::any_io_executor& executor, std::span<const int> numbers)

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <csignal>
+#include <functional>
 #include <span>
 
 namespace konductor::io {
@@ -16,6 +17,9 @@ inline constexpr std::array<int, 4> ending_signals{SIGINT, SIGTERM, SIGHUP, SIGQ
 /// Adds the signals to `heard`, and unblocks them. Signals that our parent made us ignore stay ignored (nohup, a
 /// background job of a script).
 void hear(boost::asio::signal_set& heard, std::span<const int> numbers);
+
+/// Calls `handle` on the event loop for each signal of `heard`, until that is destroyed.
+void await_signals(boost::asio::signal_set& heard, std::function<void(int number)> handle);
 
 /// Holds signals back for the next hear(). While this object lives, they only show that they came. A signal that came
 /// stays pending until hear().

@@ -33,14 +33,6 @@ struct WatchStream {
   asio::cancellation_signal cancel;
 };
 
-void await_signal(asio::signal_set& signals, Dialogue& dialogue) {
-  signals.async_wait([&](const boost::system::error_code& error, int number) {
-    if (error) return;
-    dialogue.tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
-    await_signal(signals, dialogue);
-  });
-}
-
 }  // namespace
 
 class Dialogue::Impl {
@@ -157,7 +149,9 @@ void drive_dialogue(Session& session, Resume resume) {
   Dialogue dialogue(session, std::move(resume));
   asio::signal_set signals(session.io);
   io::hear(signals, io::ending_signals);
-  await_signal(signals, dialogue);
+  io::await_signals(signals, [&dialogue](int number) {
+    dialogue.tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
+  });
   dialogue.run();
 }
 

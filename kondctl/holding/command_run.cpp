@@ -57,7 +57,7 @@ CommandRun::CommandRun(Session& session, ClaimWish wish, RunSettings settings, s
 }
 
 int CommandRun::run(ClaimSettings settings) {
-  await_signal();
+  io::await_signals(signals_, [this](int number) { on_signal(number); });
   const int code = tenure_.run(std::move(settings));
   // Ctrl-C at a terminal reaches our whole process group. But the command had the terminal, so pass the signal on, for
   // example to the script that runs us.
@@ -112,14 +112,6 @@ void CommandRun::start() {
 }
 
 // ---- signals and child processes
-
-void CommandRun::await_signal() {
-  signals_.async_wait([this](const boost::system::error_code& error, int number) {
-    if (error) return;
-    on_signal(number);
-    await_signal();
-  });
-}
 
 void CommandRun::on_signal(int number) {
   if (number == SIGCHLD) return look_at_children();

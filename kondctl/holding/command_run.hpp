@@ -28,7 +28,6 @@ class CommandRun {
   void tell(const RunEvent& event);
   void execute(const RunAction& action);
   void start();
-  void await_signal();
   void on_signal(int number);
   void look_at_children();
   void await_end(io::CommandEnd end, MonoTime until);

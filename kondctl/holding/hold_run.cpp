@@ -44,7 +44,7 @@ int HoldRun::run(ClaimSettings settings) {
     session_.console.error(opened.error().detail);
     return static_cast<int>(exit_code_for(opened.error()));
   }
-  await_signal();
+  io::await_signals(signals_, [this](int number) { on_signal(number); });
   return tenure_.run(std::move(settings));
 }
 
@@ -133,14 +133,6 @@ void HoldRun::set(State state) {
     state_ = State::ending;
     tenure_.release(io::mono_now() + options_.release_time);
   }
-}
-
-void HoldRun::await_signal() {
-  signals_.async_wait([this](const boost::system::error_code& error, int number) {
-    if (error) return;
-    on_signal(number);
-    await_signal();
-  });
 }
 
 void HoldRun::on_signal(int number) {

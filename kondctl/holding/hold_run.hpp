@@ -48,7 +48,6 @@ class HoldRun {
   void on_due(Due due);
   void set(State state);
   void on_signal(int number);
-  void await_signal();
   [[nodiscard]] io::ProbeAnswer answer(std::string_view path) const;
 
   Session& session_;

@@ -45,7 +45,7 @@ StdioRun::StdioRun(Session& session, ClaimWish wish, RunSettings settings, Descr
 int StdioRun::run(ClaimSettings settings) {
   // A claim that is left behind may be granted, and would then block others for its whole TTL.
   settings.deadline_grace = settings.interrupt_grace = withdrawal_patience;
-  await_signal();
+  io::await_signals(signals_, [this](int number) { on_signal(number); });
   int code = tenure_.run(std::move(settings));
   if (!tenure_.was_granted()) {
     if (code == static_cast<int>(ExitCode::not_available)) code = session_.invocation.claim.conflict_exit_code;
@@ -156,14 +156,6 @@ void StdioRun::end_work(WorkEnded end, const std::string& how) {
   if (!machine_) return tenure_.signal(Signal::interrupt);
   tell(end);
   tenure_.turn();
-}
-
-void StdioRun::await_signal() {
-  signals_.async_wait([this](const boost::system::error_code& error, int number) {
-    if (error) return;
-    on_signal(number);
-    await_signal();
-  });
 }
 
 void StdioRun::on_signal(int number) {

@@ -40,7 +40,6 @@ class StdioRun {
   void end_work(WorkEnded end, const std::string& how);
   void tell(const StdioEvent& event);
   void say(nlohmann::json members);
-  void await_signal();
   void on_signal(int number);
 
   Session& session_;
