@@ -1,7 +1,10 @@
+#include "jobs/kept_claim.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
 #include "kondctl/verbs/waiting.hpp"
+#include "kube/json_fields.hpp"
+#include "kube/text.hpp"
 #include "os/clock.hpp"
 
 #include <nlohmann/json.hpp>
@@ -58,6 +61,15 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
   print_claim(session, place, facts, sentence(kind, place, view.claim.status.phase));
 }
 
+/// Nothing stops a workload whose claim is deleted.
+void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
+  const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
+  if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !runtime::holds(view.claim.status.phase)) return;
+  session.console.note(
+      kube::one_line(view.claim.spec.holder) +
+      " is not stopped by this, and the limit no longer counts it: if it still runs, suspend or delete it");
+}
+
 }  // namespace
 
 ExitCode release(Session& session) {
@@ -85,6 +97,7 @@ ExitCode release(Session& session) {
     if (!gone && gone.error().code == Errc::conflict && io::mono_now() < until) continue;
     if (!gone && gone.error().code != Errc::not_found) return give_up(session, gone.error(), until);
     print_released(session, there, found->view);
+    warn_of_workload(session, *found->object, found->view);
     return ExitCode::done;
   }
 }
