@@ -5,6 +5,7 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
   SOURCES
     dialogue/absence.cpp
     dialogue/advice.cpp
+    dialogue/role_binding.cpp
     dialogue/exit_codes.cpp
     dialogue/outage.cpp
     dialogue/progress.cpp
@@ -44,6 +45,7 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
   HEADERS
     dialogue/absence.hpp
     dialogue/advice.hpp
+    dialogue/role_binding.hpp
     dialogue/deadlines.hpp
     dialogue/dialogue.hpp
     dialogue/dialogue_state.hpp
@@ -230,7 +232,9 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     client/identity.cpp
     client/missing_role.cpp
     client/session.cpp
+    client/elections.cpp
     client/survey.cpp
+    client/watches.cpp
     commands/explanation.cpp
     holding/circle_look.cpp
     holding/claim_lock.cpp
@@ -275,7 +279,9 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     client/identity.hpp
     client/missing_role.hpp
     client/session.hpp
+    client/elections.hpp
     client/survey.hpp
+    client/watches.hpp
     commands/explanation.hpp
     holding/circle_look.hpp
     holding/claim_lock.hpp

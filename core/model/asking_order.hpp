@@ -8,7 +8,7 @@
 
 namespace konductor::runtime {
 
-/// Whoever holds several grants at once asks for them in the order of this rank: Jobs, and `kondctl run --with`. So no
+/// Jobs and `kondctl run --with` hold several grants at once, and ask for them in the order of this rank. So no
 /// two of them wait for each other. Work that is done already needs no other grant. A consumed grant soon becomes void,
 /// so it comes last. The result refers to the arguments.
 [[nodiscard]] inline auto asking_rank(const KindDeclaration& kind, const std::string& ns, const std::string& name) {

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <cctype>
 #include <cstddef>
 #include <string_view>
 #include <utility>
@@ -23,7 +22,6 @@ using runtime::KindDeclaration;
 constexpr const char* rbac_group = "rbac.authorization.k8s.io";
 constexpr const char* user_role_name = "konductor-user";
 constexpr const char* view_role_name = "konductor-view";
-constexpr std::string_view of_service_account = "system:serviceaccount:";
 
 struct Needs {
   std::string name;  // name of the role; no other role has exactly these rules
@@ -115,22 +113,6 @@ std::string name_part(const std::string& user) {
   return part;
 }
 
-// Returns the flag that names the user. It is empty if a shell could misread the name.
-std::string subject_flag(const std::string& user) {
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view("@.:_-").find(c) != std::string_view::npos;
-  };
-  if (!std::ranges::all_of(user, is_plain)) return {};
-  const bool account = user.starts_with(of_service_account);
-  return account ? " --serviceaccount=" + user.substr(of_service_account.size()) : " --user=" + user;
-}
-
-// Each user needs another name, because `kubectl create` refuses a second binding of the same name.
-std::string binding_name(const std::string& role, const std::string& user) {
-  return user.ends_with(":default") ? role : role + "-" + user.substr(user.rfind(':') + 1);
-}
-
 // Returns the installed ClusterRole that gives this right, if the action cannot do without it. Otherwise returns an
 // empty text. Without list and watch, kondctl polls.
 std::string installed_role(const kube::MissingRight& right, Action action, const KindDeclaration& kind) {
@@ -142,25 +124,18 @@ std::string installed_role(const kube::MissingRight& right, Action action, const
   return is_of_readers(action) && right.verb == needed && right.resource == kind.names.plural ? view_role_name : "";
 }
 
-// `option` is "--role" or "--clusterrole".
-std::string binding_command(const kube::MissingRight& right, const std::string& option, const std::string& role) {
-  return "kubectl create " + (right.ns.empty() ? "clusterrolebinding " : "rolebinding -n " + right.ns + " ") +
-         binding_name(role, right.user) + " " + option + "=" + role + subject_flag(right.user);
-}
-
 }  // namespace
 
 std::string allowing_command(const kube::MissingRight& right, Action action, const KindDeclaration& kind) {
-  const std::string subject = subject_flag(right.user);
   const std::string role = right.group == kind.group ? installed_role(right, action, kind) : std::string{};
-  if (role.empty() || subject.empty() || is_nobody(right)) return {};
-  if (right.ns.empty() && role != view_role_name) return {};
+  if (role.empty() || (right.ns.empty() && role != view_role_name)) return {};
   return binding_command(right, "--clusterrole", role);
 }
 
 std::vector<std::string> commands_to_observe(const kube::MissingRight& right, const std::string& object) {
-  if (subject_flag(right.user).empty() || is_nobody(right)) return {};
-  if (right.group == runtime::api_group) return {binding_command(right, "--clusterrole", view_role_name)};
+  const std::string to_view = binding_command(right, "--clusterrole", view_role_name);
+  if (to_view.empty()) return {};
+  if (right.group == runtime::api_group) return {to_view};
   const json installed = host::wait_role();
   if (covers(installed["rules"], right))
     return {binding_command(right, "--clusterrole", installed["metadata"]["name"])};
@@ -171,10 +146,6 @@ std::vector<std::string> commands_to_observe(const kube::MissingRight& right, co
   return {"kubectl create " + scope + role + " --verb=get,list,watch --resource=" + kube::to_string(type) +
               (by_name ? " --resource-name=" + object : ""),
           binding_command(right, right.ns.empty() ? "--clusterrole" : "--role", role)};
-}
-
-bool is_nobody(const kube::MissingRight& right) {
-  return right.user.empty() || right.user == "system:anonymous";
 }
 
 std::string missing_role(const kube::MissingRight& right, Action action, std::span<const KindDeclaration> kinds) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kube/missing_right.hpp"
+#include "kondctl/dialogue/role_binding.hpp"
 #include "model/kind.hpp"
 
 #include <span>
@@ -27,8 +27,5 @@ namespace konductor::kondctl {
 /// one command binds it. Otherwise the first command creates a role. `object` is the name of the one object that is
 /// needed, or empty. A role for Secrets allows only that one.
 [[nodiscard]] std::vector<std::string> commands_to_observe(const kube::MissingRight& right, const std::string& object);
-
-/// Returns whether the API server saw no credentials.
-[[nodiscard]] bool is_nobody(const kube::MissingRight& right);
 
 }  // namespace konductor::kondctl

@@ -1,15 +1,9 @@
 #include "kondctl/client/survey.hpp"
 
 #include "kube/text.hpp"
-#include "manifests/rbac.hpp"
-#include "os/background.hpp"
-#include "os/environment.hpp"
-#include "os/signals.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <exception>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -21,7 +15,6 @@ using std::chrono::seconds;
 
 constexpr runtime::Duration shortest_rest = milliseconds{100};
 constexpr int rest_per_work = 3;  // so a busy cluster costs at most a quarter of a core
-constexpr runtime::Duration time_to_close = milliseconds{200};
 constexpr runtime::Duration longest_confirmation = seconds{5};
 
 Error silence_of(const Session& session) {
@@ -35,6 +28,7 @@ Survey::Survey(Session& session, Inventory inventory, Mode mode, Hooks hooks)
       inventory_(std::move(inventory)),
       mode_(mode),
       hooks_(std::move(hooks)),
+      watches_(session),
       announcement_(session.io.get_executor()),
       ticks_(session.io.get_executor()),
       progressed_(io::mono_now()),
@@ -43,50 +37,13 @@ Survey::Survey(Session& session, Inventory inventory, Mode mode, Hooks hooks)
   tick();
 }
 
-Survey::~Survey() {
-  stop();
-}
-
-ExitCode Survey::run() {
-  boost::asio::signal_set signals(session_.io);
-  io::hear(signals, io::ending_signals);
-  signals.async_wait([this](const boost::system::error_code& error, int number) {
-    if (!error) finish(number == SIGINT ? ExitCode::interrupted : ExitCode::terminated);
-  });
-  session_.io.restart();
-  session_.io.run();
-  signals.cancel();
-  session_.client->close();
-  session_.io.restart();
-  for (const auto until = io::mono_now() + time_to_close; io::mono_now() < until && session_.io.poll() != 0;) {
-  }
-  return code_;
-}
-
-void Survey::finish(ExitCode code) {
-  code_ = code;
-  stop();
-  session_.io.stop();
-}
-
-void Survey::stop() {
-  if (std::exchange(stopped_, true)) return;
-  for (auto& [source, reader] : readers_) reader.driver->stop();
-  announcement_.cancel();
-  ticks_.cancel();
-}
-
 void Survey::start_readers() {
   if (readers_.size() == inventory_.listings().size()) return;
   for (const auto& one : inventory_.listings()) {
     const Source& source = one.first;
     Reader& reader = readers_[source];
-    if (reader.driver) continue;
-    reader.driver = std::make_shared<io::WatchDriver>(session_.io.get_executor(), *session_.client, watch_of(source),
-                                                      [this, &source](const ViewEvent& event) { hear(source, event); });
-    boost::asio::co_spawn(
-        session_.io, reader.driver->run(),
-        [driver = reader.driver](const std::exception_ptr& exception) { io::end_loop_by(exception); });
+    if (reader.driver != nullptr) continue;
+    reader.driver = &watches_.start(watch_of(source), [this, &source](const ViewEvent& event) { hear(source, event); });
   }
 }
 
@@ -106,7 +63,7 @@ void Survey::announce_soon() {
   if (std::exchange(is_due_, true)) return;
   announcement_.expires_at(rests_until_);
   announcement_.async_wait([this](const boost::system::error_code& error) {
-    if (!error && !stopped_) announce();
+    if (!error && !watches_.has_stopped()) announce();
   });
 }
 
@@ -123,7 +80,7 @@ void Survey::announce() {
 void Survey::tick() {
   ticks_.expires_after(seconds{1});
   ticks_.async_wait([this](const boost::system::error_code& error) {
-    if (error || stopped_) return;
+    if (error || watches_.has_stopped()) return;
     tick();
     const std::optional<Error> problem = trouble();
     if (!has_announced_) {
@@ -162,11 +119,6 @@ std::optional<Error> Survey::trouble() const {
 void Survey::fail(const Error& error) {
   stop();
   hooks_.failed(error);
-}
-
-std::string operator_namespace() {
-  const std::string given(kube::trimmed(io::system_environment().variable(operator_ns_variable).value_or("")));
-  return given.empty() ? host::lock_namespace : given;
 }
 
 }  // namespace konductor::kondctl

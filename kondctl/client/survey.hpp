@@ -1,14 +1,13 @@
 #pragma once
 
-#include "http/watch_driver.hpp"
-#include "kondctl/client/session.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/client/watches.hpp"
 #include "kondctl/graph/inventory.hpp"
 #include "kondctl/views/picture.hpp"
 #include "os/clock.hpp"
 
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 
 namespace konductor::kondctl {
@@ -28,22 +27,19 @@ class Survey {
 
   /// Starts the lists. The session must outlive the survey.
   Survey(Session& session, Inventory inventory, Mode mode, Hooks hooks);
-  ~Survey();
-  Survey(const Survey&) = delete;
-  Survey& operator=(const Survey&) = delete;
 
   /// Runs the event loop until finish() or a signal, and then closes the session's connections.
-  ExitCode run();
-  void finish(ExitCode code);
+  ExitCode run() { return watches_.run(); }
+  void finish(ExitCode code) { watches_.finish(code); }
   /// Ends all lists and watches. No hook is called after this.
-  void stop();
+  void stop() { watches_.stop(); }
 
   [[nodiscard]] const Inventory& inventory() const { return inventory_; }
   [[nodiscard]] const std::optional<Staleness>& stale() const { return stale_; }
 
  private:
   struct Reader {
-    std::shared_ptr<io::WatchDriver> driver;   // its coroutine shares it
+    io::WatchDriver* driver = nullptr;
     std::optional<runtime::MonoTime> doubted;  // since when it reads a Lease again that seems to have ended
   };
 
@@ -60,6 +56,7 @@ class Survey {
   Inventory inventory_;
   Mode mode_;
   Hooks hooks_;
+  Watches watches_;
   std::map<Source, Reader> readers_;
   io::BootTimer announcement_;
   io::BootTimer ticks_;
@@ -67,12 +64,7 @@ class Survey {
   runtime::MonoTime rests_until_;  // no announcement comes before
   bool is_due_ = false;            // an announcement is planned
   bool has_announced_ = false;
-  bool stopped_ = false;
   std::optional<Staleness> stale_;
-  ExitCode code_ = ExitCode::failed;
 };
-
-/// Returns the namespace that has the Leases of the elections.
-[[nodiscard]] std::string operator_namespace();
 
 }  // namespace konductor::kondctl

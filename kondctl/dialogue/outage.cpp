@@ -26,4 +26,8 @@ std::optional<MonoTime> Outage::next() const {
   return *since_ + worth_a_word;
 }
 
+bool is_refusal(Errc code, bool was_read) {
+  return !was_read && !is_retryable(code) && code != Errc::expired;
+}
+
 }  // namespace konductor::kondctl

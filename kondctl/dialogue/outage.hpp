@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/error.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
 
 #include <optional>
@@ -30,5 +31,9 @@ class Outage {
   std::string why_;
   bool said_ = false;
 };
+
+/// Returns whether a list or watch that has failed with `code` is not worth another attempt. A server that starts may
+/// refuse requests for a moment, so one that `was_read` before always is.
+[[nodiscard]] bool is_refusal(Errc code, bool was_read);
 
 }  // namespace konductor::kondctl

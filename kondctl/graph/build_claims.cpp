@@ -116,11 +116,14 @@ void GraphBuilder::add_granted(NodeId id, const Claims& claims) {
 
 /// Nothing says whether the owner of such a claim waits, or has only joined. It waits for sure if it is a Job.
 void GraphBuilder::add_counted(NodeId id, const Claims& claims) {
-  const auto meta = kube::parse_meta(primitives_.contains(id) ? *primitives_.at(id)->primitive.object : json());
+  const json none;
+  const auto meta = kube::parse_meta(primitives_.contains(id) ? *primitives_.at(id)->primitive.object : none);
+  std::map<std::int64_t, bool> is_open;  // by round
   for (const ClaimRecord* known : claims) {
     const Claim& claim = known->view.claim;
-    const bool has_passed =
-        claim.status.served == "True" || lets_pass(id, claim.spec.round) || (meta && !is_of(claim, *meta));
+    const std::int64_t round = claim.spec.round;
+    if (!is_open.contains(round)) is_open.emplace(round, lets_pass(id, round));
+    const bool has_passed = claim.status.served == "True" || is_open.at(round) || (meta && !is_of(claim, *meta));
     const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
     const auto* facts = pod.name.empty() ? nullptr : std::get_if<PodFacts>(facts_of(pod));
     const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
@@ -144,6 +147,7 @@ void GraphBuilder::add_hidden_holders(NodeId id) {
       continue;
     const ObjectRef ref{holder_type, claim.ns, text_at(line, "holder").empty() ? claim.name : text_at(line, "holder")};
     const NodeId holder = add_node(Node::Role::worker, ref, id_of(ref) + "@" + key).first;
+    graph_.nodes[holder].presence = Node::Presence::hidden;
     add_link({.kind = Link::Kind::held_by,
               .from = id,
               .to = holder,

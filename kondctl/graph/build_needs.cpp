@@ -1,6 +1,7 @@
 // The links from a primitive of an observed kind to the objects that it looks at.
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/graph/builder.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/text.hpp"
 
@@ -161,14 +162,12 @@ void GraphBuilder::add_needs(NodeId id, const std::vector<runtime::Need>& needs)
 
 /// The primitive's own condition knows of missing objects whose type kondctl does not read.
 void GraphBuilder::note_missing(NodeId id, const json& object) {
-  const json* missing = kube::condition_of(object, "Missing");
+  const json* missing = condition_with(object, "Missing", "True");
   const auto is_missing = [this](LinkId one) {
     return graph_.nodes[graph_.links[one].to].presence == Node::Presence::missing;
   };
   Node& node = graph_.nodes[id];
-  if (node.cause || missing == nullptr || text_at(*missing, "status") != "True" ||
-      std::ranges::any_of(node.links, is_missing))
-    return;
+  if (node.cause || missing == nullptr || std::ranges::any_of(node.links, is_missing)) return;
   node.cause =
       Cause{"NotFound",
             graph_.subject(id) + " waits for an object that does not exist" + after_colon(text_at(*missing, "message")),

@@ -1,5 +1,6 @@
 // The nodes of primitives: how full they are, and what their status complains of.
 #include "claims/holder_reach.hpp"
+#include "kondctl/commands/command_tree.hpp"
 #include "kondctl/graph/builder.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kube/json_fields.hpp"
@@ -19,11 +20,6 @@ using kube::text_at;
 using nlohmann::json;
 using runtime::KindDeclaration;
 using Verdict = runtime::WaitVerdict::Kind;
-
-const json* condition_with(const json& object, std::string_view type, std::string_view status) {
-  const json* condition = kube::condition_of(object, type);
-  return condition != nullptr && text_at(*condition, "status") == status ? condition : nullptr;
-}
 
 /// Finds the column of the kind that reads "3/10", and takes the node's progress from it.
 void read_progress(const json& object, Node& node) {
@@ -141,12 +137,11 @@ std::optional<Cause> GraphBuilder::cause_in_status(NodeId id, const json& object
   }
   if (const auto verdict = runtime::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
     Cause failure = complaint("Failed", "has failed", verdict.words);
-    const auto reset = std::ranges::find(kind.commands, runtime::Action::reset, &runtime::CommandDeclaration::action);
+    const auto* reset = command_for(kind, runtime::Action::reset);
     const ObjectRef& ref = graph_.nodes[id].ref;
-    failure.advice = reset == kind.commands.end()
-                         ? "It does not open any more. Delete it, create it again, and repeat the work."
-                         : fmt::format("Fix the cause, and then let it try again: kondctl {} {} {} -n {}", kind.word(),
-                                       reset->verb, ref.name, ref.ns);
+    failure.advice = reset == nullptr ? "It does not open any more. Delete it, create it again, and repeat the work."
+                                      : fmt::format("Fix the cause, and then let it try again: kondctl {} {} {} -n {}",
+                                                    kind.word(), reset->verb, ref.name, ref.ns);
     return failure;
   }
   if (const json* ready = condition_with(object, "Ready", "False")) {

@@ -126,7 +126,8 @@ void GraphBuilder::describe_workload(NodeId id, const WorkloadFacts& facts) {
     return is("has failed", Colour::bad);
   }
   if (job.deleting) return is("is being deleted", Colour::none);
-  if (!job.is_held) return is("is running", Colour::none);
+  node.is_running = !job.is_held;
+  if (node.is_running) return is("is running", Colour::none);
   is("is suspended", Colour::attention);
   if (job.is_waiting() && !facts.needs.all.empty()) {
     node.needs_controller = true;
@@ -141,10 +142,11 @@ void GraphBuilder::describe_pod(NodeId id, const PodFacts& facts) {
   Node& node = graph_.nodes[id];
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
-  node.state = node.is_done               ? "has succeeded"
-               : facts.has_ended()        ? "has failed"
-               : facts.phase == "Pending" ? "is pending"
-                                          : "is running";
+  node.is_running = !facts.has_ended() && facts.phase != "Pending";
+  node.state = node.is_running     ? "is running"
+               : node.is_done      ? "has succeeded"
+               : facts.has_ended() ? "has failed"
+                                   : "is pending";
   if (facts.owner) owners_.emplace(id, *facts.owner);
   if (!facts.trouble) return;
   node.tone = Colour::bad;

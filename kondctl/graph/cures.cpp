@@ -102,6 +102,9 @@ std::string way_out_of(const Graph& graph, const std::vector<NodeId>& deadlock) 
 /// A Job or a Pod would go on working without its claim.
 std::string how_to_free(const Graph& graph, const Link& held) {
   const Node& holder = graph.nodes[held.to];
+  if (holder.presence == Node::Presence::hidden)
+    return "If the queue cannot wait, ask the owner of a holder in namespace " + shell_word(held.claim.ns) +
+           " to end it.";
   if (holder.ref.type == holder_type)
     return fmt::format("Only if the process {} is gone, release its claim: {}", graph.label(held.to),
                        release_of(graph, held));

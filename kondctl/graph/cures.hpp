@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// What to say about circles and holders, and what to do about them.
+/// Sentences and advice about circles and holders.
 namespace konductor::kondctl {
 
 /// Returns "a waits for widget x, which is held by b, which waits for ...".

@@ -90,7 +90,8 @@ struct Node {
 
   // Only workers.
   std::optional<kube::WallTime> since;  // when it began to wait
-  bool needs_controller = false;        // `konductor jobs` starts it, or frees its claims
+  bool is_running = false;
+  bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims
 
   // Only primitives.
   const runtime::KindDeclaration* kind = nullptr;

@@ -1,6 +1,8 @@
 #include "kondctl/graph/inventory.hpp"
 
 #include "kondctl/commands/command_tree.hpp"
+#include "kondctl/dialogue/outage.hpp"
+#include "kondctl/dialogue/role_binding.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/missing_right.hpp"
 #include "kube/text.hpp"
@@ -29,8 +31,7 @@ Inventory::Inventory(const Catalogue& catalogue, std::string home, const std::ve
 bool Inventory::apply(const Source& source, const ViewEvent& event, kube::WallTime now) {
   Listing& listing = listings_.at(source);
   if (event.kind == ViewEvent::Kind::failed) {
-    // A server that starts may refuse requests for a moment. So a source that was read before is never given up.
-    const bool is_final = !listing.is_known && !is_retryable(event.code) && event.code != Errc::expired;
+    const bool is_final = is_refusal(event.code, listing.is_known);
     listing.trouble.reset();
     (is_final ? listing.refusal : listing.trouble) = Error{event.code, event.message};
     listing.next.reset();
@@ -133,11 +134,9 @@ std::optional<Error> Inventory::why_blind() const {
     if (!first) first = listing.refusal;
   }
   const auto right = first && first->code == Errc::forbidden ? kube::missing_right_in(first->detail) : std::nullopt;
-  if (!right || right->user == "system:anonymous") return first;
-  return Error{Errc::forbidden,
-               fmt::format("forbidden: {}; to allow this: kubectl create {} {} --clusterrole=view --user={}",
-                           gaps().back(), home_.empty() ? "clusterrolebinding" : "rolebinding -n " + home_,
-                           shell_word("view-" + right->user), shell_word(right->user))};
+  const std::string command = right ? binding_command(*right, "--clusterrole", "view") : std::string{};
+  if (command.empty()) return first;
+  return Error{Errc::forbidden, fmt::format("forbidden: {}; to allow this: {}", gaps().back(), command)};
 }
 
 const Inventory::Listing* Inventory::listing_of(Of of, const kube::Resource& resource, const std::string& ns) const {

@@ -90,7 +90,8 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
     const Node& node = graph.nodes[id];
     const bool is_it = node.ref.name == wanted.name && node.ref.ns == wanted.ns &&
                        (wanted.type.empty() || node.ref.type == wanted.type);
-    if (is_it && node.presence != Node::Presence::missing && node.presence != Node::Presence::hidden)
+    if (is_it && node.presence != Node::Presence::missing &&
+        (node.presence != Node::Presence::hidden || node.role == Node::Role::worker))
       found.push_back(id);
   }
   std::ranges::stable_partition(found, [&graph](NodeId id) { return graph.waits(id); });

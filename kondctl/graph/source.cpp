@@ -38,7 +38,6 @@ runtime::WatchSettings watch_of(const Source& source) {
   watch.resource = source.resource;
   watch.ns = source.ns;
   watch.by_page = true;
-  watch.retry_most = std::chrono::seconds{2};  // short, because a user looks on
   watch.poll_every = std::chrono::seconds{5};
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;

@@ -27,12 +27,12 @@ std::vector<const runtime::ColumnDeclaration*> columns_of(const runtime::KindDec
   return columns;
 }
 
-bool has_true_condition(const json& primitive, const std::string& type) {
-  const json* condition = kube::condition_of(primitive, type);
-  return condition != nullptr && text_at(*condition, "status") == "True";
-}
-
 }  // namespace
+
+const json* condition_with(const json& object, std::string_view type, std::string_view status) {
+  const json* condition = kube::condition_of(object, type);
+  return condition != nullptr && text_at(*condition, "status") == status ? condition : nullptr;
+}
 
 Row header_of(const runtime::KindDeclaration& kind, const TableShape& shape) {
   Row header;
@@ -86,13 +86,13 @@ Colour colour_of(const json& primitive, const runtime::KindDeclaration& kind) {
   if (phase.empty()) return Colour::none;
   if (phase == kind.wait.failed_phase) return Colour::bad;
   if (phase == kind.wait.open_phase) return Colour::good;
-  const json* ready = kube::condition_of(primitive, "Ready");
-  if (ready != nullptr && text_at(*ready, "status") == "False") return Colour::bad;
+  if (condition_with(primitive, "Ready", "False") != nullptr) return Colour::bad;
   // If a kind has a phase "Ready", it means the same as the standard condition.
   if (phase == "Ready") return Colour::good;
   // A kind that opens does not serve before. Others serve if they are ready, unless a condition is about this phase.
-  const bool serves = has_true_condition(primitive, "Ready") && kind.wait.open_phase.empty() &&
-                      text_at(*ready, "reason") != phase && !has_true_condition(primitive, phase);
+  const json* ready = condition_with(primitive, "Ready", "True");
+  const bool serves = ready != nullptr && kind.wait.open_phase.empty() && text_at(*ready, "reason") != phase &&
+                      condition_with(primitive, phase, "True") == nullptr;
   return serves ? Colour::good : Colour::attention;
 }
 

@@ -58,4 +58,8 @@ class GrowingTable {
 /// Returns a v1 List, which -o json and -o yaml print for several objects.
 [[nodiscard]] nlohmann::json as_list(const std::vector<nlohmann::json>& objects);
 
+/// Returns the condition of this type if it has this status, or else null.
+[[nodiscard]] const nlohmann::json* condition_with(const nlohmann::json& object, std::string_view type,
+                                                   std::string_view status);
+
 }  // namespace konductor::kondctl

@@ -41,7 +41,8 @@ class Dashboard {
     session_.console.print(fmt::format("http://127.0.0.1:{}/{}/\n", server_->port(), secret_));
     if (session_.invocation.global.words_on_terminal)
       session_.console.note(
-          "open this address in a browser. Whoever has it sees what you see; Ctrl-C ends the dashboard");
+          "open this address in a browser. It shows your view of the cluster, so keep it secret; Ctrl-C ends the "
+          "dashboard");
   }
 
   io::ProbeAnswer answer(const io::ProbeRequest& request) {

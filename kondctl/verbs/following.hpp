@@ -1,13 +1,10 @@
 #pragma once
 
-#include "http/watch_driver.hpp"
-#include "kondctl/client/session.hpp"
-#include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/client/watches.hpp"
 #include "kube/resource.hpp"
 
 #include <cstddef>
 #include <functional>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -33,32 +30,28 @@ class Following {
   Following(Session& session, std::vector<Source> sources, Consumer consumer, Refused refused);
 
   /// Call this once.
-  ExitCode run();
-  /// Adds a source, also while run() runs. Returns its index. The consumer may get its first event before that.
+  ExitCode run() { return watches_.run(); }
+  /// Adds a source, also while run() runs. Returns its index.
   std::size_t add(Source source);
   /// Ends a source. It has no more events.
-  void end(std::size_t source);
-  void stop(ExitCode code);
+  void end(std::size_t source) { states_[source].driver->stop(); }
+  void stop(ExitCode code) { watches_.finish(code); }
 
  private:
-  void start(std::size_t source);
   void hear(std::size_t source, const runtime::ViewEvent& event);
   void fail(std::size_t source, const runtime::ViewEvent& event);
 
   Session& session_;
   Consumer consumer_;
   Refused refused_;
-  std::vector<std::unique_ptr<io::WatchDriver>> drivers_;
+  Watches watches_;
   struct State {
+    io::WatchDriver* driver = nullptr;
     bool known = false;    // it has been read completely
     bool listing = false;  // between begin and synced
     std::string trouble;   // the last problem that was printed; empty once the watch works again
   };
   std::vector<State> states_;
-  std::size_t running_ = 0;
-  bool started_ = false;
-  bool stopped_ = false;
-  ExitCode code_ = ExitCode::done;
 };
 
 }  // namespace konductor::kondctl

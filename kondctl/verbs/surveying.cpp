@@ -1,6 +1,5 @@
 #include "kondctl/verbs/surveying.hpp"
 
-#include "client/election_record.hpp"
 #include "jobs/workload_table.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "manifests/rbac.hpp"
@@ -8,7 +7,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -28,10 +26,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
 }
 
 Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
-  constexpr auto patience = std::chrono::seconds{2};
-  const auto object =
-      session.ask(kube::get(runtime::lease_resource(), lease),
-                  "get leases.coordination.k8s.io " + kube::to_string(lease), io::mono_now() + patience);
+  const auto object = read_election(session, lease);
   const Result<Election> election = object ? Result<Election>(parse_election(*object)) : object.error();
   return leadership_by(lease, election, session.client->server_now());
 }

@@ -1,19 +1,15 @@
 #include "kondctl/verbs/version.hpp"
 
 #include "client/election_record.hpp"
+#include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "manifests/rbac.hpp"
 
-#include <boost/asio/awaitable.hpp>
-#include <boost/asio/co_spawn.hpp>
 #include <nlohmann/json.hpp>
 
 #include <charconv>
-#include <chrono>
 #include <cstdlib>
-#include <exception>
 #include <optional>
-#include <utility>
 
 namespace konductor::kondctl {
 
@@ -21,29 +17,10 @@ namespace {
 
 using nlohmann::json;
 
-constexpr runtime::Duration patience = std::chrono::seconds{2};  // with a server that does not answer
-
-boost::asio::awaitable<void> send_once(io::KubeClient& client, const kube::Request& request,
-                                       std::optional<Result<kube::Response>>& out) {
-  auto answer = co_await client.send(request, patience);
-  out = std::move(answer);
-}
-
-/// Not Session::ask(): that tries again for as long as a server can't be reached.
-Result<json> read_lock(Session& session, const kube::NamespacedName& lock) {
-  const auto request = kube::get(runtime::lease_resource(), lock);
-  std::optional<Result<kube::Response>> answer;
-  boost::asio::co_spawn(session.io, send_once(*session.client, request, answer),
-                        [&session](const std::exception_ptr&) { session.io.stop(); });
-  session.io.run();
-  if (!answer) return Error{Errc::cancelled, "interrupted", 0};
-  return kube::read_answer(*answer, "get leases.coordination.k8s.io " + kube::to_string(lock));
-}
-
 Result<std::string> operator_version(Session& session) {
   const std::string& chosen = session.invocation.global.ns;
-  const std::string ns = chosen.empty() ? host::lock_namespace : chosen;
-  const auto lock = read_lock(session, {ns, host::lock_name});
+  const std::string ns = chosen.empty() ? operator_namespace() : chosen;
+  const auto lock = read_election(session, {ns, host::lock_name});
   if (!lock && lock.error().code == Errc::not_found) {
     return Error{Errc::not_found,
                  "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace", 0};

@@ -117,7 +117,7 @@ class Chain {
              after_colon(is_missing ? "" : position_of(link));
     }
     if (node.state.empty()) return subject + after_colon(message);
-    if (node.state == "is running" && !links.empty()) return subject + " has started";
+    if (node.is_running && !links.empty()) return subject + " has started";
     return subject + " " + node.state +
            (node.cause || node.presence == Node::Presence::missing ? "" : after_colon(message));
   }

@@ -30,6 +30,7 @@ def test_version_tells_that_of_the_operator(world: World) -> None:
             both = f"kondctl {own}\noperator {own}\n"
             done = wait_for("the operator leads", lambda: (said := world.kondctl("version", "-n", ns)).stdout == both and said)
             assert done.stderr == "", done
+            assert world.kondctl("version", env={"KONDUCTOR_OPERATOR_NAMESPACE": ns}).stdout == both
             assert json.loads(world.kondctl("version", "-n", ns, "-o", "json").stdout) == {"version": own, "operatorVersion": own}
 
 

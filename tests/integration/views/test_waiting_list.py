@@ -25,6 +25,9 @@ def test_lists_all_that_waits_with_or_without_a_claim(world, system):
         empty = scene.kondctl("status", "--waiting")
         assert empty.stdout == "" and scene.ns in empty.stderr and scene.waiting() == {}, empty
 
+        assert "check its name" not in empty.stderr
+        assert "check its name" in world.kondctl("status", "--waiting", "-n", scene.ns + "x", check=True).stderr
+
         scene.holds(scene.q, "ann")
         claim = scene.waits(scene.q, scene.running_pod("web"))
         scene.api.create(scene.ns, "gates", gate("loaded", {"job": "load"}))

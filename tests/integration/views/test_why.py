@@ -100,6 +100,19 @@ def test_names_what_does_not_exist(scene):
     scene.why("pod/web", "NotFound").says("lease none")
 
 
+def test_names_labels_that_no_job_has(scene):
+    scene.api.create(scene.ns, "gates", gate("shards", {"object": {"group": "batch", "kind": "Job", "selector": "app=shrad"}, "condition": {"type": "Complete"}}))
+    scene.why("gate/shards", "NotFound").says("app=shrad")
+
+
+def test_release_says_that_it_does_not_stop_a_job(scene):
+    scene.create(job("backup"))
+    scene.pod("backup")
+    (claim,) = scene.api.list(scene.ns, "permits")
+    assert "job/backup is not stopped" in scene.kondctl("semaphore", "release", "q", "--claim", claim["metadata"]["name"]).stderr
+    scene.why("job/backup", "RunsWithoutClaim")
+
+
 def test_names_a_right_that_the_operator_lacks(scene):
     scene.create(follower("report", "deployment/api"))
     scene.why("job/report", "Forbidden").says("deployment/api", "resources: [deployments]", "ClusterRole")
@@ -107,7 +120,8 @@ def test_names_a_right_that_the_operator_lacks(scene):
 
 def test_names_the_type_that_was_asked_for_if_the_viewer_may_read_nothing(scene):
     scene.create(job("parked", {}))
-    assert "jobs" in scene.kondctl("why", "job/parked", kubeconfig=user(scene.world, "nobody"), expect=5).stderr
+    said = scene.kondctl("why", "job/parked", kubeconfig=user(scene.world, "nobody"), expect=5).stderr
+    assert "jobs" in said and f"kubectl create rolebinding -n {scene.ns} view-nobody --clusterrole=view --user=nobody" in said
 
 
 def test_names_a_right_that_the_viewer_lacks(scene):
@@ -259,6 +273,7 @@ def test_answers_for_the_owner_of_a_pod(scene):
     scene.waits(db, replica)
     answer = scene.why("deployment/api", "InUse")
     assert answer.json["waits"] and f"pod/{replica['metadata']['name']} waits" in answer.text
+    assert "api" in scene.kondctl("why", "deployment/apo", expect=4).stderr.partition("apo")[2]
     scene.api.delete(scene.ns, "deployments", "api")
 
 

@@ -143,6 +143,14 @@ TEST(Why, shows_the_holders_of_the_status_if_claims_are_hidden) {
   EXPECT_EQ(world.why("ticket/other"), "it is forbidden");
 }
 
+TEST(Why, does_not_advise_to_release_a_claim_that_it_cannot_see) {
+  GraphWorld world;
+  world.widget("x", 1)["status"]["holders"] = json::array({{{"name", "team/x-1"}, {"holder", "job/backup"}}});
+  world.job("load", "widget/x");
+  world.forbid("tickets");
+  EXPECT_THAT(world.why("job/load"), AllOf(HasSubstr("ask the owner"), Not(HasSubstr("--claim"))));
+}
+
 TEST(Why, reads_the_command_of_an_init_container) {
   GraphWorld world = pipeline();
   const json running = {{"running", {{"startedAt", "2024-01-15T10:29:00Z"}}}};

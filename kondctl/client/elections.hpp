@@ -1,0 +1,15 @@
+#pragma once
+
+#include "kondctl/client/session.hpp"
+
+#include <string>
+
+namespace konductor::kondctl {
+
+/// Returns the namespace that has the Leases of the elections.
+[[nodiscard]] std::string operator_namespace();
+
+/// Reads the Lease of an election with one short attempt. Session::ask() would try again while the server is away.
+[[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);
+
+}  // namespace konductor::kondctl

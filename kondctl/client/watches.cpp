@@ -1,0 +1,57 @@
+#include "kondctl/client/watches.hpp"
+
+#include "os/background.hpp"
+#include "os/signals.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+
+#include <chrono>
+#include <csignal>
+#include <exception>
+#include <utility>
+
+namespace konductor::kondctl {
+
+io::WatchDriver& Watches::start(runtime::WatchSettings settings, io::WatchDriver::Consumer consumer) {
+  settings.retry_most = std::chrono::seconds{2};  // short, because a user looks on
+  auto driver = std::make_shared<io::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
+                                                  std::move(consumer));
+  if (has_stopped_) driver->stop();
+  // Inside of the loop, co_spawn would run the driver at once.
+  boost::asio::post(session_.io, [&loop = session_.io, driver] {
+    boost::asio::co_spawn(loop, driver->run(),
+                          [driver](const std::exception_ptr& exception) { io::end_loop_by(exception); });
+  });
+  return *drivers_.emplace_back(std::move(driver));
+}
+
+ExitCode Watches::run() {
+  constexpr auto time_to_close = std::chrono::milliseconds{200};
+  boost::asio::signal_set signals(session_.io);
+  io::hear(signals, io::ending_signals);
+  signals.async_wait([this](const boost::system::error_code& error, int number) {
+    if (!error) finish(number == SIGINT ? ExitCode::interrupted : ExitCode::terminated);
+  });
+  session_.io.restart();
+  session_.io.run();
+  signals.cancel();
+  session_.client->close();
+  session_.io.restart();
+  for (const auto until = io::mono_now() + time_to_close; io::mono_now() < until && session_.io.poll() != 0;) {
+  }
+  return code_.value_or(ExitCode::failed);
+}
+
+void Watches::finish(ExitCode code) {
+  if (!code_) code_ = code;
+  stop();
+  session_.io.stop();
+}
+
+void Watches::stop() {
+  if (std::exchange(has_stopped_, true)) return;
+  for (const auto& driver : drivers_) driver->stop();
+}
+
+}  // namespace konductor::kondctl

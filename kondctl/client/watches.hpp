@@ -1,0 +1,38 @@
+#pragma once
+
+#include "http/watch_driver.hpp"
+#include "kondctl/client/session.hpp"
+#include "kondctl/dialogue/exit_codes.hpp"
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// Lists and watches on the event loop of a session, which must outlive them.
+class Watches {
+ public:
+  explicit Watches(Session& session) : session_(session) {}
+  ~Watches() { stop(); }
+  Watches(const Watches&) = delete;
+  Watches& operator=(const Watches&) = delete;
+
+  /// Starts a watch. The consumer gets its first event after this has returned. The driver lives as long as `this`.
+  io::WatchDriver& start(runtime::WatchSettings settings, io::WatchDriver::Consumer consumer);
+  /// Runs the event loop until finish() or a signal, and then closes the session's connections.
+  ExitCode run();
+  /// Makes run() return. The first code counts.
+  void finish(ExitCode code);
+  /// Ends all watches, but not the event loop.
+  void stop();
+  [[nodiscard]] bool has_stopped() const { return has_stopped_; }
+
+ private:
+  Session& session_;
+  std::vector<std::shared_ptr<io::WatchDriver>> drivers_;  // each is shared with its coroutine
+  std::optional<ExitCode> code_;
+  bool has_stopped_ = false;
+};
+
+}  // namespace konductor::kondctl

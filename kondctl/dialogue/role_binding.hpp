@@ -1,0 +1,20 @@
+#pragma once
+
+#include "kube/missing_right.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace konductor::kondctl {
+
+inline constexpr std::string_view of_service_account = "system:serviceaccount:";
+
+/// Returns whether the API server saw no credentials.
+[[nodiscard]] bool is_nobody(const kube::MissingRight& right);
+
+/// Returns the command that binds a role to the user who lacks the right. `option` is "--role" or "--clusterrole".
+/// The result is empty if the user is nobody, or if a shell could misread the user's name.
+[[nodiscard]] std::string binding_command(const kube::MissingRight& right, const std::string& option,
+                                          const std::string& role);
+
+}  // namespace konductor::kondctl
