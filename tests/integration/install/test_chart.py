@@ -149,10 +149,10 @@ def test_each_wrong_value_is_refused_with_a_sentence(world: World) -> None:
 
 @pytest.mark.long
 def test_a_chart_can_depend_on_both(world: World) -> None:
-    parent = parent_chart(world, CHART, CRDS)
+    parent, crd = parent_chart(world, CHART, CRDS), "kind: CustomResourceDefinition\n"
     for helm in helms(world):
         shown = helm.template(parent, "--set=konductor.enabled=true,konductor.crds.enabled=false,konductor-crds.enabled=true,global.any=value")
-        assert "kind: Deployment" in shown and shown.count("kind: CustomResourceDefinition\n") == 7
+        assert "kind: Deployment" in shown and shown.count(crd) == (MANIFESTS / "konductor.yaml").read_text().count(crd)
 
 
 COLUMN, OLDER = "name: AGE", "name: AGE-BEFORE"  # in the CRDs of today, and of a release before
