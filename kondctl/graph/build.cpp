@@ -38,6 +38,7 @@ Graph GraphBuilder::build(Workers workers) && {
   });
   for (NodeId id = 0; id < stored; ++id) add_needs(id, primitives_.at(id)->needs);
   add_troubled_pods();
+  add_orphans();
   add_owners(workers);
   for (Node& node : graph_.nodes) node.waiting = std::max(node.waiting, node.queue.size());
   graph_.deadlocks = find_deadlocks(graph_, [this](NodeId id, const auto& links) { return what_if(id, links); });
@@ -88,9 +89,14 @@ Cause GraphBuilder::not_found(NodeId node, const Inventory::Listing& others) con
       near = kind.word() + " " + ref.name;
   }
   const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
-  return {"NotFound", graph_.subject(node) + " does not exist" + where,
-          near.empty() ? "Check the name and the namespace. If both are right, create it."
-                       : "Correct the name, or create it. Did you mean " + near + "?"};
+  std::string advice = near.empty() ? "Check the name and the namespace. If both are right, create it."
+                                    : "Correct the name, or create it. Did you mean " + near + "?";
+  if (graph_.nodes[node].role == Node::Role::worker) {
+    advice += " It may also have run already: ttlSecondsAfterFinished deletes a finished Job.";
+  } else if (near.empty()) {
+    advice += " To look in all namespaces: kondctl status -A";
+  }
+  return {"NotFound", graph_.subject(node) + " does not exist" + where, advice};
 }
 
 Cause GraphBuilder::hidden(NodeId node, const kube::Resource& resource, const std::string& ns) const {

@@ -84,7 +84,9 @@ NodeId GraphBuilder::worker(const Incarnation& who) {
   if (!is_new) return id;
   if (is_former || (facts == nullptr && listing_for(who.ref) != nullptr)) {
     graph_.nodes[id].presence = Node::Presence::missing;
-    graph_.nodes[id].state = who.uid.empty() ? "does not exist" : "has ended";
+    graph_.nodes[id].state = who.uid.empty() ? "does not exist"
+                             : is_former     ? "has ended, and a new one has its name"
+                                             : "has ended";
   } else if (workload != nullptr) {
     describe_workload(id, *workload);
   } else if (pod != nullptr) {
@@ -142,14 +144,15 @@ void GraphBuilder::describe_pod(NodeId id, const PodFacts& facts) {
   Node& node = graph_.nodes[id];
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
-  node.is_running = !facts.has_ended() && facts.phase != "Pending";
-  node.state = node.is_running     ? "is running"
-               : node.is_done      ? "has succeeded"
-               : facts.has_ended() ? "has failed"
-                                   : "is pending";
+  node.is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
+  node.state = node.is_running        ? "is running"
+               : node.is_done         ? "has succeeded"
+               : facts.has_ended()    ? "has failed"
+               : facts.is_terminating ? "is terminating"
+                                      : "is pending";
   if (facts.owner) owners_.emplace(id, *facts.owner);
   if (!facts.trouble) return;
-  node.tone = Colour::bad;
+  if (facts.trouble->from <= now_) node.tone = Colour::bad;
   node.cause = facts.trouble;
   node.cause->message.insert(0, graph_.label(id) + " ");
 }
@@ -295,6 +298,31 @@ void GraphBuilder::add_troubled_pods() {
     if (!is_history && (facts.client_has_failed || has_owner)) worker(who);
     if (const auto node = graph_.ids.find(id_of(who.ref)); is_history && node != graph_.ids.end())
       owners_.erase(node->second);
+  });
+}
+
+/// The claim of a deleted workload lasts as long as its Pods do. After `kubectl delete --cascade=orphan` they go on.
+void GraphBuilder::add_orphans() {
+  std::unordered_map<std::string_view, NodeId> deleted;  // holders, by their UID
+  for (const auto& [id, known] : claims_) {
+    const Link& link = graph_.links[id];
+    if (link.kind == Link::Kind::held_by && known->workload &&
+        graph_.nodes[link.to].presence == Node::Presence::missing)
+      deleted.emplace(known->workload->uid, link.to);
+  }
+  if (deleted.empty()) return;
+  each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
+    const auto holder = deleted.find(facts.orphan_of);
+    if (holder == deleted.end() || facts.has_ended()) return;
+    const NodeId id = worker({{pod_type, name.ns, name.name}, {}});
+    if (link_between(holder->second, id)) return;
+    Node& pod = graph_.nodes[id];
+    if (!pod.cause)
+      pod.cause = Cause{"Orphaned",
+                        fmt::format("{} was deleted, but it keeps its claims until {} has ended",
+                                    graph_.label(holder->second), graph_.label(id)),
+                        "If the queue cannot wait, end the Pod: " + kubectl_command("delete", pod.ref)};
+    add_link({.kind = Link::Kind::runs, .from = holder->second, .to = id, .since = pod.since});
   });
 }
 

@@ -69,6 +69,7 @@ class GraphBuilder {
   void judge_note(NodeId id, const jobs::Job& job);
   void check_claims(const WorkloadFacts& facts);
   void add_troubled_pods();
+  void add_orphans();
   void add_owners(Workers workers);
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;
 

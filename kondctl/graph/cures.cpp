@@ -49,6 +49,25 @@ std::string about_free_units(const Graph& graph, const Link& waits) {
                      graph.label(first.from) + (waits.place > 1 ? " is ahead in the queue, and" : ""), first.units);
 }
 
+/// Returns the cause for a link `waits` if some holders work. `holders` are the links `held_by` to them.
+Cause in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders) {
+  const Node& primitive = graph.nodes[waits.to];
+  const bool is_counted = primitive.capacity && waits.place != 0 && waits.is_plain;
+  const std::int64_t lacking = is_counted ? graph.links[primitive.queue.front()].units + primitive.used -
+                                                std::max<std::int64_t>(*primitive.capacity, 0)
+                                          : 0;
+  const auto enough = std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].units >= lacking; });
+  const std::string state = fmt::format("nothing is broken: {} is in use{}", graph.subject(waits.to),
+                                        waits.is_plain || waits.key.empty() ? "" : " for " + waits.key);
+  if (enough == holders.end())
+    return {"InUse",
+            fmt::format("{}, and the queue moves when holders have freed {} units{}", state, lacking,
+                        about_free_units(graph, waits)),
+            "It is not enough to end one holder. To see all: " + status_command(primitive.ref)};
+  return {"InUse", fmt::format("{}, and the queue moves when a holder ends{}", state, about_free_units(graph, waits)),
+          how_to_free(graph, graph.links[*enough])};
+}
+
 }  // namespace
 
 std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circle) {
@@ -117,16 +136,11 @@ std::optional<Cause> prospect_of(const Graph& graph, const Link& link) {
   const Node& node = graph.nodes[link.to];
   const std::string subject = graph.subject(link.to);
   const std::vector<LinkId> behind = graph.links_behind(link);
-  const auto works = std::ranges::find_if(behind, [&graph](LinkId id) {
-    return graph.links[id].kind == Link::Kind::held_by && !graph.waits(graph.links[id].to);
+  std::vector<LinkId> working = behind;
+  std::erase_if(working, [&graph](LinkId id) {
+    return graph.links[id].kind != Link::Kind::held_by || graph.waits(graph.links[id].to);
   });
-  if (works != behind.end()) {
-    const std::string why = link.is_plain || link.key.empty() ? "is in use" : "is in use for " + link.key;
-    return Cause{"InUse",
-                 fmt::format("nothing is broken: {} {}, and the queue moves when a holder ends{}", subject, why,
-                             about_free_units(graph, link)),
-                 how_to_free(graph, graph.links[*works])};
-  }
+  if (!working.empty()) return in_use(graph, link, working);
   if (!behind.empty()) return std::nullopt;
   const std::string& words = link.message.empty() ? node.state : link.message;
   if (words.empty())

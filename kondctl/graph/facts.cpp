@@ -74,6 +74,12 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
   return Incarnation{{type_word(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
 }
 
+std::string creator_of(const json& pod, const Catalogue& catalogue) {
+  for (const jobs::WorkloadType& type : catalogue.types)
+    if (const std::string& uid = entry_of(pod, "metadata.labels", type.pods.uid_label); !uid.empty()) return uid;
+  return {};
+}
+
 std::vector<runtime::Need> needs_of(const runtime::KindDeclaration& kind, const kube::NamespacedName& name,
                                     const std::string& spec) {
   if (kind.mode != runtime::Mode::observed || !kind.decide) return {};

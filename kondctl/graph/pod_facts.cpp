@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <utility>
 
@@ -53,6 +54,7 @@ RunningClient client_of(const Invocation& typed, const json& pod, const json& st
   RunningClient client;
   client.container = text_at(status, "name");
   client.since = time_at(status, "state.running.startedAt");
+  if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
   client.kind = typed.kind;
   const std::string& usual = typed.global.ns.empty() ? text_at(pod, "metadata.namespace") : typed.global.ns;
   client.primitive = {typed.name_ns.empty() ? usual : typed.name_ns, typed.name};
@@ -90,6 +92,19 @@ Cause cannot(const json& pod, std::string_view what, const json& state) {
       "Read its Events: " + about(pod, "describe pod")};
 }
 
+/// `deadline` is the end of the grace period.
+Cause still_terminating(const json& pod, kube::WallTime deadline) {
+  constexpr auto usual_delay = std::chrono::seconds{10};
+  const std::string& node = text_at(pod, "spec.nodeName");
+  return {"PodTerminating",
+          fmt::format("is still terminating{}, and its grace period has ended at {}",
+                      node.empty() ? "" : " on node " + kube::one_line(node), kube::to_rfc3339(deadline)),
+          "A lost node or a finalizer can keep it. If the node is lost for good, give it the taint "
+          "node.kubernetes.io/out-of-service. Look first: " +
+              (node.empty() ? about(pod, "describe pod") : "kubectl describe node " + shell_word(node)),
+          deadline + usual_delay};
+}
+
 }  // namespace
 
 PodFacts PodReader::read(const json& pod) {
@@ -97,6 +112,12 @@ PodFacts PodReader::read(const json& pod) {
   facts.uid = text_at(pod, "metadata.uid");
   facts.phase = text_at(pod, "status.phase");
   facts.owner = controller_of(pod, catalogue_);
+  if (!facts.owner) facts.orphan_of = creator_of(pod, catalogue_);
+  if (const auto deadline = time_at(pod, "metadata.deletionTimestamp"); deadline && !facts.has_ended()) {
+    facts.is_terminating = true;
+    facts.trouble = still_terminating(pod, *deadline);
+    return facts;
+  }
   const json* scheduled = kube::condition_of(pod, "PodScheduled");
   if (scheduled != nullptr && text_at(*scheduled, "status") == "False")
     facts.trouble = cannot(pod, "be scheduled", *scheduled);
@@ -112,10 +133,11 @@ PodFacts PodReader::read(const json& pod) {
 void PodReader::read_container(const json& pod, const json& container, const json& status, PodFacts& facts) {
   if (const auto args = kondctl_arguments(container)) {
     const std::optional<Invocation>& typed = invocation_of(*args);
-    if (typed && may_wait(*typed) && kube::find_path(status, "state.running") != nullptr)
+    auto failure = failure_of_client(pod, status, typed && typed->action == Action::run);
+    const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;
+    if (typed && may_wait(*typed) && (is_restarted || kube::find_path(status, "state.running") != nullptr))
       facts.clients.push_back(client_of(*typed, pod, status));
-    if (auto failure = failure_of_client(pod, status, typed && typed->action == Action::run);
-        failure && !facts.trouble) {
+    if (failure && !facts.trouble) {
       facts.trouble = std::move(failure);
       facts.client_has_failed = true;
     }

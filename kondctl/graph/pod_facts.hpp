@@ -13,7 +13,7 @@
 
 namespace konductor::kondctl {
 
-/// A container whose command is a kondctl that still runs.
+/// A container whose command is a kondctl that still runs, or that has failed and is started again.
 struct RunningClient {
   std::string container;
   std::optional<kube::WallTime> since;
@@ -28,6 +28,8 @@ struct PodFacts {
   std::string uid;
   std::string phase;  // empty: only its metadata was read
   std::optional<Incarnation> owner;
+  std::string orphan_of;  // without an owner: the UID of the workload that has created it
+  bool is_terminating = false;
   std::vector<RunningClient> clients;
   std::optional<Cause> script;     // an init container runs a script that starts kondctl
   std::optional<Cause> trouble;    // its message has no subject: "cannot be scheduled: ..."

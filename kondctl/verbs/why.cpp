@@ -64,7 +64,8 @@ ExitCode list_waiting(Session& session, const Catalogue& catalogue) {
     if (wants_object(typed.global)) {
       session.console.print(to_text(as_json(all, graph), typed.global.output));
     } else if (all.empty()) {
-      session.console.note(nothing_waits(inventory));
+      const std::string some = typed.name.empty() ? "any " + primitives.type : primitives.type + " " + typed.name;
+      session.console.note(typed.kind == nullptr ? nothing_waits(inventory) : "nothing waits for " + some);
     } else {
       session.console.print(typed.global.output == Format::name ? as_names(all, graph) : as_table(all, graph, now));
     }

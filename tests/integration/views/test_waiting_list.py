@@ -52,6 +52,7 @@ def test_lists_all_that_waits_with_or_without_a_claim(world, system):
         assert ["job/report", "gate/loaded", "AGE", "0 of 1 met, waits for job/load"] in table
         assert set(scene.waiting("semaphore", "q")) == {"pod/web", "job/load"}
         scene.kondctl("status", "semaphore", "none", "--waiting", expect=4)
+        assert "nothing waits for semaphore q" in other.kondctl("status", "semaphore", "q", "--waiting").stderr
 
         everywhere = rows(scene.kondctl("status", "--waiting", "-A"))
         assert everywhere[0][:2] == ["NAMESPACE", "NAME"]

@@ -105,6 +105,17 @@ def test_names_labels_that_no_job_has(scene):
     scene.why("gate/shards", "NotFound").says("app=shrad")
 
 
+@pytest.mark.long  # a Pod counts as stuck 10 s after its grace period
+def test_names_the_pod_that_keeps_the_claim_of_a_deleted_job(scene):
+    scene.create(job("backup"))
+    left = scene.pod("backup")["metadata"]["name"]
+    in_line(scene, job("load"))
+    scene.world.kubectl("delete", "job", "backup", "-n", scene.ns, "--cascade=orphan")
+    answer = scene.why("job/load", "Orphaned").says(left)
+    scene.world.kubectl(*answer.command()[1:], "--wait=false", "--grace-period=1")  # no kubelet confirms the end
+    scene.why("job/load", "PodTerminating").says(left, NODE)
+
+
 def test_release_says_that_it_does_not_stop_a_job(scene):
     scene.create(job("backup"))
     scene.pod("backup")

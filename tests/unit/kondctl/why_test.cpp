@@ -63,6 +63,49 @@ TEST(Why, names_who_keeps_free_units_from_a_claim) {
             HasSubstr("Only if the process holder/train is gone, release its claim: kondctl widget giveback gpu")));
 }
 
+TEST(Why, advises_to_end_a_holder_only_if_that_frees_enough) {
+  GraphWorld world;
+  json& limit = world.widget("gpu", 8)["spec"]["size"];
+  world.holds("pod/small", "gpu", 2);
+  world.holds("pod/large", "gpu", 6);
+  world.pod("small");
+  world.pod("large");
+  world.waits("mine", "gpu", 3);
+  EXPECT_THAT(world.why("holder/mine"), HasSubstr("kubectl delete pod large"));
+  limit = 4;
+  EXPECT_THAT(world.why("holder/mine"), AllOf(HasSubstr("have freed 7 units"), Not(HasSubstr("kubectl delete"))));
+}
+
+TEST(Why, names_the_pod_that_keeps_the_claim_of_a_deleted_job) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db");
+  world.waits("next", "db");
+  json& pod = world.pod("gone-1", "gone");
+  pod["spec"]["nodeName"] = "n1";
+  pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:30:20Z";
+  EXPECT_THAT(world.why("holder/next"),
+              AllOf(HasSubstr("└─ pod/gone-1 is terminating\n"), HasSubstr("Nothing is broken")));
+  pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:28:00Z";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("PodTerminating"));
+  EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl describe node n1\n"));
+
+  pod["metadata"].erase("deletionTimestamp");
+  pod["metadata"].erase("ownerReferences");
+  pod["metadata"]["labels"]["batch.kubernetes.io/controller-uid"] = "uid-gone";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("Orphaned"));
+  EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl delete pod gone-1 -n team\n"));
+}
+
+TEST(Why, follows_an_init_container_between_its_attempts) {
+  GraphWorld world;
+  world.job("broken")["status"]["conditions"] = {{{"type", "Failed"}, {"status", "True"}}};
+  json& pod = world.pod("web");
+  client(pod, {"kondctl", "mobile", "admire", "--thread=broken"}, {{"waiting", {{"reason", "CrashLoopBackOff"}}}});
+  pod["status"]["initContainerStatuses"][0]["lastState"]["terminated"]["exitCode"] = 7;
+  EXPECT_THAT(world.reasons("pod/web"), ElementsAre("Failed", "PodNotRunning"));
+}
+
 TEST(Why, ends_a_deadlock_of_processes_at_a_claim_that_waits) {
   GraphWorld world;
   world.widget("x", 1);
@@ -104,8 +147,8 @@ TEST(Why, names_what_is_missing_or_has_failed) {
   world.job("wrong", "gadget/x");
   EXPECT_THAT(world.why("job/typo"),
               AllOf(HasSubstr("Widget dbb does not exist in namespace team."), HasSubstr("Did you mean db?")));
-  EXPECT_THAT(world.why("mobile/both"),
-              AllOf(HasSubstr("job/broken has failed: too many tries"), HasSubstr("Did you mean load?")));
+  EXPECT_THAT(world.why("mobile/both"), AllOf(HasSubstr("job/broken has failed: too many tries"),
+                                              HasSubstr("Did you mean load?"), HasSubstr("ttlSecondsAfterFinished")));
   EXPECT_THAT(world.reasons("job/wrong"), ElementsAre("InvalidRequest"));
 }
 
