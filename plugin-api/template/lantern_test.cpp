@@ -5,6 +5,7 @@
 #include <konductor/testing.hpp>
 
 #include <cstdio>
+#include <exception>
 
 namespace {
 
@@ -38,7 +39,7 @@ bool wrong_spec_is_not_understood() {
 
 }  // namespace
 
-int main() {
+int main() try {
   int failed = 0;
   const auto run = [&failed](const char* name, bool passed) {
     std::printf("%s: %s\n", passed ? "passed" : "FAILED", name);
@@ -48,4 +49,7 @@ int main() {
   run("too much light is denied", too_much_light_is_denied());
   run("a wrong spec is not understood", wrong_spec_is_not_understood());
   return failed == 0 ? 0 : 1;
+} catch (const std::exception& error) {
+  std::printf("FAILED: %s\n", error.what());
+  return 1;
 }
