@@ -2,6 +2,7 @@
 #include "jobs/job_machine.hpp"
 #include "jobs/remains.hpp"
 #include "kube/json_fields.hpp"
+#include "kube/text.hpp"
 #include "model/running_pods.hpp"
 
 #include <nlohmann/json.hpp>

@@ -162,7 +162,7 @@ PlanEvent remark_on_start(const std::vector<KeptClaim>& claims) {
     held +=
         (held.empty() ? " with " : ", ") + primitive_of(claim) + " (token " + std::to_string(claim.claim.status.token);
     if (!claim.claim.status.given.empty()) held += ", " + claim.kind->given_word + " " + claim.claim.status.given;
-    held += ")";
+    held += ')';
   }
   return {false, "Started", "started" + held};
 }

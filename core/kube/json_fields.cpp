@@ -64,7 +64,8 @@ const json* find_element(const json& array, std::string_view text) noexcept {
   std::size_t index = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
   if (error != std::errc{} || end != text.data() + text.size()) return nullptr;
-  return array.is_array() && index < array.size() ? &array[index] : nullptr;
+  const auto* elements = array.get_ptr<const json::array_t*>();
+  return elements != nullptr && index < elements->size() ? &(*elements)[index] : nullptr;
 }
 
 }  // namespace

@@ -268,6 +268,10 @@ void GrantedPolicy::answer(Entry& entry, const Decision& decision, Now now) {
       explain_wait(entry, *known, waiting_of(verdict), entry.primitive->uid, now);
     }
   }
+  ask_holders_back(entry, decision, now);
+}
+
+void GrantedPolicy::ask_holders_back(Entry& entry, const Decision& decision, Now now) {
   for (const auto& verdict : decision.plan.verdicts) {
     auto* known = decision.claims[verdict.claim];
     // A recorded grant must be published before it can be revoked. A holder that is already Revoking keeps the grace

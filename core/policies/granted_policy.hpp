@@ -52,6 +52,7 @@ class GrantedPolicy final : public ServingPolicy {
   [[nodiscard]] std::optional<PlanCondition> why_not_ready(const Entry& entry) const;
   void show_holders(const Entry& entry, const Ledger& ledger, ShownStatus& shown) const;
   void answer(Entry& entry, const Decision& decision, Now now);
+  void ask_holders_back(Entry& entry, const Decision& decision, Now now);
   void conclude(Entry& entry, const Decision& decision, Now now);
   bool is_confirmed(Entry& entry, const Claim& claim, Now now);
   void finish(Entry& entry, KnownClaim& known, const std::string& message, Now now);
