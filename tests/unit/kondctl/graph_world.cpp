@@ -134,7 +134,7 @@ Inventory GraphWorld::inventory() const {
     }
     tell(ViewEvent::Kind::begin);
     for (const auto& [plural, object] : objects_)
-      if (plural == source.resource.plural && (source.name.empty() || source.name == object["metadata"]["name"]))
+      if (plural == source.resource.plural && (source.name.empty() || object["metadata"]["name"] == source.name))
         tell(ViewEvent::Kind::apply, std::make_shared<const json>(object));
     tell(ViewEvent::Kind::synced);
   }
