@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/client/elections.hpp"
+#include "kondctl/client/session.hpp"
 #include "kondctl/client/watches.hpp"
 #include "kondctl/graph/inventory.hpp"
 #include "kondctl/views/picture.hpp"

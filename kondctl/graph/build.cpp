@@ -1,3 +1,4 @@
+#include "jobs/workload_table.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/graph/builder.hpp"
 #include "kondctl/tables/claim_order.hpp"
@@ -92,7 +93,8 @@ Cause GraphBuilder::not_found(NodeId node, const Inventory::Listing& others) con
   std::string advice = near.empty() ? "Check the name and the namespace. If both are right, create it."
                                     : "Correct the name, or create it. Did you mean " + near + "?";
   if (graph_.nodes[node].role == Node::Role::worker) {
-    advice += " It may also have run already: ttlSecondsAfterFinished deletes a finished Job.";
+    advice += " It may also have run already and been deleted";
+    advice += ref.type == jobs::workload_types().front().singular ? ", by its ttlSecondsAfterFinished." : ".";
   } else if (near.empty()) {
     advice += " To look in all namespaces: kondctl status -A";
   }

@@ -47,6 +47,12 @@ Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std:
                       kubectl_command("edit", ref))};
 }
 
+const char* state_of(const PodFacts& pod) {
+  if (pod.has_ended()) return pod.phase == "Succeeded" ? "has succeeded" : "has failed";
+  if (pod.is_terminating) return "is terminating";
+  return pod.phase == "Pending" ? "is pending" : "is running";
+}
+
 }  // namespace
 
 const Inventory::Listing* GraphBuilder::listing_for(const ObjectRef& worker) const {
@@ -145,11 +151,7 @@ void GraphBuilder::describe_pod(NodeId id, const PodFacts& facts) {
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
   node.is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
-  node.state = node.is_running        ? "is running"
-               : node.is_done         ? "has succeeded"
-               : facts.has_ended()    ? "has failed"
-               : facts.is_terminating ? "is terminating"
-                                      : "is pending";
+  node.state = state_of(facts);
   if (facts.owner) owners_.emplace(id, *facts.owner);
   if (!facts.trouble) return;
   if (facts.trouble->from <= now_) node.tone = Colour::bad;
@@ -303,26 +305,29 @@ void GraphBuilder::add_troubled_pods() {
 
 /// The claim of a deleted workload lasts as long as its Pods do. After `kubectl delete --cascade=orphan` they go on.
 void GraphBuilder::add_orphans() {
-  std::unordered_map<std::string_view, NodeId> deleted;  // holders, by their UID
+  std::unordered_map<std::string, NodeId> deleted;  // holders, by both results that creators_of can have for them
   for (const auto& [id, known] : claims_) {
     const Link& link = graph_.links[id];
-    if (link.kind == Link::Kind::held_by && known->workload &&
-        graph_.nodes[link.to].presence == Node::Presence::missing)
-      deleted.emplace(known->workload->uid, link.to);
+    if (link.kind != Link::Kind::held_by || !known->workload ||
+        graph_.nodes[link.to].presence != Node::Presence::missing)
+      continue;
+    deleted.emplace(known->workload->uid, link.to);
+    deleted.emplace(id_of(known->workload->ref), link.to);
   }
   if (deleted.empty()) return;
   each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
-    const auto holder = deleted.find(facts.orphan_of);
-    if (holder == deleted.end() || facts.has_ended()) return;
+    const auto creator = std::ranges::find_if(facts.orphan_of, [&](const auto& one) { return deleted.contains(one); });
+    if (creator == facts.orphan_of.end() || facts.has_ended()) return;
+    const NodeId holder = deleted.at(*creator);
     const NodeId id = worker({{pod_type, name.ns, name.name}, {}});
-    if (link_between(holder->second, id)) return;
+    if (link_between(holder, id)) return;
     Node& pod = graph_.nodes[id];
     if (!pod.cause)
       pod.cause = Cause{"Orphaned",
-                        fmt::format("{} was deleted, but it keeps its claims until {} has ended",
-                                    graph_.label(holder->second), graph_.label(id)),
+                        fmt::format("{} was deleted, but it keeps its claims until {} has ended", graph_.label(holder),
+                                    graph_.label(id)),
                         "If the queue cannot wait, end the Pod: " + kubectl_command("delete", pod.ref)};
-    add_link({.kind = Link::Kind::runs, .from = holder->second, .to = id, .since = pod.since});
+    add_link({.kind = Link::Kind::runs, .from = holder, .to = id, .since = pod.since});
   });
 }
 

@@ -74,10 +74,19 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
   return Incarnation{{type_word(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
 }
 
-std::string creator_of(const json& pod, const Catalogue& catalogue) {
-  for (const jobs::WorkloadType& type : catalogue.types)
-    if (const std::string& uid = entry_of(pod, "metadata.labels", type.pods.uid_label); !uid.empty()) return uid;
-  return {};
+std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue) {
+  const auto label = [&pod](const std::string& key) { return entry_of(pod, "metadata.labels", key); };
+  const auto has = [&label](const auto& wanted) { return label(wanted.first) == wanted.second; };
+  std::vector<std::string> creators;
+  for (const jobs::WorkloadType& type : catalogue.types) {
+    if (std::string uid = label(type.pods.uid_label); !uid.empty()) {
+      creators.push_back(std::move(uid));
+    } else if (std::string name = label(type.pods.name_label);
+               !name.empty() && std::ranges::all_of(type.pods.labels, has)) {
+      creators.push_back(id_of({type.singular, text_at(pod, "metadata.namespace"), std::move(name)}));
+    }
+  }
+  return creators;
 }
 
 std::vector<runtime::Need> needs_of(const runtime::KindDeclaration& kind, const kube::NamespacedName& name,

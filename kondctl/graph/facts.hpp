@@ -47,8 +47,9 @@ struct WorkloadFacts {
 /// Returns the controller of a Pod or a workload. For the Pod of a Deployment that is the Deployment.
 [[nodiscard]] std::optional<Incarnation> controller_of(const nlohmann::json& object, const Catalogue& catalogue);
 
-/// Returns the UID of the workload that has created a Pod, by the Pod's labels. They stay if its owner is removed.
-[[nodiscard]] std::string creator_of(const nlohmann::json& pod, const Catalogue& catalogue);
+/// Returns the workloads that may have created a Pod, by the Pod's labels. They stay if its owner is removed.
+/// Each is a UID, or the result of id_of if its type labels Pods only with a name.
+[[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
 
 /// Returns what a primitive with this spec would look at if it were new. That includes what is met by now.
 [[nodiscard]] std::vector<runtime::Need> needs_of(const runtime::KindDeclaration& kind,

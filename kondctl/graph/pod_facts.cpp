@@ -2,6 +2,7 @@
 
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
 #include "kube/json_fields.hpp"
 #include "kube/text.hpp"
 
@@ -112,14 +113,13 @@ PodFacts PodReader::read(const json& pod) {
   facts.uid = text_at(pod, "metadata.uid");
   facts.phase = text_at(pod, "status.phase");
   facts.owner = controller_of(pod, catalogue_);
-  if (!facts.owner) facts.orphan_of = creator_of(pod, catalogue_);
+  if (!facts.owner) facts.orphan_of = creators_of(pod, catalogue_);
   if (const auto deadline = time_at(pod, "metadata.deletionTimestamp"); deadline && !facts.has_ended()) {
     facts.is_terminating = true;
     facts.trouble = still_terminating(pod, *deadline);
     return facts;
   }
-  const json* scheduled = kube::condition_of(pod, "PodScheduled");
-  if (scheduled != nullptr && text_at(*scheduled, "status") == "False")
+  if (const json* scheduled = condition_with(pod, "PodScheduled", "False"))
     facts.trouble = cannot(pod, "be scheduled", *scheduled);
   for (const auto& [containers, statuses] : {std::pair("spec.initContainers", "status.initContainerStatuses"),
                                              std::pair("spec.containers", "status.containerStatuses")}) {

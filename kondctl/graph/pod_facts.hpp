@@ -28,7 +28,7 @@ struct PodFacts {
   std::string uid;
   std::string phase;  // empty: only its metadata was read
   std::optional<Incarnation> owner;
-  std::string orphan_of;  // without an owner: the UID of the workload that has created it
+  std::vector<std::string> orphan_of;  // without an owner: see creators_of
   bool is_terminating = false;
   std::vector<RunningClient> clients;
   std::optional<Cause> script;     // an init container runs a script that starts kondctl

@@ -1,6 +1,7 @@
 #include "kondctl/holding/circle_look.hpp"
 
 #include "jobs/workload_table.hpp"
+#include "kondctl/client/elections.hpp"
 #include "kondctl/graph/build.hpp"
 #include "kondctl/graph/lookup.hpp"
 

@@ -65,9 +65,8 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
 void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
   const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
   if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !runtime::holds(view.claim.status.phase)) return;
-  session.console.note(
-      kube::one_line(view.claim.spec.holder) +
-      " is not stopped by this, and the limit no longer counts it: if it still runs, suspend or delete it");
+  session.console.note("kondctl does not stop " + kube::one_line(view.claim.spec.holder) +
+                       ", and the limit no longer counts it. If it is still running, suspend or delete it");
 }
 
 }  // namespace

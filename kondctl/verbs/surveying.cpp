@@ -1,6 +1,7 @@
 #include "kondctl/verbs/surveying.hpp"
 
 #include "jobs/workload_table.hpp"
+#include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "manifests/rbac.hpp"
 #include "os/environment.hpp"

@@ -1,3 +1,4 @@
+#include "kondctl/client/elections.hpp"
 #include "kondctl/graph/build.hpp"
 #include "kondctl/graph/lookup.hpp"
 #include "kondctl/verbs/actions.hpp"

@@ -120,7 +120,7 @@ def test_release_says_that_it_does_not_stop_a_job(scene):
     scene.create(job("backup"))
     scene.pod("backup")
     (claim,) = scene.api.list(scene.ns, "permits")
-    assert "job/backup is not stopped" in scene.kondctl("semaphore", "release", "q", "--claim", claim["metadata"]["name"]).stderr
+    assert "does not stop job/backup" in scene.kondctl("semaphore", "release", "q", "--claim", claim["metadata"]["name"]).stderr
     scene.why("job/backup", "RunsWithoutClaim")
 
 

@@ -48,7 +48,7 @@ std::vector<runtime::KindDeclaration> deciding_kinds() {
 
 const Catalogue& GraphWorld::catalogue() {
   static const auto kinds = deciding_kinds();
-  static const Catalogue all{kinds, jobs::workload_types()};
+  static const Catalogue all{kinds, jobs::built_in_types()};
   return all;
 }
 

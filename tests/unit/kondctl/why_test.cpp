@@ -1,4 +1,5 @@
 #include "graph_world.hpp"
+#include "jobs/kept_claim.hpp"
 #include "kondctl/graph/findings.hpp"
 #include "kondctl/views/waiting_list.hpp"
 #include "table_time.hpp"
@@ -95,6 +96,19 @@ TEST(Why, names_the_pod_that_keeps_the_claim_of_a_deleted_job) {
   pod["metadata"]["labels"]["batch.kubernetes.io/controller-uid"] = "uid-gone";
   EXPECT_THAT(world.reasons("holder/next"), ElementsAre("Orphaned"));
   EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl delete pod gone-1 -n team\n"));
+}
+
+TEST(Why, finds_an_orphan_of_a_type_that_labels_pods_only_with_a_name) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db")["metadata"]["annotations"][jobs::job_kind_annotation] = "PyTorchJob.kubeflow.org";
+  world.waits("next", "db");
+  json& labels = world.pod("gone-1")["metadata"]["labels"];
+  labels["training.kubeflow.org/job-name"] = "gone";
+  labels["training.kubeflow.org/operator-name"] = "mpi-operator";
+  EXPECT_THAT(world.why("holder/next"), Not(HasSubstr("gone-1")));
+  labels["training.kubeflow.org/operator-name"] = "pytorchjob-controller";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("Orphaned"));
 }
 
 TEST(Why, follows_an_init_container_between_its_attempts) {
