@@ -11,6 +11,8 @@ ROOT = Path(__file__).resolve().parents[1]
 DOCS = ROOT / "docs"
 log = logging.getLogger("mkdocs.hooks")
 linked_files: set[Path] = set()  # outside of docs/
+# The search reads these signs as operators, and finds nothing for `--timeout` or for a message with a colon.
+PLAIN_SEARCH = """<script>var __search = {transform: query => query.replace(/["*+:^~-]/g, " ").trim()}</script>"""
 
 
 def with_siblings(title: str, page: str) -> dict[str, Any]:
@@ -52,6 +54,10 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
 
     markdown = re.sub(r"\[(?P<text>[^]]+)\]\((?P<path>\.\./[^)#]+)[^)]*\)", retarget, markdown)
     return re.sub(r"(?m)^\|.*", with_plain_bars, markdown)
+
+
+def on_post_page(html: str, **_: Any) -> str:
+    return html.replace("</head>", PLAIN_SEARCH + "</head>", 1)
 
 
 def check_addresses(site: Path) -> None:
