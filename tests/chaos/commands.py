@@ -133,7 +133,7 @@ class Commands:
         except subprocess.TimeoutExpired:
             process.kill()
             said = process.communicate()[1]
-        self.logs[name].append("answer", who=who, code=process.returncode, said=said.strip()[-300:])
+        self.logs[name].append("answer", who=who, code=process.returncode, said=said.strip())
         del self.running[who]
 
     def edit_pool(self) -> None:
