@@ -3,7 +3,7 @@ import html
 
 from figures import RATIO
 
-WIDTH, LEFT, RIGHT, ROW, TOP, BAR = 860, 330, 70, 30, 44, 16
+WIDTH, LEFT, RIGHT, ROW, TOP, BAR = 860, 390, 10, 30, 44, 16
 GOOD, BAD, INK, FAINT = "#3b7ea1", "#c4503a", "#444444", "#bbbbbb"
 
 
@@ -32,14 +32,12 @@ def svg(figures):
     out.append(text(LEFT + scale - 4, bottom + 16, "1", INK))
     for number, (label, value, limit, holds) in enumerate(rows):
         y = TOP + ROW * number
-        out.append(text(LEFT - 8, y + BAR - 3, label, INK, "end"))
+        out.append(text(LEFT - 50, y + BAR - 3, label, INK, "end"))
+        out.append(text(LEFT - 8, y + BAR - 3, f"{value:.2f}", INK if holds else BAD, "end"))
         out.append(f'<rect x="{LEFT}" y="{y}" width="{scale * value:.1f}" height="{BAR}" fill="{GOOD if holds else BAD}"/>')
-        end = value
         if limit:
             x = LEFT + scale * limit
             out.append(f'<line x1="{x:.1f}" y1="{y - 4}" x2="{x:.1f}" y2="{y + BAR + 4}" stroke="{INK}" stroke-width="2"/>')
-            end = max(value, limit)
-        out.append(text(LEFT + scale * end + 6, y + BAR - 3, f"{value:.2f}", INK))
     return "\n".join([*out, "</svg>"]) + "\n"
 
 
