@@ -98,6 +98,14 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
   return found;
 }
 
+/// Returns a primitive that this worker holds, or null.
+const Node* held_by(const Graph& graph, const ObjectRef& worker) {
+  const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {
+    return one.kind == Link::Kind::held_by && graph.nodes[one.to].ref == worker;
+  });
+  return link == graph.links.end() ? nullptr : &graph.nodes[link->from];
+}
+
 /// kondctl knows the owners of Pods only by their Pods. `is_owner` says that `ref` is of such a type.
 Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   std::vector<std::string> names;
@@ -113,6 +121,9 @@ Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
         fmt::format(", but {} wait{} for it", in_prose({graph.label(graph.links[queue.front()].from)}, queue.size()),
                     queue.size() == 1 ? "s" : "");
   }
+  if (const Node* held = held_by(graph, ref))
+    return {Errc::not_found, fmt::format("{}. Its claim still holds a place; to see why, run `kondctl why {} -n {}`",
+                                         text, graph.label(held->ref), ref.ns)};
   const std::string near = did_you_mean(ref.name, names);
   return {Errc::not_found,
           text + (near.empty() ? "; `kondctl status --waiting -A` lists what waits in all namespaces" : near)};

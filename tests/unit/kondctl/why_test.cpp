@@ -98,6 +98,16 @@ TEST(Why, names_the_pod_that_keeps_the_claim_of_a_deleted_job) {
   EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl delete pod gone-1 -n team\n"));
 }
 
+TEST(Why, says_that_a_deleted_holder_still_has_a_claim) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db");
+  world.holds("pod/lost", "db");
+  for (const char* holder : {"job/gone", "pod/lost"})
+    EXPECT_THAT(world.why(holder), AllOf(StartsWith("there is no"), HasSubstr("`kondctl why widget/db -n team`")));
+  EXPECT_THAT(world.why("pod/gone"), Not(HasSubstr("widget/db")));
+}
+
 TEST(Why, finds_an_orphan_of_a_type_that_labels_pods_only_with_a_name) {
   GraphWorld world;
   world.widget("db", 1);
