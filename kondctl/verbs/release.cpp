@@ -65,8 +65,9 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
 void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
   const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
   if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !runtime::holds(view.claim.status.phase)) return;
-  session.console.note("kondctl does not stop " + kube::one_line(view.claim.spec.holder) +
-                       ", and the limit no longer counts it. If it is still running, suspend or delete it");
+  const std::string workload = kube::one_line(view.claim.spec.holder);
+  session.console.note("kondctl does not stop " + workload + ", and the limit no longer counts it. If " + workload +
+                       " is still running, suspend or delete it");
 }
 
 }  // namespace
