@@ -99,7 +99,7 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
 }
 
 /// Returns a primitive that this worker holds, or null.
-const Node* held_by(const Graph& graph, const ObjectRef& worker) {
+const Node* primitive_held_by(const Graph& graph, const ObjectRef& worker) {
   const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {
     return one.kind == Link::Kind::held_by && graph.nodes[one.to].ref == worker;
   });
@@ -121,7 +121,7 @@ Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
         fmt::format(", but {} wait{} for it", in_prose({graph.label(graph.links[queue.front()].from)}, queue.size()),
                     queue.size() == 1 ? "s" : "");
   }
-  if (const Node* held = held_by(graph, ref))
+  if (const Node* held = primitive_held_by(graph, ref))
     return {Errc::not_found, fmt::format("{}. Its claim still holds a place; to see why, run `kondctl why {} -n {}`",
                                          text, graph.label(held->ref), ref.ns)};
   const std::string near = did_you_mean(ref.name, names);
