@@ -66,7 +66,7 @@ void warn_of_workload(Session& session, const nlohmann::json& claim, const Claim
   const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
   if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !runtime::holds(view.claim.status.phase)) return;
   const std::string workload = kube::one_line(view.claim.spec.holder);
-  session.console.note("kondctl does not stop " + workload + ", and the limit no longer counts it. If " + workload +
+  session.console.note("kondctl does not stop " + workload + ". The limit no longer counts it. If " + workload +
                        " is still running, suspend or delete it");
 }
 
