@@ -40,7 +40,7 @@ find_package(yaml-cpp 0.7 REQUIRED)
 find_package(spdlog 1.10 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
-include(core/PortableLibraries.cmake)
+include(packaging/portable_libraries.cmake)
 
 # Linked PRIVATE by every target of the project, never by what it exports. Only the presets for development make errors of them.
 # g++ 12 takes the small buffer of a std::string for all of it, and where <string> is precompiled it says so; with -O2 it
@@ -53,9 +53,12 @@ target_compile_options(konductor_warnings INTERFACE
   $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-subobject-linkage>
   $<$<AND:$<CONFIG:Release>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:-Wno-maybe-uninitialized>)
 
-include(core/KonductorLibrary.cmake)
+include(packaging/library.cmake)
 add_subdirectory(plugin-api)
+add_subdirectory(kube)
 add_subdirectory(core)
+add_subdirectory(jobs)
+add_subdirectory(operator)
 add_subdirectory(plugins)
 add_subdirectory(kondctl)
 add_subdirectory(packaging)

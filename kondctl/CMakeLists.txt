@@ -1,27 +1,8 @@
 # kondctl_claim (dialogue/, claim/, acquire/, wait/) is the pure part, which simulation links too; kondctl_terminal
-# (commands/, tables/) is what people type and see, kondctl_verify checks a plugin, and kondctl_views (graph/, views/) says
-# who waits for whom, all also pure; kondctl (client/, holding/, verbs/) adds the network.
-konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
+# (commands/, tables/) is what people type and see, kondctl_verify checks a plugin, and kondctl_views (why/graph/, why/views/)
+# says who waits for whom, all also pure. kondctl_os has the processes and the terminal; kondctl adds the network.
+konductor_library(kondctl_claim
   SOURCES
-    dialogue/absence.cpp
-    dialogue/advice.cpp
-    dialogue/role_binding.cpp
-    dialogue/exit_codes.cpp
-    dialogue/outage.cpp
-    dialogue/progress.cpp
-    dialogue/request_slot.cpp
-    dialogue/retry_delay.cpp
-    dialogue/watch_turn.cpp
-    claim/claim_codec.cpp
-    claim/claim_host.cpp
-    claim/claim_name.cpp
-    claim/claim_owner.cpp
-    claim/claim_search.cpp
-    claim/enclosing.cpp
-    claim/establishing.cpp
-    claim/holder_names.cpp
-    claim/same_holder.cpp
-    claim/succession.cpp
     acquire/claim_context.cpp
     acquire/claim_machine.cpp
     acquire/claim_words.cpp
@@ -37,6 +18,25 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     acquire/stdio_lines.cpp
     acquire/stdio_machine.cpp
     acquire/withdrawal.cpp
+    claim/claim_codec.cpp
+    claim/claim_host.cpp
+    claim/claim_name.cpp
+    claim/claim_owner.cpp
+    claim/claim_search.cpp
+    claim/enclosing.cpp
+    claim/establishing.cpp
+    claim/holder_names.cpp
+    claim/same_holder.cpp
+    claim/succession.cpp
+    dialogue/absence.cpp
+    dialogue/advice.cpp
+    dialogue/exit_codes.cpp
+    dialogue/outage.cpp
+    dialogue/progress.cpp
+    dialogue/request_slot.cpp
+    dialogue/retry_delay.cpp
+    dialogue/role_binding.cpp
+    dialogue/watch_turn.cpp
     wait/awaited_primitive.cpp
     wait/evaluation_machine.cpp
     wait/joined_claim.cpp
@@ -46,29 +46,6 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     wait/wait_machine.cpp
     wait/wait_words.cpp
   HEADERS
-    dialogue/absence.hpp
-    dialogue/advice.hpp
-    dialogue/role_binding.hpp
-    dialogue/deadlines.hpp
-    dialogue/dialogue.hpp
-    dialogue/dialogue_state.hpp
-    dialogue/exit_codes.hpp
-    dialogue/outage.hpp
-    dialogue/progress.hpp
-    dialogue/request_slot.hpp
-    dialogue/retry_delay.hpp
-    dialogue/watch_turn.hpp
-    claim/claim_codec.hpp
-    claim/claim_host.hpp
-    claim/claim_name.hpp
-    claim/claim_owner.hpp
-    claim/claim_search.hpp
-    claim/enclosing.hpp
-    claim/claim_snapshot.hpp
-    claim/establishing.hpp
-    claim/holder_names.hpp
-    claim/same_holder.hpp
-    claim/succession.hpp
     acquire/claim_context.hpp
     acquire/claim_machine.hpp
     acquire/claim_words.hpp
@@ -84,6 +61,29 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     acquire/stdio_lines.hpp
     acquire/stdio_machine.hpp
     acquire/withdrawal.hpp
+    claim/claim_codec.hpp
+    claim/claim_host.hpp
+    claim/claim_name.hpp
+    claim/claim_owner.hpp
+    claim/claim_search.hpp
+    claim/claim_snapshot.hpp
+    claim/enclosing.hpp
+    claim/establishing.hpp
+    claim/holder_names.hpp
+    claim/same_holder.hpp
+    claim/succession.hpp
+    dialogue/absence.hpp
+    dialogue/advice.hpp
+    dialogue/deadlines.hpp
+    dialogue/dialogue.hpp
+    dialogue/dialogue_state.hpp
+    dialogue/exit_codes.hpp
+    dialogue/outage.hpp
+    dialogue/progress.hpp
+    dialogue/request_slot.hpp
+    dialogue/retry_delay.hpp
+    dialogue/role_binding.hpp
+    dialogue/watch_turn.hpp
     wait/awaited_primitive.hpp
     wait/evaluation_machine.hpp
     wait/joined_claim.hpp
@@ -92,11 +92,11 @@ konductor_library(kondctl_claim BASE_DIR ${PROJECT_SOURCE_DIR}
     wait/remote_join_machine.hpp
     wait/wait_machine.hpp
     wait/wait_words.hpp
-  LINK konductor::claims konductor::observe
+  LINK konductor::core_decision konductor::core_observe
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube)
+  PRECOMPILED_BY kube_values)
 
-konductor_library(kondctl_terminal BASE_DIR ${PROJECT_SOURCE_DIR}
+konductor_library(kondctl_terminal
   SOURCES
     commands/command_description.cpp
     commands/command_flags.cpp
@@ -156,7 +156,7 @@ konductor_library(kondctl_terminal BASE_DIR ${PROJECT_SOURCE_DIR}
   LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)
 
-konductor_library(kondctl_verify BASE_DIR ${PROJECT_SOURCE_DIR}
+konductor_library(kondctl_verify
   SOURCES
     verify/decisions.cpp
     verify/schema.cpp
@@ -167,81 +167,105 @@ konductor_library(kondctl_verify BASE_DIR ${PROJECT_SOURCE_DIR}
     verify/schema.hpp
     verify/tables.hpp
     verify/world.hpp
-    LINK konductor::kondctl_terminal konductor::host
+  LINK konductor::kondctl_terminal konductor::core_loader
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kondctl_terminal)
 
 # The dashboard's files become pairs of a name and a content.
-file(GLOB dashboard_files CONFIGURE_DEPENDS dashboard/*.html dashboard/*.css dashboard/*.js dashboard/*.svg)
+file(GLOB dashboard_files CONFIGURE_DEPENDS why/dashboard/*.html why/dashboard/*.css why/dashboard/*.js why/dashboard/*.svg)
 set(embedded_dashboard ${CMAKE_CURRENT_BINARY_DIR}/embedded/dashboard_files.inc)
 add_custom_command(OUTPUT ${embedded_dashboard}
-  COMMAND ${CMAKE_COMMAND} -D "FILES=${dashboard_files}" -D OUTPUT=${embedded_dashboard} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
-  DEPENDS ${dashboard_files} embed.cmake
+  COMMAND ${CMAKE_COMMAND} -D "FILES=${dashboard_files}" -D OUTPUT=${embedded_dashboard} -P ${CMAKE_CURRENT_SOURCE_DIR}/why/embed.cmake
+  DEPENDS ${dashboard_files} why/embed.cmake
   VERBATIM)
 
-konductor_library(kondctl_views BASE_DIR ${PROJECT_SOURCE_DIR}
+konductor_library(kondctl_views
   SOURCES
-    graph/build.cpp
-    graph/build_claims.cpp
-    graph/build_needs.cpp
-    graph/build_primitives.cpp
-    graph/build_workers.cpp
-    graph/cures.cpp
-    graph/deadlock.cpp
-    graph/facts.cpp
-    graph/findings.cpp
-    graph/graph.cpp
-    graph/inventory.cpp
-    graph/leadership.cpp
-    graph/lookup.cpp
-    graph/pod_facts.cpp
-    graph/source.cpp
-    graph/wording.cpp
-    views/feed.cpp
-    views/keys.cpp
-    views/site.cpp
-    views/top_frame.cpp
-    views/top_state.cpp
-    views/waiting_list.cpp
-    views/why_answer.cpp
+    why/graph/build.cpp
+    why/graph/build_claims.cpp
+    why/graph/build_needs.cpp
+    why/graph/build_primitives.cpp
+    why/graph/build_workers.cpp
+    why/graph/cures.cpp
+    why/graph/deadlock.cpp
+    why/graph/facts.cpp
+    why/graph/findings.cpp
+    why/graph/graph.cpp
+    why/graph/inventory.cpp
+    why/graph/leadership.cpp
+    why/graph/lookup.cpp
+    why/graph/pod_facts.cpp
+    why/graph/source.cpp
+    why/graph/wording.cpp
+    why/views/feed.cpp
+    why/views/keys.cpp
+    why/views/site.cpp
+    why/views/top_frame.cpp
+    why/views/top_state.cpp
+    why/views/waiting_list.cpp
+    why/views/why_answer.cpp
     ${embedded_dashboard}
   HEADERS
-    graph/build.hpp
-    graph/builder.hpp
-    graph/cures.hpp
-    graph/deadlock.hpp
-    graph/facts.hpp
-    graph/findings.hpp
-    graph/graph.hpp
-    graph/inventory.hpp
-    graph/leadership.hpp
-    graph/lookup.hpp
-    graph/pod_facts.hpp
-    graph/source.hpp
-    graph/wording.hpp
-    views/feed.hpp
-    views/keys.hpp
-    views/picture.hpp
-    views/site.hpp
-    views/top_frame.hpp
-    views/top_state.hpp
-    views/waiting_list.hpp
-    views/why_answer.hpp
-  LINK konductor::kondctl_terminal konductor::manifests
+    why/graph/build.hpp
+    why/graph/builder.hpp
+    why/graph/cures.hpp
+    why/graph/deadlock.hpp
+    why/graph/facts.hpp
+    why/graph/findings.hpp
+    why/graph/graph.hpp
+    why/graph/inventory.hpp
+    why/graph/leadership.hpp
+    why/graph/lookup.hpp
+    why/graph/pod_facts.hpp
+    why/graph/source.hpp
+    why/graph/wording.hpp
+    why/views/feed.hpp
+    why/views/keys.hpp
+    why/views/picture.hpp
+    why/views/site.hpp
+    why/views/top_frame.hpp
+    why/views/top_state.hpp
+    why/views/waiting_list.hpp
+    why/views/why_answer.hpp
+  LINK konductor::kondctl_terminal konductor::core_manifests konductor::jobs_claims
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kondctl_terminal)
 target_include_directories(konductor_kondctl_views PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)
 
-konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
+konductor_library(kondctl_os
   SOURCES
+    os/command_group.cpp
+    os/file.cpp
+    os/full_screen.cpp
+    os/group_guard.cpp
+    os/name_lock.cpp
+    os/parent_link.cpp
+    os/secret.cpp
+    os/signals.cpp
+    os/stray_processes.cpp
+  HEADERS
+    os/command_group.hpp
+    os/file.hpp
+    os/full_screen.hpp
+    os/group_guard.hpp
+    os/name_lock.hpp
+    os/parent_link.hpp
+    os/secret.hpp
+    os/signals.hpp
+    os/stray_processes.hpp
+  LINK konductor::kube_os
+  PRECOMPILED_BY kube_os)
+
+konductor_library(kondctl
+  SOURCES
+    app.cpp
     client/console.cpp
     client/dialogue_driver.cpp
+    client/elections.cpp
     client/evaluation_run.cpp
     client/identity.cpp
     client/missing_role.cpp
     client/session.cpp
-    client/elections.cpp
-    client/survey.cpp
     client/watches.cpp
     commands/explanation.cpp
     holding/circle_look.cpp
@@ -279,16 +303,16 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     verbs/wait.cpp
     verbs/waiting.cpp
     verbs/why.cpp
-    app.cpp
+    why/survey.cpp
   HEADERS
+    app.hpp
     client/console.hpp
     client/dialogue_driver.hpp
+    client/elections.hpp
     client/evaluation_run.hpp
     client/identity.hpp
     client/missing_role.hpp
     client/session.hpp
-    client/elections.hpp
-    client/survey.hpp
     client/watches.hpp
     commands/explanation.hpp
     holding/circle_look.hpp
@@ -307,10 +331,10 @@ konductor_library(kondctl BASE_DIR ${PROJECT_SOURCE_DIR}
     verbs/surveying.hpp
     verbs/version.hpp
     verbs/waiting.hpp
-    app.hpp
-  LINK konductor::kondctl_views konductor::kondctl_verify konductor::host konductor::http
+    why/survey.hpp
+  LINK konductor::kondctl_views konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY os)
+  PRECOMPILED_BY kube_os)
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")
 
 add_executable(kondctl main.cpp)

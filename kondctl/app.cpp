@@ -1,7 +1,7 @@
 #include "kondctl/app.hpp"
 
-#include "host/plugin_call.hpp"
-#include "host/plugin_registry.hpp"
+#include "core/loader/plugin_call.hpp"
+#include "core/loader/plugin_registry.hpp"
 #include "kondctl/claim/enclosing.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/command_line.hpp"
@@ -10,16 +10,16 @@
 #include "kondctl/commands/explanation.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/typed_words.hpp"
+#include "kondctl/os/file.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
-#include "kube/text.hpp"
-#include "kubeconfig/pasted_content.hpp"
-#include "os/clock.hpp"
-#include "os/environment.hpp"
-#include "os/file.hpp"
-#include "os/process.hpp"
+#include "kube/config/pasted_content.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/os/process.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -39,23 +39,23 @@ constexpr std::string_view completion_word = "__complete";
 constexpr std::string_view kubectl_completion = "kubectl_complete-";
 
 std::string variable(const char* name) {
-  return io::system_environment().variable(name).value_or("");
+  return kube::system_environment().variable(name).value_or("");
 }
 
 auto folders_for(const FirstLook& look) {
-  return host::plugin_folders(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
-                              io::executable_path());
+  return core::plugin_folders(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
+                              kube::executable_path());
 }
 
-Result<host::PluginRegistry> load(const FirstLook& look) {
-  if (!look.needs_plugins) return host::PluginRegistry{};
-  return host::load_plugins(folders_for(look), io::thread_now);
+Result<core::PluginRegistry> load(const FirstLook& look) {
+  if (!look.needs_plugins) return core::PluginRegistry{};
+  return core::load_plugins(folders_for(look), kube::thread_now);
 }
 
 /// The command line as the loaded plugins understand it.
 struct Understood {
-  host::PluginRegistry plugins;
-  std::unique_ptr<const std::vector<runtime::KindDeclaration>> kinds;  // `line` points to them
+  core::PluginRegistry plugins;
+  std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points to them
   CommandLine line;
   std::vector<std::string> trusted_plugin_dirs;
 };
@@ -65,8 +65,8 @@ struct Understood {
 bool is_about_one_kind(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
   return invocation != nullptr && invocation->purpose == Invocation::Purpose::action && invocation->kind != nullptr &&
-         invocation->kind->mode != runtime::Mode::observed && invocation->global.verbosity == 0 &&
-         (invocation->action != runtime::Action::run || variable(enclosing_variable).empty());
+         invocation->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
+         (invocation->action != core::Action::run || variable(enclosing_variable).empty());
 }
 
 // Each plugin takes about a millisecond to load. So this loads only the one of the typed kind, if that is enough.
@@ -74,18 +74,18 @@ Result<Understood> understand(const std::vector<std::string>& args, const std::s
   FirstLook look = first_look(args);
   // This command loads the file that it is given, and no other.
   if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) look.needs_plugins = false;
-  const auto by = [&](host::PluginRegistry plugins) {
-    host::note_calls(plugins, "kondctl");
+  const auto by = [&](core::PluginRegistry plugins) {
+    core::note_calls(plugins, "kondctl");
     Understood all;
     const bool has_stdio = std::ranges::find(args, "--stdio") != args.end();
-    all.kinds = std::make_unique<const std::vector<runtime::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
-                                                                                        : plugins.kinds());
+    all.kinds = std::make_unique<const std::vector<core::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
+                                                                                     : plugins.kinds());
     all.plugins = std::move(plugins);
     all.line = parse_command_line(args, *all.kinds, variable(participant_variable), program);
     all.trusted_plugin_dirs = look.trusted_plugin_dirs;
     return all;
   };
-  if (auto plugin = host::load_plugin_of(look.kind, folders_for(look), io::thread_now)) {
+  if (auto plugin = core::load_plugin_of(look.kind, folders_for(look), kube::thread_now)) {
     Understood one = by(std::move(*plugin));
     if (is_about_one_kind(one.line)) return one;
   }
@@ -94,12 +94,12 @@ Result<Understood> understand(const std::vector<std::string>& args, const std::s
   return by(std::move(*plugins));
 }
 
-ExitCode status(Session& session, std::span<const runtime::KindDeclaration> kinds) {
+ExitCode status(Session& session, std::span<const core::KindDeclaration> kinds) {
   if (session.invocation.purpose == Invocation::Purpose::overview) return overview(session, kinds);
-  return session.invocation.action == runtime::Action::list ? list(session) : show(session);
+  return session.invocation.action == core::Action::list ? list(session) : show(session);
 }
 
-ExitCode act(Session& session, std::span<const runtime::KindDeclaration> kinds) {
+ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds) {
   if (session.invocation.view.waiting) return with_catalogue(session, kinds, list_waiting);
   switch (session.invocation.purpose) {
     case Invocation::Purpose::why: return with_catalogue(session, kinds, why);
@@ -108,26 +108,26 @@ ExitCode act(Session& session, std::span<const runtime::KindDeclaration> kinds) 
     default: break;
   }
   switch (session.invocation.action) {
-    case runtime::Action::acquire: return acquire(session);
-    case runtime::Action::run: return run(session, kinds);
-    case runtime::Action::hold: return hold(session);
-    case runtime::Action::renew: return renew(session);
-    case runtime::Action::release: return release(session);
-    case runtime::Action::hand_over:
-    case runtime::Action::step_down: return hand_over(session);
-    case runtime::Action::join: return join(session);
-    case runtime::Action::evaluate: return evaluate(session);
-    case runtime::Action::wait_for_phase: return wait(session);
-    case runtime::Action::create: return create(session);
-    case runtime::Action::set: return set(session);
-    case runtime::Action::reset: return reset(session);
-    case runtime::Action::delete_: return remove(session);
+    case core::Action::acquire: return acquire(session);
+    case core::Action::run: return run(session, kinds);
+    case core::Action::hold: return hold(session);
+    case core::Action::renew: return renew(session);
+    case core::Action::release: return release(session);
+    case core::Action::hand_over:
+    case core::Action::step_down: return hand_over(session);
+    case core::Action::join: return join(session);
+    case core::Action::evaluate: return evaluate(session);
+    case core::Action::wait_for_phase: return wait(session);
+    case core::Action::create: return create(session);
+    case core::Action::set: return set(session);
+    case core::Action::reset: return reset(session);
+    case core::Action::delete_: return remove(session);
     default: return with_note_on_operator(session, status, kinds);
   }
 }
 
 // If the command failed because a right was missing, prints the role that gives this right.
-void advise(const Session& session, ExitCode code, std::span<const runtime::KindDeclaration> kinds) {
+void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds) {
   if (code == ExitCode::done) return;
   if (session.withholds_credentials() &&
       (session.console.has_said("unauthorized") || session.console.has_said("system:anonymous"))) {
@@ -146,7 +146,7 @@ void advise(const Session& session, ExitCode code, std::span<const runtime::Kind
     return one.group == found->second.group && one.names.plural == found->second.resource;
   });
   if (session.invocation.purpose == Invocation::Purpose::overview && kind != kinds.end()) {
-    const std::string command = allowing_command(found->second, runtime::Action::list, *kind);
+    const std::string command = allowing_command(found->second, core::Action::list, *kind);
     if (!command.empty()) return session.console.note("to allow this: " + command);
   }
   const std::string role = missing_role(found->second, session.invocation.action, kinds);
@@ -157,11 +157,11 @@ void advise(const Session& session, ExitCode code, std::span<const runtime::Kind
 
 bool login_took_all_time(const Session& session) {
   const auto& timeout = session.invocation.claim.timeout;
-  return timeout && !session.exec_plugin().empty() && io::mono_now() >= session.started + *timeout;
+  return timeout && !session.exec_plugin().empty() && kube::mono_now() >= session.started + *timeout;
 }
 
-ExitCode act(const Invocation& invocation, std::span<const runtime::KindDeclaration> kinds, Console& console,
-             runtime::MonoTime started) {
+ExitCode act(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
+             kube::MonoTime started) {
   const auto session = Session::open(invocation, console, started);
   if (!session) return report(console, session.error());
   (*session)->log_in();
@@ -172,7 +172,7 @@ ExitCode act(const Invocation& invocation, std::span<const runtime::KindDeclarat
   }
   const ExitCode code = act(**session, kinds);
   advise(**session, code, kinds);
-  if (code == ExitCode::interrupted && !(*session)->command_exited) io::end_interrupted();
+  if (code == ExitCode::interrupted && !(*session)->command_exited) kube::end_interrupted();
   return code;
 }
 
@@ -186,7 +186,7 @@ ExitCode print_script(const std::string& shell, Console& console) {
   return ExitCode::usage;
 }
 
-ExitCode print_explanation(std::span<const runtime::KindDeclaration> kinds, const std::string& path, Console& console) {
+ExitCode print_explanation(std::span<const core::KindDeclaration> kinds, const std::string& path, Console& console) {
   const auto text = explain(kinds, path);
   if (!text) return report(console, text.error());
   console.print(*text);
@@ -195,7 +195,7 @@ ExitCode print_explanation(std::span<const runtime::KindDeclaration> kinds, cons
 
 // Completes `words`, which are the words after the program's name up to the cursor. If something fails, it offers
 // nothing.
-int complete(std::span<const std::string> words, runtime::MonoTime started, Asker asker) {
+int complete(std::span<const std::string> words, kube::MonoTime started, Asker asker) {
   if (!words.empty() && words.front() == completion_word) words = words.subspan(1);
   if (!words.empty() && words.front() == "--") words = words.subspan(1);
   Console console(std::cout, std::cerr, {});
@@ -214,8 +214,8 @@ std::string typed_name(const std::string& called) {
   return called.starts_with(plugin) ? "kubectl " + called.substr(plugin.size()) : "kondctl";
 }
 
-ExitCode carry_out(Invocation& invocation, const Understood& understood, Console& console, runtime::MonoTime started) {
-  const std::span<const runtime::KindDeclaration> kinds = *understood.kinds;
+ExitCode carry_out(Invocation& invocation, const Understood& understood, Console& console, kube::MonoTime started) {
+  const std::span<const core::KindDeclaration> kinds = *understood.kinds;
   switch (invocation.purpose) {
     case Invocation::Purpose::version: return print_version(invocation, version_text, console, started);
     case Invocation::Purpose::plugin_list: return list_plugins(understood.plugins, invocation.global.output, console);
@@ -242,7 +242,7 @@ int exit_code(Console& console, ExitCode code) {
 
 }  // namespace
 
-int run(const std::string& program, const std::vector<std::string>& args, runtime::MonoTime started) {
+int run(const std::string& program, const std::vector<std::string>& args, kube::MonoTime started) {
   const std::string called = program.substr(program.rfind('/') + 1);
   if (called.starts_with(kubectl_completion)) return complete(args, started, Asker::kubectl);
   if (!args.empty() && args.front() == completion_word) return complete(args, started, Asker::script);
@@ -259,11 +259,10 @@ int run(const std::string& program, const std::vector<std::string>& args, runtim
     return exit_code(early, farewell->code);
   }
   auto& invocation = std::get<Invocation>(understood->line);
-  invocation.global.words_on_terminal = io::is_terminal(io::StandardFile::error);
-  invocation.global.colours =
-      may_paint(io::is_terminal(io::StandardFile::output), variable("NO_COLOR"), variable("TERM"));
+  invocation.global.words_on_terminal = is_terminal(StandardFile::error);
+  invocation.global.colours = may_paint(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
   Console console(std::cout, std::cerr, invocation.global);
-  for (const host::RefusedPlugin& plugin : understood->plugins.refused) {
+  for (const core::RefusedPlugin& plugin : understood->plugins.refused) {
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
   return exit_code(console, carry_out(invocation, *understood, console, started));

@@ -1,7 +1,7 @@
-#include "host/plugin_process.hpp"
+#include "core/loader/plugin_process.hpp"
 #include "kondctl/app.hpp"
-#include "os/clock.hpp"
-#include "os/process.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/process.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -11,9 +11,9 @@
 #include <vector>
 
 int main(int argc, char** argv) {
-  if (const auto code = konductor::host::serve_if_child(argc, argv, konductor::io::thread_now)) return *code;
-  const auto started = konductor::io::mono_now();
-  konductor::io::ensure_standard_files();
+  if (const auto code = konductor::core::serve_if_child(argc, argv, konductor::kube::thread_now)) return *code;
+  const auto started = konductor::kube::mono_now();
+  konductor::kube::ensure_standard_files();
   int code = 1;
   try {
     code = konductor::kondctl::run(argc > 0 ? argv[0] : "kondctl",

@@ -1,4 +1,4 @@
-konductor_library(manifests
+konductor_library(core_manifests
   SOURCES
     admission.cpp
     claim_policies.cpp
@@ -6,17 +6,12 @@ konductor_library(manifests
     crd.cpp
     guards.cpp
     host_fields.cpp
-    job_guards.cpp
-    job_hints.cpp
     ledger_schema.cpp
-    manifests.cpp
     namespace_fields.cpp
     rbac.cpp
-    restore_rules.cpp
+    role_rules.cpp
     schema_parts.cpp
     served_schema.cpp
-    template_hints.cpp
-    workload_cel.cpp
     yaml_printer.cpp
   HEADERS
     admission.hpp
@@ -25,17 +20,12 @@ konductor_library(manifests
     crd.hpp
     guards.hpp
     host_fields.hpp
-    job_guards.hpp
-    job_hints.hpp
     ledger_schema.hpp
-    manifests.hpp
     namespace_fields.hpp
     rbac.hpp
-    restore_rules.hpp
+    role_rules.hpp
     schema_parts.hpp
-    template_hints.hpp
-    workload_cel.hpp
     yaml_printer.hpp
-  LINK konductor::jobs
+  LINK konductor::core_model
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube)
+  PRECOMPILED_BY kube_values)

@@ -1,11 +1,11 @@
-#include "manifests/admission.hpp"
+#include "core/manifests/admission.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 
 using nlohmann::json;
 
@@ -46,4 +46,4 @@ std::string cel_text(const std::string& text) {
   return literal + "'";
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "kube/resource.hpp"
+#include "kube/values/resource.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
 
 /// Parts of admission policies and their bindings.
-namespace konductor::host {
+namespace konductor::core {
 
 /// The result also has the fields that the API server would add. Otherwise GitOps tools would show them as drift.
 nlohmann::json admission_object(const char* kind, const std::string& name, nlohmann::json spec);
@@ -27,4 +27,4 @@ std::string cel_list(const Texts& texts) {
   return "[" + list + "]";
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

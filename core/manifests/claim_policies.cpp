@@ -1,7 +1,7 @@
-#include "manifests/claim_policies.hpp"
+#include "core/manifests/claim_policies.hpp"
 
-#include "manifests/admission.hpp"
-#include "model/claim_lifetime.hpp"
+#include "core/manifests/admission.hpp"
+#include "core/model/claim_lifetime.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -27,7 +27,7 @@ constexpr const char* combining_mark_hint =
     "has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another "
     "key, so both can be held at once. Normalize it to Unicode NFC in all clients";
 
-/// RE2: what runtime::why_unexpanded() finds.
+/// RE2: what core::why_unexpanded() finds.
 constexpr const char* unexpanded_text = R"(\$[A-Z_][A-Z0-9_]+\b|\$\([A-Z0-9_]+\)|\$\{[^{}]+\}|)"
                                         R"(\$\([^()]*[. \[][^()]*\)|\{\{[^{}]+\}\}|<no value>)";
 
@@ -39,11 +39,10 @@ std::vector<json> with_binding(const char* name, json policy, const char* action
 
 }  // namespace
 
-std::vector<json> held_claims_policy(std::span<const runtime::KindDeclaration> kinds) {
+std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   for (const auto& kind : kinds)
-    if (kind.mode == runtime::Mode::granted)
-      rules.push_back(resource_rule(kind.claim_resource(), json::array({"DELETE"})));
+    if (kind.mode == Mode::granted) rules.push_back(resource_rule(kind.claim_resource(), json::array({"DELETE"})));
   if (rules.empty()) return {};
   const json conditions = json::array(
       {named("is-garbage-collector", "request.userInfo.username in " + cel_list(collector_users)),
@@ -55,7 +54,7 @@ std::vector<json> held_claims_policy(std::span<const runtime::KindDeclaration> k
            "ends-with-its-pod",
            fmt::format(
                "!('{}' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])",
-               to_string(runtime::ClaimLifetime::until_released)))});
+               to_string(ClaimLifetime::until_released)))});
   // Match conditions cannot see the namespace.
   const json rule = {{"expression", "has(namespaceObject.metadata.deletionTimestamp)"},
                      {"reason", "Forbidden"},
@@ -70,7 +69,7 @@ std::vector<json> held_claims_policy(std::span<const runtime::KindDeclaration> k
                       "Deny");
 }
 
-std::vector<json> key_hints(std::span<const runtime::KindDeclaration> kinds) {
+std::vector<json> key_hints(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   std::string field;  // CEL: the identity_field of the request's kind
   for (const auto& kind : kinds) {
@@ -101,4 +100,4 @@ std::vector<json> key_hints(std::span<const runtime::KindDeclaration> kinds) {
                       "Warn");
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,6 +1,6 @@
-#include "manifests/claim_rules.hpp"
+#include "core/manifests/claim_rules.hpp"
 
-#include "kube/json_text.hpp"
+#include "kube/values/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,7 +10,7 @@
 #include <sstream>
 #include <string>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -31,9 +31,9 @@ std::string stays(const std::string& field) {
   return "!has(oldSelf." + field + ") || has(self." + field + ")";
 }
 
-std::set<std::string> immutable_fields(const runtime::KindDeclaration& kind) {
+std::set<std::string> immutable_fields(const KindDeclaration& kind) {
   std::set<std::string> fields = {kind.primitive_field, "pod", "holder", "requestedAt"};
-  if (kind.mode == runtime::Mode::granted) fields.insert("wait");
+  if (kind.mode == Mode::granted) fields.insert("wait");
   if (kind.offers_namespaces()) fields.insert("namespace");
   if (!kind.units_field.empty()) fields.insert(kind.units_field);
   if (const auto own = kube::parse_object(kind.claim_spec_schema, kind.claim_spec_schema.size());
@@ -48,7 +48,7 @@ bool is_always_there(const json& spec, const std::string& field) {
   return spec["properties"][field].contains("default") || std::ranges::find(required, json(field)) != required.end();
 }
 
-void add_rules_of_asking(std::vector<PlacedRule>& rules, const runtime::KindDeclaration& kind, const json& spec) {
+void add_rules_of_asking(std::vector<PlacedRule>& rules, const KindDeclaration& kind, const json& spec) {
   for (const auto& field : immutable_fields(kind)) {
     const auto message = fmt::format("spec.{} cannot be changed; delete this claim and create a new one", field);
     rules.push_back({"spec." + field, unchanged, message});
@@ -103,13 +103,13 @@ void add_rules_of_reporting(std::vector<PlacedRule>& rules) {
                    "the phase Finished is final; delete this claim and create a new one"});
 }
 
-void add_rules_of_traits(std::vector<PlacedRule>& rules, const runtime::KindDeclaration& kind) {
+void add_rules_of_traits(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
   if (kind.holders_report) add_rules_of_reporting(rules);
   if (!kind.given_word.empty()) add_rules_of_kept(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;
-  rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", runtime::longest_identity),
-                   fmt::format("{} must have from 1 to {} bytes", path, runtime::longest_identity)});
+  rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", longest_identity),
+                   fmt::format("{} must have from 1 to {} bytes", path, longest_identity)});
   // Such a value would look like another one. kondctl and `konductor jobs` remove these blanks.
   rules.push_back({path, "self.trim() == self", path + " must not begin or end with a blank or a line break"});
 }
@@ -124,8 +124,8 @@ json::json_pointer rules_at(const std::string& path) {
 
 }  // namespace
 
-std::vector<PlacedRule> claim_rules(const runtime::KindDeclaration& kind, const json& spec) {
-  const bool granted = kind.mode == runtime::Mode::granted;
+std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const json& spec) {
+  const bool granted = kind.mode == Mode::granted;
   std::vector<PlacedRule> rules;
   add_rules_of_asking(rules, kind, spec);
   if (granted) add_rules_of_waiting(rules, kind.offers_lifetime());
@@ -165,4 +165,4 @@ std::string first_missing(const json& served, const std::vector<PlacedRule>& rul
   return {};
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

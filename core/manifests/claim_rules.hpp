@@ -1,13 +1,13 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
 #include <vector>
 
-namespace konductor::host {
+namespace konductor::core {
 
 /// A CEL rule and the part of the schema that it belongs to.
 struct PlacedRule {
@@ -22,7 +22,7 @@ struct PlacedRule {
 /// Rationale for the paths: the API server evaluates all rules at each write, also of the status. Each step of a path
 /// in a rule costs a copy of the schemas of all fields beside it (Structural.Properties in apiextensions-apiserver).
 /// With all rules at the root they took half of the time of a write.
-[[nodiscard]] std::vector<PlacedRule> claim_rules(const runtime::KindDeclaration& kind, const nlohmann::json& spec);
+[[nodiscard]] std::vector<PlacedRule> claim_rules(const KindDeclaration& kind, const nlohmann::json& spec);
 
 /// Adds the rules to the claim's schema.
 void lay_on(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
@@ -30,4 +30,4 @@ void lay_on(nlohmann::json& schema, const std::vector<PlacedRule>& rules);
 /// Returns the message of the first rule that `served` lacks, or an empty text.
 [[nodiscard]] std::string first_missing(const nlohmann::json& served, const std::vector<PlacedRule>& rules);
 
-}  // namespace konductor::host
+}  // namespace konductor::core

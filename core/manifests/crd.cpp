@@ -1,9 +1,9 @@
-#include "manifests/crd.hpp"
+#include "core/manifests/crd.hpp"
 
-#include "kube/json_text.hpp"
-#include "manifests/claim_rules.hpp"
-#include "manifests/host_fields.hpp"
-#include "model/readiness.hpp"
+#include "core/manifests/claim_rules.hpp"
+#include "core/manifests/host_fields.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,14 +11,10 @@
 #include <cctype>
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
-using runtime::KindDeclaration;
-using runtime::Mode;
-using runtime::Names;
-using runtime::Place;
 
 /// Makes the schema of `spec` or `status` from the host's properties and the plugin's.
 json part(const std::string& description, json properties, const std::string& fragment_text,
@@ -44,10 +40,10 @@ json plugin_rules(const KindDeclaration& kind, Place place) {
 constexpr const char* phase_path = ".status.phase";
 
 /// Returns the column's path. The column of a primitive's phase shows `notReady` instead, if that is set.
-std::string path_of(const runtime::ColumnDeclaration& column, const KindDeclaration& kind) {
+std::string path_of(const ColumnDeclaration& column, const KindDeclaration& kind) {
   const bool gives_way = column.place == Place::primitive && column.json_path == phase_path;
   if (!gives_way || kind.own_not_ready) return column.json_path;
-  return std::string(".status['") + runtime::not_ready_field + "','phase']";
+  return std::string(".status['") + not_ready_field + "','phase']";
 }
 
 json plugin_columns(const KindDeclaration& kind, Place place) {
@@ -66,7 +62,7 @@ json column(const std::string& name, const char* type, const std::string& path, 
   return {{"name", name}, {"type", type}, {"jsonPath", path}, {"description", description}};
 }
 
-json scale(const runtime::ScalePaths& paths) {
+json scale(const ScalePaths& paths) {
   return {{"specReplicasPath", "." + paths.spec},
           {"statusReplicasPath", "." + paths.status},
           {"labelSelectorPath", ".status.selector"}};
@@ -99,7 +95,7 @@ json definition(const Names& names, const std::string& group, json schema, json 
                    {"singular", names.singular},
                    {"categories", {"konductor"}}};
   if (!names.short_name.empty()) accepted["shortNames"] = {names.short_name};
-  json version = {{"name", runtime::api_version},
+  json version = {{"name", api_version},
                   {"served", true},
                   {"storage", true},
                   {"schema", {{"openAPIV3Schema", std::move(schema)}}},
@@ -202,4 +198,10 @@ json claim_crd(const KindDeclaration& kind) {
   return definition(kind.claim, kind.group, std::move(schema), claim_columns(kind), selectable);
 }
 
-}  // namespace konductor::host
+std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given) {
+  std::vector<KindDeclaration> kinds(given.begin(), given.end());
+  std::ranges::sort(kinds, {}, [](const auto& kind) { return std::pair(kind.names.kind, kind.group); });
+  return kinds;
+}
+
+}  // namespace konductor::core

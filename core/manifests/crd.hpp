@@ -1,30 +1,35 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <span>
 #include <string>
+#include <vector>
 
-namespace konductor::host {
+namespace konductor::core {
 
 /// Make the CustomResourceDefinitions of a kind. The plugin declares its own fields. The host adds the ledger, the
 /// conditions, the common fields of claims, and the rules that fields do not change and ends are final. `kind` must
 /// have passed why_not_valid().
-nlohmann::json primitive_crd(const runtime::KindDeclaration& kind);
+nlohmann::json primitive_crd(const KindDeclaration& kind);
 /// The kind must have claims.
-nlohmann::json claim_crd(const runtime::KindDeclaration& kind);
+nlohmann::json claim_crd(const KindDeclaration& kind);
 
 /// Returns a name such as "widgets.sync.konductor.io".
-std::string crd_name(const runtime::Names& names, const std::string& group);
+std::string crd_name(const Names& names, const std::string& group);
 
 /// Returns why the served CRD would lose something that we must store, or an empty text. The API server drops fields
 /// that its schema lacks, and without the ledger a limit could be exceeded. `place` says which of the kind's two CRDs
 /// it is.
-std::string why_not_served(const nlohmann::json& served, const runtime::KindDeclaration& kind, runtime::Place place);
+std::string why_not_served(const nlohmann::json& served, const KindDeclaration& kind, Place place);
 
 /// Returns the sentence for a served CRD that is newer than this version: it names the first field that users can set
 /// and that we ignore, and says what to do. Empty if there is none.
-std::string what_is_newer(const nlohmann::json& served, const runtime::KindDeclaration& kind, runtime::Place place);
+std::string what_is_newer(const nlohmann::json& served, const KindDeclaration& kind, Place place);
 
-}  // namespace konductor::host
+/// Manifests list kinds in this order. So they do not depend on the order in which the plugins were loaded.
+std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given);
+
+}  // namespace konductor::core

@@ -1,8 +1,8 @@
-#include "manifests/guards.hpp"
+#include "core/manifests/guards.hpp"
 
-#include "manifests/admission.hpp"
-#include "model/claim_lifetime.hpp"
-#include "model/user_annotation.hpp"
+#include "core/manifests/admission.hpp"
+#include "core/model/claim_lifetime.hpp"
+#include "core/model/user_annotation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -34,12 +34,12 @@ constexpr const char* has_right = "variables.mayActForOthers || variables.isOper
 using GuardedTypes = std::map<std::string, std::set<std::string>>;
 
 /// The resource "*" matches every kind of a group, but no subresources. Other groups may have types of other programs.
-GuardedTypes types_of(std::span<const runtime::KindDeclaration> kinds) {
+GuardedTypes types_of(std::span<const KindDeclaration> kinds) {
   GuardedTypes types;
   for (const auto& kind : kinds) {
-    const bool is_ours = kind.group == runtime::api_group;
+    const bool is_ours = kind.group == api_group;
     types[kind.group].insert(is_ours ? "*" : kind.names.plural);
-    if (!is_ours && kind.mode != runtime::Mode::observed) types[kind.group].insert(kind.claim.plural);
+    if (!is_ours && kind.mode != Mode::observed) types[kind.group].insert(kind.claim.plural);
   }
   return types;
 }
@@ -155,7 +155,7 @@ json reserved_names(const GuardedTypes& types) {
 
 /// CEL: the user whom this object names, or an empty text.
 std::string user_in(const std::string& claim) {
-  return claim + ".metadata.?annotations[?'" + runtime::user_annotation + "'].orValue('')";
+  return claim + ".metadata.?annotations[?'" + user_annotation + "'].orValue('')";
 }
 
 /// A claim that names no user is everybody's. This validation lets it pass, and unchanged_user() keeps it so.
@@ -164,7 +164,7 @@ json only_its_user() {
                          "only the user whom a claim names may create, change or delete it");
   rule["messageExpression"] =
       "'this ' + request.kind.kind + ' names user ' + variables.user + ' in the annotation " +
-      std::string(runtime::user_annotation) +
+      std::string(user_annotation) +
       ", but the request comes from user ' + request.userInfo.username + "
       "'. Only the named user may do this, or a user with the right act-for-others on ' + request.resource.resource";
   return rule;
@@ -172,7 +172,7 @@ json only_its_user() {
 
 json unchanged_user() {
   return validation("request.operation != 'UPDATE' || " + user_in("object") + " == variables.user || " + has_right,
-                    std::string("the annotation ") + runtime::user_annotation +
+                    std::string("the annotation ") + user_annotation +
                         " cannot be added, changed or removed; delete this claim and create a new one");
 }
 
@@ -206,7 +206,7 @@ json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
 /// Such a claim ends with no Pod and with no time. So only those may make one who take care of its end, and a workload
 /// that deletes one would let another run beside the workload that it is kept for.
 json kept_claims(const GuardedTypes& types) {
-  const std::string kept = std::string("'") + std::string(to_string(runtime::ClaimLifetime::until_released)) + "'";
+  const std::string kept = std::string("'") + std::string(to_string(ClaimLifetime::until_released)) + "'";
   const std::string is_kept =
       "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + kept + ")";
   auto rule = validation(has_right, "only controllers may use the lifetime UntilReleased");
@@ -227,14 +227,14 @@ std::string_view to_string(GuardLevel level) noexcept {
   return level == GuardLevel::refuse ? "refuse" : "warn";
 }
 
-std::vector<json> standing_guards(std::span<const runtime::KindDeclaration> kinds) {
+std::vector<json> standing_guards(std::span<const KindDeclaration> kinds) {
   if (kinds.empty()) return {};
   return {kept_claims(types_of(kinds)),
           admission_object("ValidatingAdmissionPolicyBinding", kept_claims_policy,
                            {{"policyName", kept_claims_policy}, {"validationActions", json::array({"Deny"})}})};
 }
 
-std::vector<json> guards(std::span<const runtime::KindDeclaration> kinds, GuardLevel level) {
+std::vector<json> guards(std::span<const KindDeclaration> kinds, GuardLevel level) {
   if (kinds.empty()) return {};
   const auto types = types_of(kinds);
   std::vector<json> documents = {claims(types), status(types), reserved_names(types), claims_of_users(types)};
@@ -243,4 +243,4 @@ std::vector<json> guards(std::span<const runtime::KindDeclaration> kinds, GuardL
   return documents;
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace konductor::host {
+namespace konductor::core {
 
 /// The guards refuse a request, or warn and let it pass, in each namespace that has no label guards_label.
 enum class GuardLevel { refuse, warn };
@@ -29,10 +29,10 @@ inline constexpr const char* reserved_name = "[0-9a-f]{20}[.][0-9a-f]{8}(-[0-9a-
 /// Returns admission policies and their bindings. Only the Pod or user that a claim names may change the claim, only a
 /// Pod may take the names with its UID, and only the operator may write a status. They match all of sync.konductor.io,
 /// so they also guard plugins that are added to it later. In other API groups they match only these kinds.
-std::vector<nlohmann::json> guards(std::span<const runtime::KindDeclaration> kinds, GuardLevel level);
+std::vector<nlohmann::json> guards(std::span<const KindDeclaration> kinds, GuardLevel level);
 
 /// Returns the admission policy that every installation has, and its binding. Claims that last until they are deleted
 /// are for controllers. It refuses in all namespaces, whatever guards they chose.
-std::vector<nlohmann::json> standing_guards(std::span<const runtime::KindDeclaration> kinds);
+std::vector<nlohmann::json> standing_guards(std::span<const KindDeclaration> kinds);
 
-}  // namespace konductor::host
+}  // namespace konductor::core

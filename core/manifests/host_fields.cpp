@@ -1,18 +1,18 @@
-#include "manifests/host_fields.hpp"
+#include "core/manifests/host_fields.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/json_text.hpp"
-#include "manifests/ledger_schema.hpp"
-#include "manifests/namespace_fields.hpp"
-#include "manifests/schema_parts.hpp"
-#include "model/readiness.hpp"
+#include "core/manifests/ledger_schema.hpp"
+#include "core/manifests/namespace_fields.hpp"
+#include "core/manifests/schema_parts.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -61,7 +61,7 @@ json conditions() {
           {"items", std::move(items)}};
 }
 
-json holders(const runtime::KindDeclaration& kind) {
+json holders(const KindDeclaration& kind) {
   json entry = {{"name", text("name is the claim, as NAMESPACE/NAME.", 317)},
                 {"holder", text("holder is the name of the holder.", 253)},
                 {"units", int64("units is how many units the claim holds.")},
@@ -90,7 +90,7 @@ json pod() {
       {"name", "uid"});
 }
 
-json primitive_name(const runtime::KindDeclaration& kind) {
+json primitive_name(const KindDeclaration& kind) {
   const auto description = kind.primitive_field + " is the name of the " + kind.names.kind + ". It cannot be changed.";
   return pattern_text(description.c_str(), 63, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$");
 }
@@ -143,7 +143,7 @@ json outcome() {
   return schema;
 }
 
-void note_choices(const std::string& claim_spec_schema, runtime::FieldDeclaration& field) {
+void note_choices(const std::string& claim_spec_schema, FieldDeclaration& field) {
   constexpr std::string_view spec = "spec.";
   const auto schema = kube::parse_object(claim_spec_schema, claim_spec_schema.size());
   if (!schema || !field.path.starts_with(spec)) return;
@@ -161,8 +161,8 @@ bool declares(const std::string& fragment, const char* member) {
   return (*parsed)["properties"].is_object() && (*parsed)["properties"].contains(member);
 }
 
-json counted_claim_status_properties(const runtime::KindDeclaration& kind) {
-  const bool with_pod = kind.claim_lifetime == runtime::Lifetime::with_pod;
+json counted_claim_status_properties(const KindDeclaration& kind) {
+  const bool with_pod = kind.claim_lifetime == Lifetime::with_pod;
   auto phase =
       text(with_pod ? "phase is absent while the claim counts. Denied: it was refused. Expired: its Pod is gone."
                     : "phase is absent while the claim counts. Denied: it was refused.",
@@ -187,7 +187,7 @@ json counted_claim_status_properties(const runtime::KindDeclaration& kind) {
 
 }  // namespace
 
-json primitive_rules(const runtime::KindDeclaration& kind) {
+json primitive_rules(const KindDeclaration& kind) {
   // Claims cannot name a longer one. Kubernetes itself allows 253 characters, and dots.
   return json::array(
       {{{"rule", "self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')"},
@@ -195,11 +195,11 @@ json primitive_rules(const runtime::KindDeclaration& kind) {
                         "'s name can have at most 63 characters and no dots, because claims refer to it"}}});
 }
 
-void note_own_fields(runtime::KindDeclaration& kind) {
+void note_own_fields(KindDeclaration& kind) {
   for (auto& field : kind.claim_fields) note_choices(kind.claim_spec_schema, field);
   kind.own_priority = declares(kind.spec_schema, "priority");
   kind.own_successor = declares(kind.claim_spec_schema, "successor");
-  kind.own_not_ready = declares(kind.status_schema, runtime::not_ready_field);
+  kind.own_not_ready = declares(kind.status_schema, not_ready_field);
   kind.own_fairness = declares(kind.spec_schema, "fairness");
   kind.own_namespaces = declares(kind.spec_schema, "allowedNamespaces") ||
                         declares(kind.claim_spec_schema, "namespace") ||
@@ -210,10 +210,10 @@ void note_own_fields(runtime::KindDeclaration& kind) {
                           [](const std::string* schema) { return declares(*schema, "lifetime"); });
 }
 
-json primitive_spec_properties(const runtime::KindDeclaration& kind) {
+json primitive_spec_properties(const KindDeclaration& kind) {
   json properties = json::object();
   if (kind.can_be_shared()) properties["allowedNamespaces"] = allowed_namespaces_field(kind);
-  if (kind.mode != runtime::Mode::granted) return properties;
+  if (kind.mode != Mode::granted) return properties;
   properties["ttl"] =
       ttl("ttl is how long a claim lasts without a renewal, as a duration from 1s to 8760h. A claim may ask for less. "
           "Default: 10m, and a claim may ask for more.");
@@ -236,7 +236,7 @@ json primitive_spec_properties(const runtime::KindDeclaration& kind) {
   return properties;
 }
 
-json primitive_status_properties(const runtime::KindDeclaration& kind) {
+json primitive_status_properties(const KindDeclaration& kind) {
   json properties = {
       {"observedGeneration", int64("observedGeneration is the metadata.generation that this status describes.")},
       {"conditions", conditions()},
@@ -247,7 +247,7 @@ json primitive_status_properties(const runtime::KindDeclaration& kind) {
          "state is what the plugin keeps from one decision to the next. Only the operator writes it; do not edit "
          "it."}}}};
   if (!kind.own_not_ready) {
-    properties[runtime::not_ready_field] = text(
+    properties[not_ready_field] = text(
         "notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place "
         "of phase.",
         128);
@@ -257,14 +257,14 @@ json primitive_status_properties(const runtime::KindDeclaration& kind) {
     properties["selector"] = text(
         "selector is a label selector that selects nothing. Autoscalers need one beside the scale subresource.", 253);
   }
-  if (kind.mode == runtime::Mode::granted) {
+  if (kind.mode == Mode::granted) {
     properties["ledger"] = ledger_schema(kind);
     properties["holders"] = holders(kind);
   }
   return properties;
 }
 
-json claim_spec_properties(const runtime::KindDeclaration& kind) {
+json claim_spec_properties(const KindDeclaration& kind) {
   json properties = {{kind.primitive_field, primitive_name(kind)},
                      {"pod", pod()},
                      {"holder", holder()},
@@ -272,7 +272,7 @@ json claim_spec_properties(const runtime::KindDeclaration& kind) {
                                                "claims that were created in the same second. It cannot be changed.")}};
   if (!kind.units_field.empty()) properties[kind.units_field] = units(kind.units_field);
   if (kind.offers_namespaces()) properties["namespace"] = namespace_field(kind);
-  if (kind.mode != runtime::Mode::granted) return properties;
+  if (kind.mode != Mode::granted) return properties;
   properties["ttl"] =
       ttl("ttl is how long the claim lasts without a renewal, as a duration from 1s to 8760h. The ttl of the object "
           "that it asks is the limit and the default. It can be changed only while the claim waits.");
@@ -296,8 +296,8 @@ json claim_spec_properties(const runtime::KindDeclaration& kind) {
   return properties;
 }
 
-json claim_status_properties(const runtime::KindDeclaration& kind) {
-  if (kind.mode != runtime::Mode::granted) return counted_claim_status_properties(kind);
+json claim_status_properties(const KindDeclaration& kind) {
+  if (kind.mode != Mode::granted) return counted_claim_status_properties(kind);
   auto phase = text(
       "phase is Pending while the claim waits, and Granted while it is held. Revoking: it is still held, but the "
       "holder is asked to leave. Denied, Expired and Revoked are final.",
@@ -333,4 +333,4 @@ json claim_status_properties(const runtime::KindDeclaration& kind) {
   return properties;
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

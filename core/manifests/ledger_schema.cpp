@@ -1,12 +1,12 @@
-#include "manifests/ledger_schema.hpp"
+#include "core/manifests/ledger_schema.hpp"
 
-#include "manifests/schema_parts.hpp"
+#include "core/manifests/schema_parts.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -34,12 +34,12 @@ json served_namespaces() {
 
 }  // namespace
 
-json given_schema(const runtime::KindDeclaration& kind) {
+json given_schema(const KindDeclaration& kind) {
   constexpr int longest = 2048;  // KONDUCTOR_LONGEST_GIVEN of the ABI
   return schema::text(("given is the " + kind.given_word + " that was granted.").c_str(), longest);
 }
 
-json ledger_schema(const runtime::KindDeclaration& kind) {
+json ledger_schema(const KindDeclaration& kind) {
   json entry = {{"claim", schema::text("claim is the claim, as NAMESPACE/NAME.", 317)},
                 {"uid", schema::text("uid is the UID of the claim.", 64)},
                 {"units", schema::int64("units is how many units were granted.")},
@@ -65,4 +65,4 @@ json ledger_schema(const runtime::KindDeclaration& kind) {
       std::move(properties));
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

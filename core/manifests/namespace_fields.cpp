@@ -1,12 +1,12 @@
-#include "manifests/namespace_fields.hpp"
+#include "core/manifests/namespace_fields.hpp"
 
-#include "manifests/schema_parts.hpp"
+#include "core/manifests/schema_parts.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <utility>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -37,7 +37,7 @@ json selector_schema(const char* description) {
 
 }  // namespace
 
-json namespace_field(const runtime::KindDeclaration& kind) {
+json namespace_field(const KindDeclaration& kind) {
   const auto description = "namespace is the namespace of the " + kind.names.kind +
                            ", which must allow this claim's namespace in spec.allowedNamespaces. Default: the claim's "
                            "own. It cannot be changed.";
@@ -51,13 +51,13 @@ json namespace_field(const runtime::KindDeclaration& kind) {
   return field;
 }
 
-json allowed_namespaces_field(const runtime::KindDeclaration& kind) {
+json allowed_namespaces_field(const KindDeclaration& kind) {
   auto from = schema::text(
       "from is Same for only the namespace of this object, All for all namespaces, or Selector for also those that "
       "selector selects. Default: Same.",
       16);
   from["enum"] = {"All", "Same", "Selector"};
-  const auto description = kind.mode == runtime::Mode::observed
+  const auto description = kind.mode == Mode::observed
                                ? "allowedNamespaces says which other namespaces may see this " + kind.names.kind + "."
                                : "allowedNamespaces says which other namespaces may see and use this " +
                                      kind.names.kind + ". Each " + kind.claim.kind +
@@ -75,4 +75,4 @@ json allowed_namespaces_field(const runtime::KindDeclaration& kind) {
   return field;
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 /// The schemas of the fields with which a claim asks a primitive of another namespace.
-namespace konductor::host {
+namespace konductor::core {
 
 /// Returns the schema of spec.namespace of a claim.
-nlohmann::json namespace_field(const runtime::KindDeclaration& kind);
+nlohmann::json namespace_field(const KindDeclaration& kind);
 /// Returns the schema of spec.allowedNamespaces of a primitive.
-nlohmann::json allowed_namespaces_field(const runtime::KindDeclaration& kind);
+nlohmann::json allowed_namespaces_field(const KindDeclaration& kind);
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,14 +1,13 @@
 #pragma once
 
-#include "jobs/workload_type.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <span>
 #include <vector>
 
-namespace konductor::host {
+namespace konductor::core {
 
 /// Name of the coordination.k8s.io Lease that elects the leading operator. The operator reads and writes no other one.
 inline constexpr const char* lock_name = "konductor";
@@ -18,7 +17,7 @@ inline constexpr const char* jobs_lock_name = "konductor-jobs";
 inline constexpr const char* lock_namespace = "konductor-system";
 
 /// Returns the ClusterRole konductor-operator. It allows exactly what the operator does with these kinds.
-nlohmann::json operator_role(std::span<const runtime::KindDeclaration> kinds);
+nlohmann::json operator_role(std::span<const KindDeclaration> kinds);
 
 /// A ClusterRole with this label and the value "true" adds its rules to konductor-observer.
 inline constexpr const char* observer_label = "sync.konductor.io/aggregate-to-observer";
@@ -29,10 +28,10 @@ nlohmann::json observer_role();
 
 /// Returns a ClusterRole for a kind of another API group, which adds to konductor-observer. It lets the operator say on
 /// the kind's objects that their plugin is missing. operator_role() cannot: it loses the rules of a removed plugin.
-nlohmann::json missing_plugin_role(const runtime::KindDeclaration& kind);
+nlohmann::json missing_plugin_role(const KindDeclaration& kind);
 
 /// Returns the ClusterRole konductor-user: the rights that a workload needs. Bind it in the workload's namespace.
-nlohmann::json user_role(std::span<const runtime::KindDeclaration> kinds);
+nlohmann::json user_role(std::span<const KindDeclaration> kinds);
 
 /// Returns the ClusterRole konductor-wait: it reads the types of Kubernetes that workloads usually wait for.
 nlohmann::json wait_role();
@@ -40,22 +39,10 @@ nlohmann::json wait_role();
 /// Returns the ClusterRole konductor-act-for-others. Where guards are installed, it lets a user create, change and
 /// delete claims that name any Pod. The built-in role edit includes it, because its users can run anything in the
 /// namespace's Pods.
-nlohmann::json act_for_others_role(std::span<const runtime::KindDeclaration> kinds);
-
-/// Returns the ClusterRole konductor-jobs. It allows exactly what `konductor jobs` does with these kinds and types.
-nlohmann::json jobs_role(std::span<const runtime::KindDeclaration> kinds, std::span<const jobs::WorkloadType> types);
-
-/// Returns a ClusterRole with what jobs_role() needs in addition for this type. It adds to konductor-jobs-workloads,
-/// which manifests/jobs and the Helm chart bind. So an installation can turn on each type by itself.
-nlohmann::json workload_role(const jobs::WorkloadType& type);
+nlohmann::json act_for_others_role(std::span<const KindDeclaration> kinds);
 
 /// Returns additions to the built-in roles view and edit, by their aggregation labels. Users with edit may also change
 /// primitives.
-std::vector<nlohmann::json> aggregated_roles(std::span<const runtime::KindDeclaration> kinds);
+std::vector<nlohmann::json> aggregated_roles(std::span<const KindDeclaration> kinds);
 
-inline constexpr const char* jobs_installed_name = "konductor-jobs-installed";
-/// Returns a role that is bound to nobody, and has the rules of jobs_role() and of each workload_role() that exists.
-/// An admission policy cannot ask whether an object is absent, but it can read this one.
-nlohmann::json jobs_installed_role();
-
-}  // namespace konductor::host
+}  // namespace konductor::core

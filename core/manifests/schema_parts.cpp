@@ -1,10 +1,10 @@
-#include "manifests/schema_parts.hpp"
+#include "core/manifests/schema_parts.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <utility>
 
-namespace konductor::host::schema {
+namespace konductor::core::schema {
 
 using nlohmann::json;
 
@@ -38,4 +38,4 @@ json atomic_list(const char* description, int most, json items) {
           {"items", std::move(items)}};
 }
 
-}  // namespace konductor::host::schema
+}  // namespace konductor::core::schema

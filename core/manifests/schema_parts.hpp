@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 /// Parts of the schemas in a CRD. `kubectl explain` shows their descriptions.
-namespace konductor::host::schema {
+namespace konductor::core::schema {
 
 nlohmann::json text(const char* description, int max_length);
 nlohmann::json date_time(const char* description);
@@ -13,4 +13,4 @@ nlohmann::json object(const char* description, nlohmann::json properties, nlohma
 /// A list that is always replaced as a whole, with at most `most` items.
 nlohmann::json atomic_list(const char* description, int most, nlohmann::json items);
 
-}  // namespace konductor::host::schema
+}  // namespace konductor::core::schema

@@ -1,13 +1,13 @@
-#include "manifests/claim_rules.hpp"
-#include "manifests/crd.hpp"
-#include "model/apply_manifests.hpp"
+#include "core/manifests/claim_rules.hpp"
+#include "core/manifests/crd.hpp"
+#include "core/model/apply_manifests.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <string>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -15,7 +15,7 @@ using nlohmann::json;
 const json* served_schema_of(const json& crd) {
   try {
     for (const auto& version : crd.at("spec").at("versions")) {
-      const bool ours = version.at("name") == runtime::api_version && version.value("served", false);
+      const bool ours = version.at("name") == api_version && version.value("served", false);
       if (ours) return &version.at("schema").at("openAPIV3Schema");
     }
   } catch (const json::exception&) {
@@ -42,22 +42,22 @@ std::string lost_member(const json& served, const json& wanted, const std::strin
   return {};
 }
 
-std::string name_of(const runtime::KindDeclaration& kind, runtime::Place place) {
-  return crd_name(place == runtime::Place::claim ? kind.claim : kind.names, kind.group);
+std::string name_of(const KindDeclaration& kind, Place place) {
+  return crd_name(place == Place::claim ? kind.claim : kind.names, kind.group);
 }
 
-json composed(const runtime::KindDeclaration& kind, runtime::Place place) {
-  return place == runtime::Place::claim ? claim_crd(kind) : primitive_crd(kind);
+json composed(const KindDeclaration& kind, Place place) {
+  return place == Place::claim ? claim_crd(kind) : primitive_crd(kind);
 }
 
 }  // namespace
 
-std::string why_not_served(const json& served, const runtime::KindDeclaration& kind, runtime::Place place) {
-  const bool claim = place == runtime::Place::claim;
+std::string why_not_served(const json& served, const KindDeclaration& kind, Place place) {
+  const bool claim = place == Place::claim;
   const auto name = name_of(kind, place);
-  const std::string advice = std::string("; run ") + runtime::apply_manifests;
+  const std::string advice = std::string("; run ") + apply_manifests;
   const auto* schema = served_schema_of(served);
-  if (schema == nullptr) return name + " does not serve version " + runtime::api_version + advice;
+  if (schema == nullptr) return name + " does not serve version " + api_version + advice;
   const auto crd = composed(kind, place);
   const auto& wanted = *served_schema_of(crd);
   try {
@@ -78,7 +78,7 @@ std::string why_not_served(const json& served, const runtime::KindDeclaration& k
   return {};
 }
 
-std::string what_is_newer(const json& served, const runtime::KindDeclaration& kind, runtime::Place place) {
+std::string what_is_newer(const json& served, const KindDeclaration& kind, Place place) {
   const json::json_pointer spec("/properties/spec");
   const auto* schema = served_schema_of(served);
   if (schema == nullptr || !schema->contains(spec)) return {};
@@ -87,11 +87,11 @@ std::string what_is_newer(const json& served, const runtime::KindDeclaration& ki
     const auto field = lost_member(served_schema_of(crd)->at(spec), schema->at(spec), "spec");
     if (field.empty()) return {};
     return name_of(kind, place) + " in the cluster has " + field +
-           ", which this operator ignores: upgrade the operator, or run " + runtime::apply_manifests +
+           ", which this operator ignores: upgrade the operator, or run " + apply_manifests +
            " if no object has that field";
   } catch (const json::exception&) {
     return {};
   }
 }
 
-}  // namespace konductor::host
+}  // namespace konductor::core

@@ -1,6 +1,6 @@
-#include "manifests/yaml_printer.hpp"
+#include "core/manifests/yaml_printer.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -8,7 +8,7 @@
 #include <array>
 #include <cctype>
 
-namespace konductor::host {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -72,4 +72,10 @@ std::string to_yaml(const json& value) {
   return out;
 }
 
-}  // namespace konductor::host
+std::string to_yaml_documents(const std::vector<nlohmann::json>& documents) {
+  std::string out;
+  for (const auto& document : documents) out += "---\n" + to_yaml(document);
+  return out;
+}
+
+}  // namespace konductor::core

@@ -1,4 +1,4 @@
-konductor_library(model
+konductor_library(core_model
   SOURCES
     allowed_namespaces.cpp
     claim.cpp
@@ -35,12 +35,11 @@ konductor_library(model
     primitive.hpp
     primitive_status.hpp
     readiness.hpp
+    reserved_words.hpp
     running_pods.hpp
     upkeep.hpp
     user_annotation.hpp
     wait_verdict.hpp
-  LINK
-    konductor::client
-  LINK_PRIVATE
-    nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube)
+  LINK konductor::kube_client
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

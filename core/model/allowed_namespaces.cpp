@@ -1,12 +1,12 @@
-#include "model/allowed_namespaces.hpp"
+#include "core/model/allowed_namespaces.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 bool AllowedNamespaces::includes(const kube::Labels* labels) const {
   if (from == From::all) return true;
@@ -23,4 +23,4 @@ AllowedNamespaces parse_allowed_namespaces(const nlohmann::json& primitive) {
   return {AllowedNamespaces::From::selector, std::move(*parsed)};
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

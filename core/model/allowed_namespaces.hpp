@@ -1,10 +1,10 @@
 #pragma once
 
-#include "kube/label_selector.hpp"
+#include "kube/values/label_selector.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The namespaces whose claims a primitive serves besides those of its own: spec.allowedNamespaces.
 struct AllowedNamespaces {
@@ -20,4 +20,4 @@ struct AllowedNamespaces {
 /// Reads the spec of a primitive. A value that this version does not understand allows no other namespace.
 AllowedNamespaces parse_allowed_namespaces(const nlohmann::json& primitive);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

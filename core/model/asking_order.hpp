@@ -1,12 +1,12 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <string>
 #include <tuple>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// Jobs and `kondctl run --with` hold several grants at once, and ask for them in the order of this rank. So no
 /// two of them wait for each other. Work that is done already needs no other grant. A consumed grant soon becomes void,
@@ -16,4 +16,4 @@ namespace konductor::runtime {
   return std::pair(stage, std::tie(kind.names.singular, kind.group, ns, name));
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

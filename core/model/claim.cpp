@@ -1,9 +1,9 @@
-#include "model/claim.hpp"
+#include "core/model/claim.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/resource_version.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource_version.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,7 +12,7 @@
 #include <tuple>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -223,4 +223,4 @@ bool served_before(const Claim& left, const Claim& right) noexcept {
          std::tie(left.spec.priority, right.spec.asked_at, right.metadata.key);
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "kube/resource.hpp"
-#include "kube/time.hpp"
-#include "model/claim_lifetime.hpp"
-#include "model/kind.hpp"
+#include "core/model/claim_lifetime.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// A claim's status.phase. An absent phase is `pending`. One that this version does not know is `unknown`, and counts
 /// as holding.
@@ -114,4 +114,4 @@ Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& k
 /// Returns whether `left` is served first: by priority (higher first), then age, then name.
 [[nodiscard]] bool served_before(const Claim& left, const Claim& right) noexcept;
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

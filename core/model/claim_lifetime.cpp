@@ -1,10 +1,10 @@
-#include "model/claim_lifetime.hpp"
+#include "core/model/claim_lifetime.hpp"
 
-#include "model/claim.hpp"
+#include "core/model/claim.hpp"
 
 #include <algorithm>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 char lower(char c) noexcept {
@@ -39,4 +39,4 @@ ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexce
   return asked == ClaimLifetime::pod ? ClaimLifetime::pod : ClaimLifetime::ttl;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "client/clock.hpp"
+#include "kube/client/clock.hpp"
 
 #include <chrono>
 #include <string_view>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 struct Claim;
 
@@ -31,15 +31,15 @@ enum class ClaimLifetime {
 /// The time for which a claim is granted.
 struct GrantTerm {
   ClaimLifetime lifetime = ClaimLifetime::ttl;
-  Duration ttl{};
+  kube::Duration ttl{};
 };
 
 /// The TTL of a claim if neither the claim nor its primitive names one. The operator ends claims by it, and kondctl
 /// renews waiting claims by it.
-inline constexpr Duration default_claim_ttl = std::chrono::minutes{10};
+inline constexpr kube::Duration default_claim_ttl = std::chrono::minutes{10};
 
 /// The TTL of a grant that no time ends: the longest that the CRD allows. So an operator of a release that does not
 /// know the value of status.lifetime does not end the claim.
-inline constexpr Duration longest_ttl = std::chrono::hours{8760};
+inline constexpr kube::Duration longest_ttl = std::chrono::hours{8760};
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,19 +1,19 @@
-#include "model/claim_writes.hpp"
+#include "core/model/claim_writes.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
 json condition(const char* type, const char* status, const std::string& reason, const std::string& message,
-               WallTime now) {
+               kube::WallTime now) {
   return {{"type", type},
           {"status", status},
           {"reason", reason},
@@ -24,7 +24,7 @@ json condition(const char* type, const char* status, const std::string& reason, 
 /// Tools that know no kind read Ready, which equals Granted, and Stalled, which says that the claim will never be
 /// granted.
 json conditions_of(const KindDeclaration& kind, Phase phase, const std::string& reason, const std::string& message,
-                   WallTime now) {
+                   kube::WallTime now) {
   const char* granted = holds(phase) ? "True" : "False";
   json all = json::array({condition("Granted", granted, reason, message, now)});
   if (kind.mode == Mode::granted) all.push_back(condition("Ready", granted, reason, message, now));
@@ -58,7 +58,7 @@ kube::Request status_patch(const KindDeclaration& kind, const Claim& claim, json
 }  // namespace
 
 kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, const PendingGrant& grant,
-                            const GrantTerm& term, const std::string& primitive_uid, WallTime server_now) {
+                            const GrantTerm& term, const std::string& primitive_uid, kube::WallTime server_now) {
   const auto message = "granted with token " + std::to_string(grant.token);
   json status = {{"phase", "Granted"},
                  {"token", grant.token},
@@ -74,7 +74,7 @@ kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, con
 }
 
 kube::Request acknowledge(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
-                          const std::string& message, const std::string& primitive_uid, WallTime server_now) {
+                          const std::string& message, const std::string& primitive_uid, kube::WallTime server_now) {
   json status = {{"phase", "Pending"},
                  {"conditions", conditions_of(kind, Phase::pending, reason, message, server_now)}};
   if (!primitive_uid.empty()) status["primitiveUID"] = primitive_uid;
@@ -91,7 +91,7 @@ kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, 
 }
 
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
-                              WallTime server_now) {
+                              kube::WallTime server_now) {
   const bool served = verdict.kind == WaitVerdict::Kind::served;
   auto own = condition(served_condition, served ? "True" : "False",
                        served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.words, server_now);
@@ -99,7 +99,7 @@ kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, c
 }
 
 kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revocation& revocation,
-                     WallTime server_now) {
+                     kube::WallTime server_now) {
   return status_patch(
       kind, claim,
       {{"phase", "Revoking"},
@@ -107,7 +107,8 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
        {"conditions", conditions_of(kind, Phase::revoking, revocation.reason, revocation.message, server_now)}});
 }
 
-kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const Ending& ending, WallTime server_now) {
+kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const Ending& ending,
+                        kube::WallTime server_now) {
   return status_patch(kind, claim,
                       {{"phase", to_string(ending.phase)},
                        {"endedAt", kube::to_rfc3339_micro(server_now)},
@@ -115,7 +116,7 @@ kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const E
 }
 
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& who,
-                                  WallTime server_now) {
+                                  kube::WallTime server_now) {
   json status = {{"participant", who.id}};
   if (!who.why_by_pod.empty()) {
     status["conditions"] = conditions_with(claim, condition(participant_condition, "False", "PodIsParticipant",
@@ -127,7 +128,7 @@ kube::Request resolve_participant(const KindDeclaration& kind, const Claim& clai
 }
 
 kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim, const std::string& reason,
-                                 const std::string& message, WallTime server_now) {
+                                 const std::string& message, kube::WallTime server_now) {
   auto own = condition(participant_condition, "Unknown", reason, message, server_now);
   return status_patch(kind, claim, {{"conditions", conditions_with(claim, std::move(own))}});
 }
@@ -144,4 +145,4 @@ kube::Request remove_claim(const KindDeclaration& kind, const Claim& claim) {
                              {claim.metadata.uid, claim.metadata.resource_version});
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "model/plan.hpp"
+#include "core/model/plan.hpp"
 
 #include <algorithm>
 #include <limits>
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The host's code that a declared command runs. The values are those of the ABI.
 enum class Action {
@@ -61,4 +61,4 @@ struct CommandDeclaration {
   }
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

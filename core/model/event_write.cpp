@@ -1,13 +1,13 @@
-#include "model/event_write.hpp"
+#include "core/model/event_write.hpp"
 
-#include "kube/text.hpp"
-#include "kube/time.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -23,7 +23,7 @@ std::string cut(const std::string& text, std::size_t most) {
   return text.substr(0, end);
 }
 
-std::string event_name(const std::string& subject, std::uint64_t serial, WallTime now) {
+std::string event_name(const std::string& subject, std::uint64_t serial, kube::WallTime now) {
   const auto tail = "." + std::to_string(now.time_since_epoch().count()) + "-" + std::to_string(serial);
   return cut(subject, longest_name - tail.size()) + tail;
 }
@@ -31,7 +31,7 @@ std::string event_name(const std::string& subject, std::uint64_t serial, WallTim
 }  // namespace
 
 kube::Request event_write(const Announcement& announcement, const std::string& component, std::uint64_t serial,
-                          WallTime server_now) {
+                          kube::WallTime server_now) {
   const auto& [subject, event] = announcement;
   const auto time = kube::to_rfc3339(server_now);
   const json object = {
@@ -55,4 +55,4 @@ kube::Request event_write(const Announcement& announcement, const std::string& c
   return kube::create({"", "v1", "events"}, subject.name.ns, object);
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "client/clock.hpp"
-#include "kube/request.hpp"
-#include "kube/resource.hpp"
-#include "model/kind.hpp"
-#include "model/plan.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/plan.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstdint>
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The object that an Event is about.
 struct EventSubject {
@@ -17,7 +17,7 @@ struct EventSubject {
   kube::NamespacedName name;
   std::string uid;
   std::string resource_version;
-  std::string api_version = std::string(api_group) + "/" + runtime::api_version;
+  std::string api_version = std::string(api_group) + "/" + core::api_version;
 };
 
 /// An Event that is written after the write that it reports has succeeded.
@@ -28,6 +28,6 @@ struct Announcement {
 
 /// Creates a core/v1 Event in the subject's namespace. `serial` separates Events of the same microsecond.
 kube::Request event_write(const Announcement& announcement, const std::string& component, std::uint64_t serial,
-                          WallTime server_now);
+                          kube::WallTime server_now);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,22 +1,23 @@
-#include "model/future_state.hpp"
+#include "core/model/future_state.hpp"
 
-#include "kube/time.hpp"
-#include "model/readiness.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
-std::optional<WallTime> future_state_ends(const Primitive& primitive, WallTime server_now) {
+std::optional<kube::WallTime> future_state_ends(const Primitive& primitive, kube::WallTime server_now) {
   // The header Date has whole seconds, and the clocks of several API servers differ a little.
   constexpr auto tolerance = std::chrono::seconds{5};
-  const WallTime stored{Duration{primitive.state_time}};
-  return stored > server_now + tolerance ? std::optional<WallTime>(stored - tolerance) : std::nullopt;
+  const kube::WallTime stored{kube::Duration{primitive.state_time}};
+  return stored > server_now + tolerance ? std::optional<kube::WallTime>(stored - tolerance) : std::nullopt;
 }
 
-void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primitive& primitive, WallTime server_now) {
+void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primitive& primitive,
+                          kube::WallTime server_now) {
   // Consumed units come back with time alone, also while no claim waits for them.
   const bool needs_time = plan.look_again_at.has_value() || kind.consumes();
   auto& conditions = plan.conditions;
@@ -28,7 +29,7 @@ void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primiti
   const auto message = fmt::format(
       "time stands still for this {0} until {1}, because a clock was ahead when its state was stored. Check the clocks "
       "of the API servers. If they are right, wait until then, or delete the {0} and create it again",
-      kind.names.kind, kube::to_rfc3339(WallTime{Duration{primitive.state_time}}));
+      kind.names.kind, kube::to_rfc3339(kube::WallTime{kube::Duration{primitive.state_time}}));
   conditions.push_back({state_from_future, ConditionStatus::true_, "ClockWasAhead", message});
   const auto ready = std::ranges::find(conditions, std::string_view{"Ready"}, &PlanCondition::type);
   if (ready != conditions.end() && ready->status == ConditionStatus::false_) return;  // the plugin's reason comes first
@@ -36,4 +37,4 @@ void explain_future_state(Plan& plan, const KindDeclaration& kind, const Primiti
   conditions.push_back({"Ready", ConditionStatus::false_, state_from_future, message});
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

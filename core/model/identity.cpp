@@ -1,12 +1,12 @@
-#include "model/identity.hpp"
+#include "core/model/identity.hpp"
 
-#include "kube/text.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 /// Returns the first "$(NAME)", "${NAME}" or "$NAME". Kubernetes leaves the first form in a container's arguments if
@@ -75,4 +75,4 @@ std::string why_unexpanded(std::string_view typed) {
   return {};
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// A typed name with this prefix is meant as it stands, even if it looks like a variable. The prefix is not stored.
 inline constexpr std::string_view verbatim_prefix = "verbatim:";
@@ -18,4 +18,4 @@ inline constexpr std::string_view verbatim_prefix = "verbatim:";
 /// Returns why a text cannot be stored in a claim's identity_field, as the rest of a sentence, or an empty text.
 [[nodiscard]] std::string why_not_identity(std::string_view text);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "kube/resource.hpp"
-#include "model/command.hpp"
-#include "model/plan.hpp"
+#include "core/model/command.hpp"
+#include "core/model/plan.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/resource.hpp"
 
 #include <functional>
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The API group of kinds that declare none.
 inline constexpr const char* api_group = "sync.konductor.io";
@@ -178,4 +178,4 @@ struct KindDeclaration {
   [[nodiscard]] kube::Resource claim_resource() const { return {group, api_version, claim.plural}; }
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

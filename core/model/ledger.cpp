@@ -1,7 +1,7 @@
-#include "model/ledger.hpp"
+#include "core/model/ledger.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/resource_version.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource_version.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,7 +10,7 @@
 #include <limits>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -152,4 +152,4 @@ std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexce
   return std::max(ledger.last_token, static_cast<std::int64_t>(revision) * tokens_per_revision);
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "model/claim.hpp"
+#include "core/model/claim.hpp"
+#include "kube/values/error.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// A grant that is recorded on the primitive. Its claim may not show it yet.
 struct PendingGrant {
@@ -66,4 +66,4 @@ Ledger resolved(const Ledger& ledger, const LedgerView& view);
 /// resourceVersion. So the tokens of a primitive that was created again are above its old ones.
 [[nodiscard]] std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept;
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

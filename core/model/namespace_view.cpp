@@ -1,10 +1,10 @@
-#include "model/namespace_view.hpp"
+#include "core/model/namespace_view.hpp"
 
-#include "kube/object_meta.hpp"
+#include "kube/values/object_meta.hpp"
 
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 std::set<std::string> differing(const std::map<std::string, kube::Labels>& left,
@@ -19,15 +19,15 @@ std::set<std::string> differing(const std::map<std::string, kube::Labels>& left,
 
 }  // namespace
 
-std::set<std::string> NamespaceView::on_event(const ViewEvent& event) {
-  const bool is_refused = event.kind == ViewEvent::Kind::failed && event.code == Errc::forbidden;
+std::set<std::string> NamespaceView::on_event(const kube::ViewEvent& event) {
+  const bool is_refused = event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::forbidden;
   refusal_ = is_refused ? event.message : std::string{};
   switch (event.kind) {
-    case ViewEvent::Kind::begin:
+    case kube::ViewEvent::Kind::begin:
       listed_.clear();
       listing_ = true;
       break;
-    case ViewEvent::Kind::apply: {
+    case kube::ViewEvent::Kind::apply: {
       auto meta = kube::parse_meta(*event.object);
       if (!meta) break;
       const auto [at, is_new] = (listing_ ? listed_ : labels_).try_emplace(meta->name);
@@ -36,18 +36,18 @@ std::set<std::string> NamespaceView::on_event(const ViewEvent& event) {
       if (!listing_ && differs) return {meta->name};
       break;
     }
-    case ViewEvent::Kind::remove:
+    case kube::ViewEvent::Kind::remove:
       if (const auto meta = kube::parse_meta(*event.object); meta && labels_.erase(meta->name) > 0) return {meta->name};
       break;
-    case ViewEvent::Kind::synced: {
+    case kube::ViewEvent::Kind::synced: {
       listing_ = false;
       const auto before = std::exchange(labels_, std::exchange(listed_, {}));
       auto changed = differing(labels_, before);
       changed.merge(differing(before, labels_));
       return changed;
     }
-    case ViewEvent::Kind::progress:
-    case ViewEvent::Kind::failed: break;
+    case kube::ViewEvent::Kind::progress:
+    case kube::ViewEvent::Kind::failed: break;
   }
   return {};
 }
@@ -57,4 +57,4 @@ const kube::Labels* NamespaceView::labels_of(const std::string& name) const {
   return found == labels_.end() ? nullptr : &found->second;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,20 +1,20 @@
 #pragma once
 
-#include "client/view_event.hpp"
-#include "kube/label_selector.hpp"
+#include "kube/client/view_event.hpp"
+#include "kube/values/label_selector.hpp"
 
 #include <map>
 #include <set>
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The labels of all namespaces. It follows a watch of their metadata.
 class NamespaceView {
  public:
   /// Takes an event of the watch. Returns the namespaces that are new, gone or have other labels now. During a list it
   /// returns none; after the list it returns all that have changed.
-  std::set<std::string> on_event(const ViewEvent& event);
+  std::set<std::string> on_event(const kube::ViewEvent& event);
   /// Returns null if the view does not show this namespace. The view may lag, so it may exist.
   [[nodiscard]] const kube::Labels* labels_of(const std::string& name) const;
   /// Returns why the API server refuses to show the namespaces, in its own words. Empty: it does not refuse that.
@@ -27,4 +27,4 @@ class NamespaceView {
   std::string refusal_;
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,16 +1,16 @@
-#include "model/participant.hpp"
+#include "core/model/participant.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/resource.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <fmt/format.h>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -146,4 +146,4 @@ std::string gone_message(const KindDeclaration& kind, const std::string& why) {
       why, kind.claim.singular, how_to_name(kind));
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

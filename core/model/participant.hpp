@@ -1,7 +1,7 @@
 #pragma once
 
-#include "model/claim.hpp"
-#include "model/kind.hpp"
+#include "core/model/claim.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -10,7 +10,7 @@
 
 /// The participant of a claim that names a Pod, and no participant itself. These functions find it out from the Pod and
 /// its Job. They do no I/O: ParticipantFinder sends the requests.
-namespace konductor::runtime {
+namespace konductor::core {
 
 struct Participant {
   std::string id;
@@ -69,4 +69,4 @@ std::string by_pod_message(const KindDeclaration& kind, const std::string& why);
 /// The message about a claim that is not counted because its Pod or that Pod's Job is gone.
 std::string gone_message(const KindDeclaration& kind, const std::string& why);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

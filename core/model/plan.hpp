@@ -9,7 +9,7 @@
 
 /// The input and the output of a plugin's decision, in C++ values. Times are microseconds since the Unix epoch by the
 /// API server's clock. Durations are microseconds. The ABI has the same units (plugin-api/include/konductor/plugin.h).
-namespace konductor::runtime {
+namespace konductor::core {
 
 enum class ClaimState { waiting, granted, revoking, ended };
 /// `gone`: the Pod was deleted, or it has finished and nobody has asked how.
@@ -148,4 +148,4 @@ struct Plan {
   bool asks_for_all = false;   // the same, and it needs the holders too
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

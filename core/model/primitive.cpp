@@ -1,16 +1,16 @@
-#include "model/primitive.hpp"
+#include "core/model/primitive.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/resource_version.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource_version.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -26,8 +26,8 @@ std::int64_t default_priority(const KindDeclaration& kind, const Primitive& prim
   return kind.mode == Mode::granted && !kind.own_priority ? primitive.priority : 0;
 }
 
-WallTime plan_time(const Primitive& primitive, WallTime server_now) noexcept {
-  return std::max(server_now, WallTime{Duration{primitive.state_time}});
+kube::WallTime plan_time(const Primitive& primitive, kube::WallTime server_now) noexcept {
+  return std::max(server_now, kube::WallTime{kube::Duration{primitive.state_time}});
 }
 
 bool may_count(const Primitive& primitive, const Claim& claim) noexcept {
@@ -80,4 +80,4 @@ Result<Primitive> parse_primitive(std::shared_ptr<const json> object) {
   return primitive;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

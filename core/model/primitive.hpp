@@ -1,12 +1,12 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
-#include "kube/resource.hpp"
-#include "model/allowed_namespaces.hpp"
-#include "model/claim_lifetime.hpp"
-#include "model/kind.hpp"
-#include "model/ledger.hpp"
+#include "core/model/allowed_namespaces.hpp"
+#include "core/model/claim_lifetime.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/ledger.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/resource.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -15,7 +15,7 @@
 #include <optional>
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// An object of a plugin's main kind, as the host reads it.
 struct Primitive {
@@ -43,7 +43,7 @@ struct Primitive {
 [[nodiscard]] std::int64_t default_priority(const KindDeclaration& kind, const Primitive& primitive) noexcept;
 
 /// Returns the present as a decision sees it. It is never before the time that the state was committed with.
-[[nodiscard]] WallTime plan_time(const Primitive& primitive, WallTime server_now) noexcept;
+[[nodiscard]] kube::WallTime plan_time(const Primitive& primitive, kube::WallTime server_now) noexcept;
 
 /// Returns whether a claim that is only counted was made for this very primitive, and not for an earlier one of the
 /// same name.
@@ -61,4 +61,4 @@ struct Primitive {
 
 Result<Primitive> parse_primitive(std::shared_ptr<const nlohmann::json> object);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

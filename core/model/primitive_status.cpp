@@ -1,15 +1,15 @@
-#include "model/primitive_status.hpp"
+#include "core/model/primitive_status.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
-#include "model/readiness.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -52,7 +52,7 @@ std::vector<PlanEvent> ready_events(const json& current, const std::vector<PlanC
 }
 
 // Returns the new list of conditions. Conditions of others stay, and so do the times of unchanged ones.
-json merged_conditions(const json& current, const ShownStatus& wanted, std::int64_t generation, WallTime now,
+json merged_conditions(const json& current, const ShownStatus& wanted, std::int64_t generation, kube::WallTime now,
                        bool& changed) {
   json merged = current;
   for (const auto& condition : wanted.conditions) {
@@ -78,7 +78,7 @@ json merged_conditions(const json& current, const ShownStatus& wanted, std::int6
 }
 
 // The list shows the time when a grant was recorded. It is published a moment later, which is not worth another write.
-std::string since_of(const HolderLine& line, const json& current, WallTime now) {
+std::string since_of(const HolderLine& line, const json& current, kube::WallTime now) {
   constexpr auto moment = std::chrono::seconds{5};
   std::string shown;
   for (const auto& other : current)
@@ -89,7 +89,7 @@ std::string since_of(const HolderLine& line, const json& current, WallTime now) 
   return before && since && *before <= *since && *since - *before < moment ? shown : line.since;
 }
 
-json lines_of(const std::vector<HolderLine>& holders, const json& current, WallTime now) {
+json lines_of(const std::vector<HolderLine>& holders, const json& current, kube::WallTime now) {
   json lines = json::array();
   for (const auto& line : holders) {
     lines.push_back({{"name", line.claim},
@@ -156,7 +156,7 @@ bool changes_state(const Primitive& primitive, const std::string& state) {
   return changes(current, replacement(current, object_or_empty(&wanted)));
 }
 
-StatusDifference difference(const Primitive& primitive, const ShownStatus& wanted, WallTime server_now) {
+StatusDifference difference(const Primitive& primitive, const ShownStatus& wanted, kube::WallTime server_now) {
   StatusDifference result;
   const json& current = object_or_empty(kube::find_path(*primitive.object, "status"));
   json desired = json::parse(wanted.fields, nullptr, false);
@@ -192,4 +192,4 @@ kube::Request record(const KindDeclaration& kind, const Primitive& primitive, co
   return kube::merge_patch(kind.primitive_resource(), primitive.name, patch, "status");
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

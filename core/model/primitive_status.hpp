@@ -1,10 +1,10 @@
 #pragma once
 
-#include "client/clock.hpp"
-#include "kube/request.hpp"
-#include "model/kind.hpp"
-#include "model/plan.hpp"
-#include "model/primitive.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/plan.hpp"
+#include "core/model/primitive.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// An entry of the short list of holders in a primitive's status.
 struct HolderLine {
@@ -37,8 +37,8 @@ struct ShownStatus {
 
 /// A plugin's status that the API server refused, normally because it does not fit the schema of the CRD.
 struct RefusedStatus {
-  std::string words;     // the API server's message
-  MonoTime try_again{};  // the fields are sent again then, in a write that records nothing
+  std::string words;           // the API server's message
+  kube::MonoTime try_again{};  // the fields are sent again then, in a write that records nothing
 };
 
 /// Leaves the plugin's fields out, so that the API server stores the rest. A condition says so.
@@ -67,12 +67,12 @@ struct StatusDifference {
 /// Returns whether `state` differs from the stored one.
 [[nodiscard]] bool changes_state(const Primitive& primitive, const std::string& state);
 
-StatusDifference difference(const Primitive& primitive, const ShownStatus& wanted, WallTime server_now);
+StatusDifference difference(const Primitive& primitive, const ShownStatus& wanted, kube::WallTime server_now);
 
 /// The state that a decision wants to store, and the server's time of that decision.
 struct NewState {
   std::string json;
-  WallTime time;
+  kube::WallTime time;
 };
 
 /// Makes the only write that the operator does on a primitive: compare-and-swap on its resourceVersion. It has the
@@ -80,4 +80,4 @@ struct NewState {
 kube::Request record(const KindDeclaration& kind, const Primitive& primitive, const Ledger* ledger,
                      const NewState* state, const StatusDifference& shown);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
-#include "model/readiness.hpp"
+#include "core/model/readiness.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
-#include "model/apply_manifests.hpp"
+#include "core/model/apply_manifests.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -71,7 +71,7 @@ std::string unavailable_to(const std::string& ns) {
   return "does not exist, or its spec.allowedNamespaces does not include namespace " + ns;
 }
 
-std::string withheld_message(WallTime until) {
+std::string withheld_message(kube::WallTime until) {
   return "nothing is granted before " + kube::to_rfc3339(until) + ", because the operator runs with --withhold-grants";
 }
 
@@ -104,4 +104,4 @@ void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Pr
     shown.conditions.push_back(std::move(stalled));
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

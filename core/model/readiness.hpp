@@ -1,9 +1,9 @@
 #pragma once
 
-#include "model/kind.hpp"
-#include "model/plan.hpp"
-#include "model/primitive.hpp"
-#include "model/primitive_status.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/plan.hpp"
+#include "core/model/primitive.hpp"
+#include "core/model/primitive_status.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -13,7 +13,7 @@
 
 /// The parts of a primitive's status that the host adds to the plugin's. Without them, the column PHASE and tools that
 /// judge by kstatus could show that all is well while nothing is granted.
-namespace konductor::runtime {
+namespace konductor::core {
 
 // Reasons of the condition Ready that last until a person changes something.
 inline constexpr const char* invalid_spec = "InvalidSpec";
@@ -42,7 +42,7 @@ inline constexpr const char* namespace_unknown = "NamespaceUnknown";
 
 /// The reason of waiting claims and of the condition Ready while `--withhold-grants` holds grants back.
 inline constexpr const char* grants_withheld = "GrantsWithheld";
-[[nodiscard]] std::string withheld_message(WallTime until);
+[[nodiscard]] std::string withheld_message(kube::WallTime until);
 
 /// A field of a primitive's status: one word that says why it is not ready, if `phase` does not.
 inline constexpr const char* not_ready_field = "notReady";
@@ -53,4 +53,4 @@ inline constexpr const char* not_ready_field = "notReady";
 /// is null if nothing was decided. The fields on display are then from an earlier decision.
 void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive, const Plan* plan);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,10 +1,10 @@
-#include "model/running_pods.hpp"
+#include "core/model/running_pods.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 kube::Request list_running_pod(const std::string& ns, const std::string& label_selector) {
   kube::ListOptions options;
@@ -20,4 +20,4 @@ bool shows_running_pod(const nlohmann::json& list) {
   return items == nullptr || !items->empty() || !kube::text_at(list, "metadata.continue").empty();
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

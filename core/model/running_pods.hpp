@@ -1,12 +1,12 @@
 #pragma once
 
-#include "kube/request.hpp"
+#include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The field selector of Pods that have not ended.
 inline constexpr const char* running_pods = "status.phase!=Succeeded,status.phase!=Failed";
@@ -17,4 +17,4 @@ inline constexpr const char* running_pods = "status.phase!=Succeeded,status.phas
 /// one that shows a Pod, because a place must not be given away by mistake.
 [[nodiscard]] bool shows_running_pod(const nlohmann::json& list);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

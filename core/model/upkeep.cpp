@@ -1,10 +1,10 @@
-#include "model/upkeep.hpp"
+#include "core/model/upkeep.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 constexpr const char* waiting_stamp = "waiting";  // how the stamp of a waiting claim begins
@@ -24,7 +24,7 @@ std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
   return std::nullopt;
 }
 
-Ending ended_by_time(const Claim& claim, Duration ttl) {
+Ending ended_by_time(const Claim& claim, kube::Duration ttl) {
   const auto time = " its TTL of " + kube::to_string(ttl);
   return {end_phase(claim), ttl_expired,
           claim.status.phase == Phase::revoking ? "asked to leave, and not released within" + time
@@ -33,15 +33,15 @@ Ending ended_by_time(const Claim& claim, Duration ttl) {
 
 }  // namespace
 
-Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept {
-  if (claim.status.granted_ttl > 0) return Duration{claim.status.granted_ttl};
+kube::Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
+  if (claim.status.granted_ttl > 0) return kube::Duration{claim.status.granted_ttl};
   return asked_ttl(claim, primitive_ttl, default_ttl);
 }
 
-Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept {
-  const Duration bound = primitive_ttl > 0 ? Duration{primitive_ttl} : Duration::max();
-  const Duration wanted =
-      claim.spec.ttl > 0 ? Duration{claim.spec.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);
+kube::Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
+  const kube::Duration bound = primitive_ttl > 0 ? kube::Duration{primitive_ttl} : kube::Duration::max();
+  const kube::Duration wanted =
+      claim.spec.ttl > 0 ? kube::Duration{claim.spec.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);
   return std::min(wanted, bound);
 }
 
@@ -61,8 +61,8 @@ bool restarts_clock(const std::string& earlier_stamp, const Claim& claim, bool s
   return earlier_stamp != clock_stamp(claim);
 }
 
-Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration> ttl, PodState pod,
-              Duration keep_terminal, MonoTime now) {
+Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<kube::Duration> ttl, PodState pod,
+              kube::Duration keep_terminal, kube::MonoTime now) {
   Upkeep result;
   if (is_terminal(claim.status.phase)) {
     if (claim.metadata.deleting) return result;
@@ -74,7 +74,7 @@ Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration>
   if (result.end) return result;
   // A waiting claim with a Pod lives as long as the Pod. One without a Pod must be renewed, like a holder.
   if (!ttl || (!holds(claim.status.phase) && !claim.spec.pod_uid.empty())) return result;
-  const MonoTime expiry = seen.stamp + *ttl;
+  const kube::MonoTime expiry = seen.stamp + *ttl;
   if (now < expiry) {
     result.due = expiry;
   } else {
@@ -83,4 +83,4 @@ Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration>
   return result;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,13 @@
 #pragma once
 
-#include "client/clock.hpp"
-#include "model/claim.hpp"
-#include "model/plan.hpp"
+#include "core/model/claim.hpp"
+#include "core/model/plan.hpp"
+#include "kube/client/clock.hpp"
 
 #include <optional>
 #include <string>
 
-namespace konductor::runtime {
-
-struct KindSettings;
+namespace konductor::core {
 
 /// Reasons of an Ending.
 inline constexpr const char* ttl_expired = "TTLExpired";
@@ -24,16 +22,18 @@ struct Ending {
 
 /// The work that a claim needs because of time or its Pod, whatever its primitive decides.
 struct Upkeep {
-  std::optional<Ending> end;    // write this terminal phase now
-  bool remove = false;          // it ended long enough ago: delete it
-  std::optional<MonoTime> due;  // otherwise, look again at this time
+  std::optional<Ending> end;          // write this terminal phase now
+  bool remove = false;                // it ended long enough ago: delete it
+  std::optional<kube::MonoTime> due;  // otherwise, look again at this time
 };
 
 /// Returns the TTL that a claim asks for: its own, else its primitive's, else the default. It is never above its
 /// primitive's.
-[[nodiscard]] Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept;
+[[nodiscard]] kube::Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl,
+                                       kube::Duration default_ttl) noexcept;
 /// Returns the TTL that a claim was granted with, or else the one that it would get.
-[[nodiscard]] Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, Duration default_ttl) noexcept;
+[[nodiscard]] kube::Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl,
+                                           kube::Duration default_ttl) noexcept;
 
 /// Returns the part of a claim's state that a renewal or a grant changes. The claim's TTL starts again whenever this
 /// changes.
@@ -49,14 +49,14 @@ struct Upkeep {
 
 /// This operator's observations of one claim.
 struct Sightings {
-  MonoTime stamp{};       // when it first saw the claim's present clock_stamp, by its own monotonic clock
-  bool revoking = false;  // it saw that the claim was asked back
+  kube::MonoTime stamp{};  // when it first saw the claim's present clock_stamp, by its own monotonic clock
+  bool revoking = false;   // it saw that the claim was asked back
 };
 
 /// `ttl` is absent if nobody has to renew the claim; then no time ends it. A holder that is asked back keeps its place
 /// until it releases it, its Pod ends, or its TTL is over since the last renewal before that. Its grace period changes
 /// nothing here.
-[[nodiscard]] Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<Duration> ttl, PodState pod,
-                            Duration keep_terminal, MonoTime now);
+[[nodiscard]] Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<kube::Duration> ttl, PodState pod,
+                            kube::Duration keep_terminal, kube::MonoTime now);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,10 +1,10 @@
-#include "model/wait_verdict.hpp"
+#include "core/model/wait_verdict.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 namespace {
 
@@ -51,4 +51,4 @@ bool has_status(const json& primitive) {
   return status != nullptr && status->is_object() && !status->empty() && !is_default;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The round that a workload waits for. Absent if the primitive has no rounds.
 using Round = std::optional<std::int64_t>;
@@ -33,4 +33,4 @@ struct WaitVerdict {
 /// Returns whether an operator has written a status.
 [[nodiscard]] bool has_status(const nlohmann::json& primitive);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,4 +1,4 @@
-konductor_library(observe
+konductor_library(core_observe
   SOURCES
     object_watch.cpp
     observed_view.cpp
@@ -15,6 +15,6 @@ konductor_library(observe
     shared_objects.hpp
     watch_group.hpp
     watch_target.hpp
-  LINK konductor::model
+  LINK konductor::core_model
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube)
+  PRECOMPILED_BY kube_values)

@@ -1,19 +1,19 @@
-#include "observe/object_watch.hpp"
+#include "core/observe/object_watch.hpp"
 
-#include "kube/json_fields.hpp"
-#include "observe/secret_keys.hpp"
+#include "core/observe/secret_keys.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
 
-const std::string& name_of(const ViewEvent& event) {
+const std::string& name_of(const kube::ViewEvent& event) {
   return kube::text_at(*event.object, "metadata.name");
 }
 
@@ -30,7 +30,7 @@ bool is_owned_by(const json& object, const std::string& owner) {
 
 /// Returns `present` if the earlier view is still valid, for example while the server is away. If the server refuses to
 /// show the objects, decisions must not see the earlier view.
-ObservedState trouble_of(const ViewEvent& event, const WatchTarget& target, bool synced) {
+ObservedState trouble_of(const kube::ViewEvent& event, const WatchTarget& target, bool synced) {
   if (event.code == Errc::forbidden) return ObservedState::forbidden;
   if (event.code == Errc::not_installed) return ObservedState::not_installed;
   // The selector is the only part of this request that can be invalid.
@@ -94,13 +94,13 @@ bool ObjectWatch::take(Objects& objects, const std::string& name, const json& ob
   return true;
 }
 
-ObjectWatch::Change ObjectWatch::apply(const ViewEvent& event) {
+ObjectWatch::Change ObjectWatch::apply(const kube::ViewEvent& event) {
   switch (event.kind) {
-    case ViewEvent::Kind::begin:
+    case kube::ViewEvent::Kind::begin:
       listing_ = true;
       listed_.clear();
       return {};
-    case ViewEvent::Kind::apply: {
+    case kube::ViewEvent::Kind::apply: {
       const auto& name = name_of(event);
       if (!names_.empty() && !names_.contains(name)) return {};
       if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))
@@ -111,15 +111,15 @@ ObjectWatch::Change ObjectWatch::apply(const ViewEvent& event) {
       if (bare_) return {!was_bare, {}, {}};
       return {false, {name}, {}};
     }
-    case ViewEvent::Kind::remove: return drop(event);
-    case ViewEvent::Kind::synced: return finish_list();
-    case ViewEvent::Kind::failed: return fail(event);
-    case ViewEvent::Kind::progress: break;
+    case kube::ViewEvent::Kind::remove: return drop(event);
+    case kube::ViewEvent::Kind::synced: return finish_list();
+    case kube::ViewEvent::Kind::failed: return fail(event);
+    case kube::ViewEvent::Kind::progress: break;
   }
   return {};
 }
 
-ObjectWatch::Change ObjectWatch::drop(const ViewEvent& event) {
+ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
   const auto& name = name_of(event);
   if (objects_.erase(name) == 0) return {};
   return {false, {name}, bare_ ? std::nullopt : std::optional(reduce(*event.object))};
@@ -145,7 +145,7 @@ ObjectWatch::Change ObjectWatch::finish_list() {
   return change;
 }
 
-ObjectWatch::Change ObjectWatch::fail(const ViewEvent& event) {
+ObjectWatch::Change ObjectWatch::fail(const kube::ViewEvent& event) {
   const auto trouble = trouble_of(event, target_, synced_);
   if (trouble == ObservedState::present && synced_) return {};
   message_ = event.message;
@@ -153,4 +153,4 @@ ObjectWatch::Change ObjectWatch::fail(const ViewEvent& event) {
   return {std::exchange(trouble_, trouble) != trouble, {}, {}};
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

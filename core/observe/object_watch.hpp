@@ -1,9 +1,9 @@
 #pragma once
 
-#include "client/view_event.hpp"
-#include "kube/json_path.hpp"
-#include "model/plan.hpp"
-#include "observe/watch_target.hpp"
+#include "core/model/plan.hpp"
+#include "core/observe/watch_target.hpp"
+#include "kube/client/view_event.hpp"
+#include "kube/values/json_path.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// Names of fields as decisions write them: "status.phase", "{.status.conditions[0].type}".
 using FieldNames = std::set<std::string>;
@@ -42,7 +42,7 @@ class ObjectWatch {
     std::vector<std::string> names;  // the objects that have changed
     std::optional<KeptObject> last;  // the last state of names[0], which was deleted
   };
-  Change apply(const ViewEvent& event);
+  Change apply(const kube::ViewEvent& event);
 
   [[nodiscard]] const WatchTarget& target() const { return target_; }
   /// Returns whether this watch was started for this object and these fields. An empty name means all objects that a
@@ -65,9 +65,9 @@ class ObjectWatch {
 
   [[nodiscard]] KeptObject reduce(const nlohmann::json& whole) const;
   bool take(Objects& objects, const std::string& name, const nlohmann::json& object) const;
-  Change drop(const ViewEvent& event);
+  Change drop(const kube::ViewEvent& event);
   Change finish_list();
-  Change fail(const ViewEvent& event);
+  Change fail(const kube::ViewEvent& event);
 
   WatchTarget target_;
   std::set<std::string> names_;
@@ -81,4 +81,4 @@ class ObjectWatch {
   std::string message_;
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

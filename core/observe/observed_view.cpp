@@ -1,13 +1,13 @@
-#include "observe/observed_view.hpp"
+#include "core/observe/observed_view.hpp"
 
-#include "model/readiness.hpp"
+#include "core/model/readiness.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 using nlohmann::json;
@@ -122,7 +122,7 @@ void ObservedView::arrange(WatchGroup& group) {
     if (update_hidden(reader, group.ns())) moved_.insert(reader.primitive);
 }
 
-ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const ViewEvent& event) {
+ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const kube::ViewEvent& event) {
   const auto place = place_of(target);
   const auto group = groups_.find(place);
   if (group == groups_.end()) return {};
@@ -133,7 +133,8 @@ ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const
     if (update_hidden(reader, place.ns)) affected.insert(reader.primitive);
   }
   // The type may now be served in another version, or be uninstalled. So the types are read again.
-  if (event.kind == ViewEvent::Kind::failed && event.code == Errc::not_installed) seeking_.merge(Primitives(affected));
+  if (event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::not_installed)
+    seeking_.merge(Primitives(affected));
   if (change.arrange) arrange({place});
   affected.merge(take_moved());
   return affected;
@@ -313,4 +314,4 @@ std::size_t ObservedView::left_out() const {
       std::ranges::count_if(groups_, [](const auto& named) { return named.second.is_short(); }));
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

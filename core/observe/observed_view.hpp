@@ -1,14 +1,14 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/view_event.hpp"
-#include "kube/api_catalogue.hpp"
-#include "kube/resource.hpp"
-#include "model/plan.hpp"
-#include "observe/resolved_need.hpp"
-#include "observe/shared_objects.hpp"
-#include "observe/watch_group.hpp"
-#include "observe/watch_target.hpp"
+#include "core/model/plan.hpp"
+#include "core/observe/resolved_need.hpp"
+#include "core/observe/shared_objects.hpp"
+#include "core/observe/watch_group.hpp"
+#include "core/observe/watch_target.hpp"
+#include "kube/client/view_event.hpp"
+#include "kube/values/api_catalogue.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The objects that decisions asked to see. The driver runs one watch for each of targets(), and asks the API server
 /// for its types while seeks_types() is true.
@@ -50,7 +50,7 @@ class ObservedView {
   /// Returns the watches that have to run now.
   [[nodiscard]] const std::set<WatchTarget>& targets() const noexcept { return targets_; }
   /// Takes an event of the watch for `target`. Returns the primitives that may see something else now.
-  Primitives on_event(const WatchTarget& target, const ViewEvent& event);
+  Primitives on_event(const WatchTarget& target, const kube::ViewEvent& event);
 
   /// Returns true if a need names a kind that is unknown, or that the API server no longer serves.
   [[nodiscard]] bool seeks_types() const noexcept { return !seeking_.empty(); }
@@ -119,4 +119,4 @@ class ObservedView {
   Primitives moved_;
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "client/clock.hpp"
+#include "kube/client/clock.hpp"
 
 #include <chrono>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// Says what happens to a decision that asks to see other objects. It is carried out once they are known, or if they do
 /// not come in time. Otherwise each start of a program would briefly show a decision that was made without them.
@@ -14,7 +14,7 @@ class PendingNeeds {
 
   /// Call this after each decision. `asked`: it asked for something new. `unanswered`: something that it asked for is
   /// not known yet.
-  Next after_decision(bool asked, bool unanswered, MonoTime now) {
+  Next after_decision(bool asked, bool unanswered, kube::MonoTime now) {
     if (asked) {
       since_ = now;
       ++rounds_;
@@ -27,14 +27,14 @@ class PendingNeeds {
   }
 
   /// Returns when a waiting decision is made again at the latest.
-  [[nodiscard]] MonoTime until() const { return since_ + answer_time; }
+  [[nodiscard]] kube::MonoTime until() const { return since_ + answer_time; }
 
  private:
-  static constexpr Duration answer_time = std::chrono::seconds{5};
+  static constexpr kube::Duration answer_time = std::chrono::seconds{5};
   static constexpr int most_rounds = 3;  // limits a plugin that asks for something else each time
 
-  MonoTime since_{};  // when the decision last asked for something new
-  int rounds_ = 0;    // decisions that asked for something new since the last one was carried out
+  kube::MonoTime since_{};  // when the decision last asked for something new
+  int rounds_ = 0;          // decisions that asked for something new since the last one was carried out
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,9 +1,9 @@
-#include "observe/resolved_need.hpp"
+#include "core/observe/resolved_need.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 bool is_among(const kube::Resource& resource, const std::vector<std::string>& names, const kube::ApiCatalogue& types) {
@@ -60,4 +60,4 @@ ResolvedNeed resolve_need(const Need& need, const std::string& primitive_ns, con
   return resolved;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "kube/api_catalogue.hpp"
-#include "model/plan.hpp"
-#include "observe/shared_objects.hpp"
-#include "observe/watch_target.hpp"
+#include "core/model/plan.hpp"
+#include "core/observe/shared_objects.hpp"
+#include "core/observe/watch_target.hpp"
+#include "kube/values/api_catalogue.hpp"
 
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The operator's flag that names the cluster-scoped types that decisions may see.
 inline constexpr const char* cluster_types_flag = "--observe-cluster-types";
@@ -42,4 +42,4 @@ struct ResolvedNeed {
 ResolvedNeed resolve_need(const Need& need, const std::string& primitive_ns, const kube::ApiCatalogue* types,
                           const std::string& types_unknown, const Reach& reach);
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,12 +1,12 @@
-#include "observe/secret_keys.hpp"
+#include "core/observe/secret_keys.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 nlohmann::json without_secret_values(const nlohmann::json& secret) {
   constexpr const char* hidden = "hidden";
@@ -25,4 +25,4 @@ nlohmann::json without_secret_values(const nlohmann::json& secret) {
   return shown;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,12 +1,12 @@
-#include "observe/shared_objects.hpp"
+#include "core/observe/shared_objects.hpp"
 
-#include "model/allowed_namespaces.hpp"
+#include "core/model/allowed_namespaces.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 std::string SharedObjects::why_refused(const Need& need, const kube::Resource& type) const {
   const auto is_type = [&type](const kube::Resource& one) {
@@ -31,4 +31,4 @@ bool SharedObjects::lets_in(const KeptObject& object, const std::string& ns) con
   return parse_allowed_namespaces(primitive).includes(labels);
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "kube/resource.hpp"
-#include "model/namespace_view.hpp"
-#include "model/plan.hpp"
-#include "observe/object_watch.hpp"
+#include "core/model/namespace_view.hpp"
+#include "core/model/plan.hpp"
+#include "core/observe/object_watch.hpp"
+#include "kube/values/resource.hpp"
 
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// Says which objects of other namespaces a decision may see: those whose spec.allowedNamespaces includes the namespace
 /// of the primitive. All others look as if they did not exist.
@@ -38,4 +38,4 @@ class SharedObjects {
   const NamespaceView& namespaces_;
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

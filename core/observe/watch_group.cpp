@@ -1,11 +1,11 @@
-#include "observe/watch_group.hpp"
+#include "core/observe/watch_group.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <set>
 #include <utility>
 
-namespace konductor::runtime {
+namespace konductor::core {
 namespace {
 
 bool is_whole(const ObjectWatch& watch) {
@@ -130,7 +130,7 @@ std::vector<Reader> WatchGroup::readers() const {
   return all;
 }
 
-WatchGroup::Affected WatchGroup::on_event(const WatchTarget& target, const ViewEvent& event) {
+WatchGroup::Affected WatchGroup::on_event(const WatchTarget& target, const kube::ViewEvent& event) {
   const auto watch = std::ranges::find(watches_, target, &ObjectWatch::target);
   if (watch == watches_.end()) return {};
   auto change = watch->apply(event);
@@ -145,12 +145,12 @@ WatchGroup::Affected WatchGroup::on_event(const WatchTarget& target, const ViewE
     for (const auto& name : change.names)
       if (const auto read = readers_.find(name); read != readers_.end()) add(name, read->second);
   }
-  const bool is_gone = event.kind == ViewEvent::Kind::remove && !change.names.empty();
-  affected.arrange = event.kind == ViewEvent::Kind::synced || event.kind == ViewEvent::Kind::failed ||
+  const bool is_gone = event.kind == kube::ViewEvent::Kind::remove && !change.names.empty();
+  affected.arrange = event.kind == kube::ViewEvent::Kind::synced || event.kind == kube::ViewEvent::Kind::failed ||
                      watch->is_incomplete() || (is_gone && several_serve(watches_, change.names.front()));
   if (change.last) affected.name = change.names.front();
   affected.last = std::move(change.last);
   return affected;
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

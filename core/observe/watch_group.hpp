@@ -1,6 +1,6 @@
 #pragma once
 
-#include "observe/object_watch.hpp"
+#include "core/observe/object_watch.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// One need of one primitive.
 struct Reader {
@@ -57,7 +57,7 @@ class WatchGroup {
     std::optional<KeptObject> last;  // last state of a deleted object
     bool arrange = false;            // arrange() has to be called
   };
-  Affected on_event(const WatchTarget& target, const ViewEvent& event);
+  Affected on_event(const WatchTarget& target, const kube::ViewEvent& event);
   [[nodiscard]] std::vector<Reader> readers() const;
 
  private:
@@ -76,4 +76,4 @@ class WatchGroup {
   bool short_ = false;
 };
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

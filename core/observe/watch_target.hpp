@@ -1,12 +1,12 @@
 #pragma once
 
-#include "kube/resource.hpp"
+#include "kube/values/resource.hpp"
 
 #include <compare>
 #include <cstdint>
 #include <string>
 
-namespace konductor::runtime {
+namespace konductor::core {
 
 /// The objects that one watch for decisions shows: a single object, those that a selector finds, or all of a type in a
 /// namespace.
@@ -31,4 +31,4 @@ struct WatchTarget {
   return resource.group.empty() && resource.plural == "secrets";
 }
 
-}  // namespace konductor::runtime
+}  // namespace konductor::core

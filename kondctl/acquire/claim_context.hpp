@@ -1,8 +1,8 @@
 #pragma once
 
+#include "core/model/primitive.hpp"
 #include "kondctl/acquire/claim_machine.hpp"
 #include "kondctl/dialogue/dialogue_state.hpp"
-#include "model/primitive.hpp"
 
 #include <optional>
 #include <string>
@@ -16,7 +16,7 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
 
   ClaimWish wish;
   // As it was when the claim was created. If it is in another namespace, only `ttl` is set, to an assumption.
-  std::optional<runtime::Primitive> primitive;
+  std::optional<core::Primitive> primitive;
   MonoTime primitive_read_at;       // when `primitive` was read
   std::string not_ready;            // why its condition Ready was False at the last look
   std::optional<Error> last_error;  // why the last request failed; absent if it succeeded

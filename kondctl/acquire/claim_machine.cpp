@@ -10,7 +10,7 @@
 #include "kondctl/dialogue/absence.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -41,8 +41,8 @@ constexpr Duration until_second_look(Duration patience) {
 /// Decides how an existing claim with the wished name can be used.
 ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWish& wish) {
   using Use = ExistingClaim::Use;
-  const runtime::Claim& claim = view.claim;
-  if (runtime::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
+  const core::Claim& claim = view.claim;
+  if (core::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
   const std::string other = other_container(object, wish.container);
   if (!other.empty()) {
     return {
@@ -55,7 +55,7 @@ ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWi
   if (claim.is_used_up()) return {Use::replace, {}, {}};
   const std::string differs = difference(object, wish);
   if (differs.empty()) return {Use::adopt, {}, {}};
-  if (!runtime::holds(claim.status.phase)) return {Use::replace, {}, {}};
+  if (!core::holds(claim.status.phase)) return {Use::replace, {}, {}};
   return {Use::refuse, ExitCode::failed,
           fmt::format("this holder already holds {} with claim {}, which has a different {}: release that claim first, "
                       "or use another --as or --holder",
@@ -176,7 +176,7 @@ void ClaimMachine::Impl::on_primitive(const Result<json>& answer) {
     if (!is_retryable(answer.error().code)) return fail(answer.error());
     return context_.retry(slot_, Ask::look_up, answer.error());
   }
-  auto primitive = runtime::parse_primitive(std::make_shared<const json>(*answer));
+  auto primitive = core::parse_primitive(std::make_shared<const json>(*answer));
   if (!primitive) return fail(primitive.error());
   if (primitive->deleting) return on_absence(Absence::Kind::being_deleted);
   if (absence_.lasts()) context_.patient_from = context_.now.mono;
@@ -206,9 +206,9 @@ void ClaimMachine::Impl::on_absence(Absence::Kind kind) {
 void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<json>& answer) {
   ClaimWish& wish = context_.wish;
   // The CRDs of an earlier release refuse spec.lifetime. They know only the lifetime TTL, so the field can be left out.
-  if (asked.ask == Ask::create && !answer && wish.lifetime == runtime::ClaimLifetime::ttl &&
+  if (asked.ask == Ask::create && !answer && wish.lifetime == core::ClaimLifetime::ttl &&
       lacks_lifetime(answer.error())) {
-    wish.lifetime = runtime::ClaimLifetime::unsaid;
+    wish.lifetime = core::ClaimLifetime::unsaid;
     return slot_.plan(Ask::create, context_.now.mono);
   }
   if (asked.ask == Ask::inspect && answer && is_used_on_other_host(*answer, wish)) {
@@ -294,7 +294,7 @@ kube::Request ClaimMachine::Impl::compose_request(Ask ask) {
   const kube::Resource claims = wish.kind->claim_resource();
   if (ask == Ask::look_up) return kube::get(wish.kind->primitive_resource(), wish.primitive);
   if (ask == Ask::create) {
-    const runtime::WallTime requested_at = establishing_.stamp(context_.now.server);
+    const kube::WallTime requested_at = establishing_.stamp(context_.now.server);
     return kube::strict(kube::create(claims, wish.claim.ns, compose_claim(wish, requested_at)));
   }
   if (ask == Ask::withdraw) return kube::delete_object(claims, wish.claim, {withdrawal_.uid(), {}});

@@ -19,7 +19,7 @@ namespace konductor::kondctl {
 inline constexpr Duration withdrawal_patience = std::chrono::seconds{5};
 
 struct ClaimSettings : DialogueSettings {
-  Duration default_ttl = runtime::default_claim_ttl;
+  Duration default_ttl = core::default_claim_ttl;
   Duration waited{0};         // the part of --timeout that was over when the machine started, for messages
   bool stays_in_line = true;  // after SIGTERM the waiting claim of a Pod stays
   /// Returns words for the place in line of the waiting claim with this UID. `claims` is a list of the primitive's
@@ -39,10 +39,10 @@ struct ClaimOutcome {
     std::int64_t token = 0;
     std::int64_t units = 1;
     Duration ttl{0};
-    runtime::ClaimLifetime lifetime = runtime::ClaimLifetime::ttl;         // `pod`: it lasts until its Pod has ended
-    runtime::ClaimLifetime of_primitive = runtime::ClaimLifetime::unsaid;  // spec.lifetime of the primitive
-    MonoTime lost_at;         // the claim is lost then, unless it is renewed
-    bool adopted = false;     // an earlier process of this holder had created it
+    core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;         // `pod`: it lasts until its Pod has ended
+    core::ClaimLifetime of_primitive = core::ClaimLifetime::unsaid;  // spec.lifetime of the primitive
+    MonoTime lost_at;                                                // the claim is lost then, unless it is renewed
+    bool adopted = false;                                            // an earlier process of this holder had created it
     std::uint64_t watch = 0;  // id of the watch that still runs on the claim; 0: none does
     std::string claim = {};   // its name, which is not always the wished one
     std::string given = {};   // the value of the grant

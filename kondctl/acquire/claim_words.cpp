@@ -1,7 +1,7 @@
 #include "kondctl/acquire/claim_words.hpp"
 
 #include "kondctl/dialogue/advice.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,7 +11,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Phase;
+using core::Phase;
 
 /// Returns whether the operator has not decided on the claim because the primitive is not ready.
 bool is_held_up(const ClaimContext& known, const ClaimSnapshot& view) {
@@ -69,7 +69,7 @@ std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
 std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& place) {
   const std::string why = why_waiting(known, view);
   if (view.claim.status.reason.ends_with("NotFound")) return why + "; waiting for it to be created";
-  if (view.claim.status.reason == runtime::not_available) return why + "; waiting for that to change";
+  if (view.claim.status.reason == core::not_available) return why + "; waiting for that to change";
   return "waiting for " + subject_of(known.wish) + ": " + why + (place.empty() ? "" : "; " + place);
 }
 
@@ -87,7 +87,7 @@ ClaimOutcome failure(const Error& error) {
 }
 
 ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
-  const runtime::Claim& claim = view.claim;
+  const core::Claim& claim = view.claim;
   const std::string subject = subject_of(wish);
   const std::string why = view.because();
   if (claim.status.phase != Phase::denied) {
@@ -96,19 +96,19 @@ ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
                 " while waiting for " + subject + why,
             std::nullopt};
   }
-  if (runtime::is_done_already(claim, *wish.kind))
+  if (core::is_done_already(claim, *wish.kind))
     return {ExitCode::refused, "nothing to do for " + subject + why, std::nullopt, true};
-  if (claim.status.reason == wish.kind->names.kind + runtime::not_found_suffix) {
+  if (claim.status.reason == wish.kind->names.kind + core::not_found_suffix) {
     return {ExitCode::no_such_object, fmt::format("{}; create it, or check the name and the namespace", view.why()),
             std::nullopt};
   }
-  if (claim.status.reason == runtime::not_available) {
+  if (claim.status.reason == core::not_available) {
     return {ExitCode::no_such_object,
             fmt::format("{}; check the name, or ask the owner of namespace {}", view.why(), wish.primitive.ns),
             std::nullopt};
   }
-  if (!wish.wait && claim.status.reason == runtime::not_now) return not_available_now(wish, why);
-  const std::string advice = claim.status.reason == runtime::exceeds_limit ? std::string("; ") + exceeding_advice : "";
+  if (!wish.wait && claim.status.reason == core::not_now) return not_available_now(wish, why);
+  const std::string advice = claim.status.reason == core::exceeds_limit ? std::string("; ") + exceeding_advice : "";
   return {ExitCode::refused, subject + " refused the claim" + why + advice, std::nullopt};
 }
 

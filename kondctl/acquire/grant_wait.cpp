@@ -1,11 +1,11 @@
 #include "kondctl/acquire/grant_wait.hpp"
 
+#include "core/model/upkeep.hpp"
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/claim/holder_names.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
-#include "kube/time.hpp"
-#include "model/upkeep.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,8 +15,8 @@
 
 namespace konductor::kondctl {
 
+using core::Phase;
 using nlohmann::json;
-using runtime::Phase;
 
 constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
 // A condition's time has whole seconds, and the clocks of two operators differ by up to another one.
@@ -37,7 +37,7 @@ GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
   if (claim.origin == Origin::created) claim_.not_granted_at = sent;
   if (claim.origin == Origin::adopted) {
     claim_.adopted = true;
-    claim_.found_holding = runtime::holds(view().claim.status.phase);
+    claim_.found_holding = core::holds(view().claim.status.phase);
     claim_.replace_when_over = view().claim.status.phase == Phase::revoking;
   }
   context_.step.claim = view().claim.metadata.uid;
@@ -111,7 +111,7 @@ GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent)
   }
   const auto view = view_of_claim(*answer, *context_.wish.kind);
   if (!view) return GiveUp{failure(view.error())};
-  const runtime::Claim& before = claim_.view.claim;
+  const core::Claim& before = claim_.view.claim;
   if (!view->is_granted(before.metadata.uid, before.status.token)) return observe(*view, std::nullopt);
   claim_.view = *view;
   return on_grant(sent);
@@ -158,14 +158,13 @@ void GrantWait::on_second_look(const Result<json>& answer) {
 /// Looks at a new state of the claim. `sent` is when the request was sent that this state answers. It is absent if the
 /// watch showed the state.
 GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<MonoTime> sent) {
-  const runtime::Claim& claim = view.claim;
+  const core::Claim& claim = view.claim;
   const ClaimWish& wish = context_.wish;
   if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(wish);
   claim_.update(view);
-  if (runtime::is_terminal(claim.status.phase)) {
+  if (core::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
-    const bool silent =
-        wish.wait && claim.status.phase == Phase::expired && claim.status.reason == runtime::ttl_expired;
+    const bool silent = wish.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
     if (!wish.wait && !wish.leaves_denial) return GiveUp{decided_against(wish, view)};
     if (!silent) return decided_against(wish, view);
     const std::string how = wish.is_elsewhere()
@@ -183,7 +182,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   if (claim.status.phase == Phase::revoking) return on_revocation();
   if (claim.status.phase != Phase::pending) return {};
   if (sent) claim_.not_granted_at = sent;
-  if (claim.status.reason == runtime::exceeds_limit) {
+  if (claim.status.reason == core::exceeds_limit) {
     return GiveUp{{ExitCode::refused,
                    subject_of(wish) + " can't grant this: " + why_waiting(context_, view) + "; " + exceeding_advice,
                    std::nullopt}};
@@ -202,7 +201,7 @@ GrantWait::Next GrantWait::on_revocation() {
   if (claim_.replace_when_over) return {};
   const std::string words =
       fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.wish));
-  if (runtime::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, words + view().because(), std::nullopt}};
+  if (core::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, words + view().because(), std::nullopt}};
   if (!context_.wish.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
   context_.note(words + "; asking again");
   if (!claim_.adopted) return AskAgain{};
@@ -220,14 +219,14 @@ GrantWait::Next GrantWait::on_gone() {
 
 /// Returns the time on the operator's clock, which has stamped the grant. The Date header normally tells it. But that
 /// header may come from a proxy with a wrong clock, so the claim's age on our own clock sets bounds.
-runtime::WallTime GrantWait::operator_time() const {
-  const runtime::Claim& claim = view().claim;
+kube::WallTime GrantWait::operator_time() const {
+  const core::Claim& claim = view().claim;
   const Duration age = context_.now.mono - claim_.created_after;
   // Slow answers set our idea of the server's time back.
-  const auto time = std::max(context_.now.server, runtime::WallTime{Duration{claim.metadata.created} + age});
+  const auto time = std::max(context_.now.server, kube::WallTime{Duration{claim.metadata.created} + age});
   if (claim_.adopted) return time;
   // The claim is older than each time that the operator has written on it.
-  runtime::WallTime written{Duration{claim.status.granted_time}};
+  kube::WallTime written{Duration{claim.status.granted_time}};
   if (claim_.first_answer) written = std::min(written, *claim_.first_answer + stamp_error);
   return std::min(time, written + age);
 }
@@ -235,15 +234,15 @@ runtime::WallTime GrantWait::operator_time() const {
 /// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
 GrantWait::Next GrantWait::use_up() {
   const ClaimWish& wish = context_.wish;
-  if (runtime::is_void(view().claim, *wish.kind, operator_time())) {
+  if (core::is_void(view().claim, *wish.kind, operator_time())) {
     const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
                                           kube::to_string(Duration{wish.kind->use_within}));
     if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
     context_.note(words + "; asking again");
     return AskAgain{};
   }
-  ClaimOutcome outcome = granted_until(context_.now.mono + runtime::longest_ttl);
-  outcome.grant->ttl = runtime::longest_ttl;
+  ClaimOutcome outcome = granted_until(context_.now.mono + core::longest_ttl);
+  outcome.grant->ttl = core::longest_ttl;
   outcome.grant->is_used_up = true;
   return outcome;
 }
@@ -293,8 +292,8 @@ GrantWait::Next GrantWait::on_grant(MonoTime sent) {
 }
 
 ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
-  using runtime::ClaimLifetime;
-  const runtime::Claim& claim = view().claim;
+  using core::ClaimLifetime;
+  const core::Claim& claim = view().claim;
   // Nothing else refuses this lifetime to the claim of a Pod.
   const bool refuses_pod =
       context_.wish.is_elsewhere() && context_.wish.lifetime == ClaimLifetime::pod && !lasts_with_pod();
@@ -319,13 +318,13 @@ GrantWait::Next GrantWait::retry(Ask ask, const Error& error) {
 }
 
 Duration GrantWait::ttl() const {
-  runtime::Claim claim = view().claim;
+  core::Claim claim = view().claim;
   if (claim.spec.ttl == 0 && context_.wish.ttl) claim.spec.ttl = context_.wish.ttl->count();
-  return runtime::effective_ttl(claim, context_.primitive->ttl, context_.settings.default_ttl);
+  return core::effective_ttl(claim, context_.primitive->ttl, context_.settings.default_ttl);
 }
 
 bool GrantWait::lasts_with_pod() const {
-  return view().claim.status.granted_lifetime == runtime::ClaimLifetime::pod;
+  return view().claim.status.granted_lifetime == core::ClaimLifetime::pod;
 }
 
 // ---- what to send

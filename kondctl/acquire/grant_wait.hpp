@@ -54,10 +54,10 @@ class GrantWait {
     bool adopted = false;
     bool found_holding = false;
     bool replace_when_over = false;
-    MonoTime created_after;                         // the claim did not exist yet at this time, unless it is adopted
-    std::optional<MonoTime> not_granted_at;         // when the last request was sent that showed no grant
-    std::optional<runtime::WallTime> first_answer;  // the first ClaimSnapshot::answered_at that was seen
-    std::optional<Error> not_renewable;             // why the API server refused to renew this claim
+    MonoTime created_after;                      // the claim did not exist yet at this time, unless it is adopted
+    std::optional<MonoTime> not_granted_at;      // when the last request was sent that showed no grant
+    std::optional<kube::WallTime> first_answer;  // the first ClaimSnapshot::answered_at that was seen
+    std::optional<Error> not_renewable;          // why the API server refused to renew this claim
 
     void update(const ClaimSnapshot& seen) {
       view = seen;
@@ -75,7 +75,7 @@ class GrantWait {
   Next on_revocation();
   Next on_gone();
   Next use_up();
-  [[nodiscard]] runtime::WallTime operator_time() const;
+  [[nodiscard]] kube::WallTime operator_time() const;
   Next wait_for_record();
   Next hold();
   Next on_grant(MonoTime sent);
@@ -97,7 +97,7 @@ class GrantWait {
   // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
   // succeed and reset the other one.
   RetryDelay conflict_delay_;
-  runtime::WallTime renew_time_;          // renewTime of the last renewal
+  kube::WallTime renew_time_;             // renewTime of the last renewal
   std::optional<MonoTime> slow_at_;       // when a renewal was first answered too late to rely on it
   std::optional<MonoTime> looked_again_;  // when look_again() was last called
   bool said_no_renewal_ = false;

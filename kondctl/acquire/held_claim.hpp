@@ -11,7 +11,7 @@ namespace konductor::kondctl {
 
 /// A granted claim that this process holds.
 struct HeldClaim {
-  const runtime::KindDeclaration* kind = nullptr;  // must outlive the machine
+  const core::KindDeclaration* kind = nullptr;  // must outlive the machine
   kube::NamespacedName primitive;
   kube::NamespacedName claim;
   bool of_pod = false;  // the claim ends with its Pod

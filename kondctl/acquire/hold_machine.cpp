@@ -1,8 +1,8 @@
 #include "kondctl/acquire/hold_machine.hpp"
 
+#include "core/model/claim_writes.hpp"
 #include "kondctl/dialogue/advice.hpp"
-#include "kube/time.hpp"
-#include "model/claim_writes.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -65,7 +65,7 @@ HoldStep HoldMachine::resume(const DialogueEvent& event, Now now) {
 void HoldMachine::release(MonoTime until, bool succeeded) {
   if (stage_ == Stage::finished) return;
   const bool reports = held_.kind->holders_report && stage_ == Stage::holding;
-  if (reports) release_.outcome = succeeded ? runtime::work_succeeded : runtime::work_failed;
+  if (reports) release_.outcome = succeeded ? core::work_succeeded : core::work_failed;
   stage_ = Stage::releasing;
   watch_.drop();
   renewals_.slot().clear();
@@ -142,12 +142,12 @@ void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
     return state_.plan(release_.slot, {Ask::refresh, seen.error()});
   }
   if (!seen) return on_report_failed(seen.error());
-  const runtime::Claim& claim = seen->claim;
+  const core::Claim& claim = seen->claim;
   const MonoTime now = state_.now.mono;
   if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it", 0});
   if (claim.spec.outcome.empty()) {
     if (asked == Ask::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome", 0});
-    if (!runtime::holds(claim.status.phase))
+    if (!core::holds(claim.status.phase))
       return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase)), 0});
     release_.claim = claim;
     return release_.slot.plan(Ask::report, now);
@@ -164,7 +164,7 @@ void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
 
 /// A failure need not be recorded: the next holder tries in any case.
 void HoldMachine::on_report_failed(const Error& error) {
-  if (release_.outcome == runtime::work_succeeded || release_.is_reported) return finish(error.detail);
+  if (release_.outcome == core::work_succeeded || release_.is_reported) return finish(error.detail);
   release_.outcome.clear();
   release_.slot.plan(Ask::withdraw, state_.now.mono);
 }
@@ -184,11 +184,11 @@ void HoldMachine::on_news(const WatchTurn::News& news) {
   }
   const auto seen = view_of_claim(*news.object, *held_.kind);
   if (!seen) return;
-  const runtime::Claim& claim = seen->claim;
-  const bool holds_ours = runtime::holds(claim.status.phase) && claim.status.token == held_.grant.token;
+  const core::Claim& claim = seen->claim;
+  const bool holds_ours = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
   const bool is_ours = claim.metadata.uid == held_.grant.uid;
   // The watch may be behind the last renewal. If it does not show our grant, a GET finds out whether the grant is gone.
-  if (is_ours && !holds_ours && !runtime::is_terminal(claim.status.phase)) return look_now();
+  if (is_ours && !holds_ours && !core::is_terminal(claim.status.phase)) return look_now();
   observe(*seen);
 }
 
@@ -232,7 +232,7 @@ kube::Request HoldMachine::compose_request(Ask ask) {
   const std::string& uid = held_.grant.uid;
   if (ask == Ask::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
   if (ask == Ask::refresh) return kube::get(claims, held_.claim);
-  if (ask == Ask::report) return runtime::report_outcome(*held_.kind, release_.claim, release_.outcome);
+  if (ask == Ask::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
   return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.stamp(state_.now.server)));
 }
 
@@ -267,7 +267,7 @@ std::string HoldMachine::what_is_left(const std::string& problem) const {
   if (release_.is_reported)
     return fmt::format("the outcome is not recorded yet ({}). Keep the claim {}: the operator records it from there",
                        problem, claim);
-  if (release_.outcome == runtime::work_succeeded)
+  if (release_.outcome == core::work_succeeded)
     return fmt::format(
         "the command has succeeded, but that could not be written on the claim {} ({}): the next "
         "holder may run the command again",

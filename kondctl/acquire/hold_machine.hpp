@@ -40,7 +40,7 @@ class HoldMachine {
     std::string problem;  // why the claim is not released yet
     std::string outcome;  // to report; empty: the claim is only deleted
     bool is_reported = false;
-    runtime::Claim claim;  // as the last GET showed it
+    core::Claim claim;  // as the last GET showed it
   };
 
   void on_event(const DialogueEvent& event);

@@ -1,6 +1,6 @@
 #include "kondctl/acquire/lifetime_words.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <vector>
 
@@ -8,9 +8,9 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Action;
-using runtime::ClaimLifetime;
-using runtime::KindDeclaration;
+using core::Action;
+using core::ClaimLifetime;
+using core::KindDeclaration;
 
 /// Returns a clause such as "`kondctl widget run` and `kondctl widget hold` renew it". It is empty if the kind has
 /// neither.
@@ -36,7 +36,7 @@ std::string why_no_longer(const KindDeclaration& kind, const std::string& primit
 }  // namespace
 
 std::string about_end(const KindDeclaration& kind, const std::string& primitive, const ClaimOutcome::Grant& grant,
-                      ClaimLifetime asked, runtime::WallTime ends) {
+                      ClaimLifetime asked, kube::WallTime ends) {
   if (grant.lifetime == ClaimLifetime::pod) return {};
   std::string text = asked == ClaimLifetime::pod ? why_no_longer(kind, primitive, grant.of_primitive) : std::string{};
   text += "the claim ends at " + kube::to_rfc3339(ends) + " (ttl " + kube::to_string(grant.ttl) +

@@ -1,7 +1,7 @@
 #include "kondctl/acquire/place_in_line.hpp"
 
 #include "kondctl/acquire/claim_words.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "kondctl/acquire/renewals.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -18,7 +18,7 @@ Renewals::Renewals(const ClaimOutcome::Grant& grant, RetryDelay& delay) : ttl_(g
   plan_after(lost_at_ - ttl_, delay);
 }
 
-runtime::WallTime Renewals::stamp(runtime::WallTime now) {
+kube::WallTime Renewals::stamp(kube::WallTime now) {
   renewed_ = renewal_time(shown_, renewed_, now);
   return renewed_;
 }
@@ -31,7 +31,7 @@ void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
              sent + Duration{static_cast<std::int64_t>(static_cast<double>(ttl_.count()) / 3.0 * (1.0 - early))});
 }
 
-void Renewals::on_success(const runtime::Claim& claim, MonoTime sent, HoldState& state) {
+void Renewals::on_success(const core::Claim& claim, MonoTime sent, HoldState& state) {
   state.delay.reset();
   if (std::exchange(problem_, std::nullopt)) state.note("the claim is renewed again");
   shown_ = claim.spec.renew_time;

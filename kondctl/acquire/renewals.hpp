@@ -26,19 +26,19 @@ class Renewals {
   [[nodiscard]] const std::optional<Error>& problem() const { return problem_; }
 
   /// Returns the renewTime for a renewal that is sent now.
-  [[nodiscard]] runtime::WallTime stamp(runtime::WallTime now);
+  [[nodiscard]] kube::WallTime stamp(kube::WallTime now);
   /// Plans the renewal that follows the one sent at `sent`.
   void plan_after(MonoTime sent, RetryDelay& delay);
   /// Call this if the answer to the renewal sent at `sent` shows the same grant.
-  void on_success(const runtime::Claim& claim, MonoTime sent, HoldState& state);
+  void on_success(const core::Claim& claim, MonoTime sent, HoldState& state);
   void on_failure(const Error& error, HoldState& state);
 
  private:
   Duration ttl_;
   MonoTime lost_at_;
   RequestSlot slot_;
-  std::string shown_;          // renewTime that the API server showed last
-  runtime::WallTime renewed_;  // renewTime of the last renewal
+  std::string shown_;       // renewTime that the API server showed last
+  kube::WallTime renewed_;  // renewTime of the last renewal
   std::optional<Error> problem_;
 };
 

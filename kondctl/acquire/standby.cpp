@@ -2,7 +2,7 @@
 
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/claim/claim_host.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "kondctl/acquire/stdio_lines.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 

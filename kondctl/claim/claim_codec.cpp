@@ -1,10 +1,10 @@
 #include "kondctl/claim/claim_codec.hpp"
 
+#include "core/model/user_annotation.hpp"
 #include "kondctl/claim/claim_host.hpp"
 #include "kondctl/claim/enclosing.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
-#include "model/user_annotation.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,7 +35,7 @@ std::string primitive_namespace(const json& claim) {
 // Returns the fields of a claim that say what it asks for, and from which primitive.
 json asked(const ClaimWish& wish) {
   json object = json::object();
-  for (const runtime::FixedValue& field : wish.fields) {
+  for (const core::FixedValue& field : wish.fields) {
     const json value = json::parse(field.json, nullptr, false);
     if (!value.is_discarded()) kube::set_path(object, field.path, value);
   }
@@ -59,18 +59,18 @@ json identifying_spec(const ClaimWish& wish) {
   return object;
 }
 
-void say_who(const ClaimWish& wish, runtime::WallTime requested_at, json& object) {
+void say_who(const ClaimWish& wish, kube::WallTime requested_at, json& object) {
   object["apiVersion"] = wish.kind->group_version();
   object["kind"] = wish.kind->claim.kind;
   object["metadata"]["name"] = wish.claim.name;
   object["metadata"]["namespace"] = wish.claim.ns;
-  if (!wish.pod && !wish.user.empty()) object["metadata"]["annotations"][runtime::user_annotation] = wish.user;
+  if (!wish.pod && !wish.user.empty()) object["metadata"]["annotations"][core::user_annotation] = wish.user;
   object["spec"]["holder"] = wish.holder;
   object["spec"]["requestedAt"] = kube::to_rfc3339_micro(requested_at);
 }
 
 bool goes_with_pod(const ClaimWish& wish) {
-  return wish.pod && wish.kind->claim_lifetime == runtime::Lifetime::with_pod;
+  return wish.pod && wish.kind->claim_lifetime == core::Lifetime::with_pod;
 }
 
 void own(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
@@ -80,8 +80,8 @@ void own(json& object, const std::string& api_version, const std::string& kind, 
 }
 
 bool may_last_with_pod(const json& claim) {
-  using runtime::ClaimLifetime;
-  const auto said = [&claim](const char* path) { return runtime::parse_claim_lifetime(text_at(claim, path)); };
+  using core::ClaimLifetime;
+  const auto said = [&claim](const char* path) { return core::parse_claim_lifetime(text_at(claim, path)); };
   return said("spec.lifetime") == ClaimLifetime::pod || said("status.lifetime") == ClaimLifetime::pod;
 }
 
@@ -98,7 +98,7 @@ std::string difference_of(const json& object, const ClaimWish& wish, const json&
 
 }  // namespace
 
-json compose_claim(const ClaimWish& wish, runtime::WallTime requested_at) {
+json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   json object = identifying_spec(wish);
   say_who(wish, requested_at, object);
   if (goes_with_pod(wish)) own(object, "v1", "Pod", *wish.pod);
@@ -106,12 +106,12 @@ json compose_claim(const ClaimWish& wish, runtime::WallTime requested_at) {
   if (!wish.host.empty()) object["metadata"]["annotations"][host_annotation] = wish.host;
   if (!wish.enclosing.empty()) object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(wish.enclosing);
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
-  if (wish.lifetime != runtime::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);
+  if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);
   if (wish.priority) object["spec"]["priority"] = *wish.priority;
   return object;
 }
 
-json compose_joining(const ClaimWish& wish, const std::string& primitive_uid, runtime::WallTime requested_at) {
+json compose_joining(const ClaimWish& wish, const std::string& primitive_uid, kube::WallTime requested_at) {
   json object = asked(wish);
   say_pod(wish, object);
   say_who(wish, requested_at, object);
@@ -123,12 +123,12 @@ json compose_joining(const ClaimWish& wish, const std::string& primitive_uid, ru
   return object;
 }
 
-Result<ClaimSnapshot> view_of_claim(const json& object, const runtime::KindDeclaration& kind) {
-  auto claim = runtime::parse_claim(object, kind);
+Result<ClaimSnapshot> view_of_claim(const json& object, const core::KindDeclaration& kind) {
+  auto claim = core::parse_claim(object, kind);
   if (!claim) return claim.error();
   ClaimSnapshot view;
   view.claim = std::move(*claim);
-  if (const json* served = kube::condition_of(object, runtime::served_condition))
+  if (const json* served = kube::condition_of(object, core::served_condition))
     view.verdict = text_at(*served, "message");
   view.requested_at = text_at(object, "spec.requestedAt");
   const json* granted = kube::condition_of(object, "Granted");
@@ -137,19 +137,19 @@ Result<ClaimSnapshot> view_of_claim(const json& object, const runtime::KindDecla
     if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.answered_at = *time;
   }
   // A claim that is Revoking still holds. So its condition Granted is True, but the message says why it is revoked.
-  const bool says_why = granted != nullptr &&
-                        (text_at(*granted, "status") != "True" || view.claim.status.phase == runtime::Phase::revoking);
+  const bool says_why =
+      granted != nullptr && (text_at(*granted, "status") != "True" || view.claim.status.phase == core::Phase::revoking);
   if (says_why) view.message = text_at(*granted, "message");
   return view;
 }
 
-bool is_of(const runtime::Claim& claim, const kube::ObjectMeta& primitive) {
+bool is_of(const core::Claim& claim, const kube::ObjectMeta& primitive) {
   if (!claim.metadata.owner_uid.empty()) return claim.metadata.owner_uid == primitive.uid;
   return claim.metadata.created >= primitive.creation.time_since_epoch().count();
 }
 
 std::string why_unresolved(const json& claim) {
-  const json* known = kube::condition_of(claim, runtime::participant_condition);
+  const json* known = kube::condition_of(claim, core::participant_condition);
   return known == nullptr || text_at(*known, "status") == "True" ? std::string{} : text_at(*known, "message");
 }
 
@@ -180,10 +180,10 @@ std::string difference(const json& object, const ClaimWish& wish) {
       integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1)) {
     return "spec." + units;
   }
-  if (wish.lifetime == runtime::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
+  if (wish.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
   // A claim that holds no longer needs spec.wait.
   const std::string phase = text_at(object, "status.phase");
-  const bool waiting = phase.empty() || phase == runtime::to_string(runtime::Phase::pending);
+  const bool waiting = phase.empty() || phase == core::to_string(core::Phase::pending);
   return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != wish.wait ? "spec.wait" : "";
 }
 
@@ -191,7 +191,7 @@ std::string difference_of_joining(const json& object, const ClaimWish& wish) {
   return difference_of(object, wish, asked(wish), {});
 }
 
-json compose_renewal(const std::string& uid, runtime::WallTime now) {
+json compose_renewal(const std::string& uid, kube::WallTime now) {
   return {{"metadata", {{"uid", uid}}}, {"spec", {{"renewTime", kube::to_rfc3339_micro(now)}}}};
 }
 
@@ -199,7 +199,7 @@ json compose_succession(const std::string& uid, const std::string& successor) {
   return {{"metadata", {{"uid", uid}}}, {"spec", {{"successor", successor}}}};
 }
 
-runtime::WallTime renewal_time(const std::string& shown, runtime::WallTime last, runtime::WallTime now) {
+kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now) {
   const auto there = kube::parse_rfc3339(shown);
   return std::max(now, std::max(last, there ? *there : last) + std::chrono::microseconds{1});
 }

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
+#include "core/model/claim.hpp"
+#include "core/model/kind.hpp"
 #include "kondctl/claim/claim_snapshot.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/resource.hpp"
-#include "model/claim.hpp"
-#include "model/kind.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -24,7 +24,7 @@ struct PodReference {
 
 /// The claim that the user wants. After the first request is sent, only its name and user can change.
 struct ClaimWish {
-  const runtime::KindDeclaration* kind = nullptr;  // must outlive the wish
+  const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
   kube::NamespacedName claim;
   std::optional<PodReference> pod;  // the Pod that the claim is for; absent outside of Pods
@@ -37,13 +37,13 @@ struct ClaimWish {
   // The claim takes this name if another's claim has the name `claim`. It ends with the UID of the Pod, so that an
   // admission policy can keep it for this Pod. Empty: there is none.
   std::string reserved_name;
-  std::optional<runtime::Duration> ttl;
-  runtime::ClaimLifetime lifetime = runtime::ClaimLifetime::unsaid;
+  std::optional<kube::Duration> ttl;
+  core::ClaimLifetime lifetime = core::ClaimLifetime::unsaid;
   std::optional<std::int64_t> priority;
   bool wait = false;
   bool leaves_denial = true;  // a claim that does not wait stays after its denial, so that `status` can show why
   // From flags and fixed values of the command; paths start at the claim's root.
-  std::vector<runtime::FixedValue> fields;
+  std::vector<core::FixedValue> fields;
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits
 
   /// Returns whether the primitive is in another namespace than the claim. This user may have no right there, so
@@ -52,16 +52,16 @@ struct ClaimWish {
 };
 
 /// Returns a new claim for a kind that grants claims.
-[[nodiscard]] nlohmann::json compose_claim(const ClaimWish& wish, runtime::WallTime requested_at);
+[[nodiscard]] nlohmann::json compose_claim(const ClaimWish& wish, kube::WallTime requested_at);
 /// Returns a new claim for a kind that only counts claims. Its owner is its Pod if the kind ends claims with their
 /// Pods, and otherwise its primitive. A primitive in another namespace cannot be an owner: the garbage collector would
 /// delete the claim.
 [[nodiscard]] nlohmann::json compose_joining(const ClaimWish& wish, const std::string& primitive_uid,
-                                             runtime::WallTime requested_at);
-[[nodiscard]] Result<ClaimSnapshot> view_of_claim(const nlohmann::json& object, const runtime::KindDeclaration& kind);
+                                             kube::WallTime requested_at);
+[[nodiscard]] Result<ClaimSnapshot> view_of_claim(const nlohmann::json& object, const core::KindDeclaration& kind);
 /// Returns whether a claim that is only counted belongs to this primitive, and not to an earlier one with the same
 /// name. If the claim has no owner, somebody created it by hand. Then it belongs to this primitive unless it is older.
-[[nodiscard]] bool is_of(const runtime::Claim& claim, const kube::ObjectMeta& primitive);
+[[nodiscard]] bool is_of(const core::Claim& claim, const kube::ObjectMeta& primitive);
 /// Returns why the participant of a claim is unresolved: the message of its condition Participant if that is not True.
 /// Otherwise returns an empty text.
 [[nodiscard]] std::string why_unresolved(const nlohmann::json& claim);
@@ -79,13 +79,13 @@ struct ClaimWish {
 /// Like difference(), for a kind that only counts claims. There the claim fits even if it names another Pod.
 [[nodiscard]] std::string difference_of_joining(const nlohmann::json& object, const ClaimWish& wish);
 /// Returns the patch that renews a claim. It has the UID, so that it cannot renew a new claim with the same name.
-[[nodiscard]] nlohmann::json compose_renewal(const std::string& uid, runtime::WallTime now);
+[[nodiscard]] nlohmann::json compose_renewal(const std::string& uid, kube::WallTime now);
 /// Returns the patch by which a holder gives up its place. `successor` is the name of the claim that gets it, or "*"
 /// for the next one in line.
 [[nodiscard]] nlohmann::json compose_succession(const std::string& uid, const std::string& successor);
 /// Returns the renewTime for the next renewal. It is later than `shown`, which the claim has now, and later than
 /// `last`, which was written last. This holds even if the server's clock was set back. A renewal that changes nothing
 /// would not count, because the resourceVersion would stay the same.
-[[nodiscard]] runtime::WallTime renewal_time(const std::string& shown, runtime::WallTime last, runtime::WallTime now);
+[[nodiscard]] kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now);
 
 }  // namespace konductor::kondctl

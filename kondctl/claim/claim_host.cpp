@@ -1,7 +1,7 @@
 #include "kondctl/claim/claim_host.hpp"
 
 #include "kondctl/claim/claim_owner.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -16,7 +16,7 @@ bool is_of_other_host(const nlohmann::json& claim, const ClaimWish& wish) {
 bool is_used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish) {
   if (!wish.is_exclusive || !is_of_other_host(claim, wish) || !other_owner(claim, wish).empty()) return false;
   const auto view = view_of_claim(claim, *wish.kind);
-  return view && !runtime::is_terminal(view->claim.status.phase) && !view->claim.is_used_up();
+  return view && !core::is_terminal(view->claim.status.phase) && !view->claim.is_used_up();
 }
 
 std::string used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish) {

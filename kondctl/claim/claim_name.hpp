@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kube/resource.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstdint>
 #include <string>

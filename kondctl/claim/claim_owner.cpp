@@ -1,7 +1,7 @@
 #include "kondctl/claim/claim_owner.hpp"
 
-#include "kube/json_fields.hpp"
-#include "model/user_annotation.hpp"
+#include "core/model/user_annotation.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,7 +21,7 @@ std::string other_owner(const json& claim, const ClaimWish& wish) {
 }
 
 std::string user_of(const json& claim) {
-  return annotation_of(claim, runtime::user_annotation);
+  return annotation_of(claim, core::user_annotation);
 }
 
 std::string taken_by(const std::string& owner, const ClaimWish& wish) {

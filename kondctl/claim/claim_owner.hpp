@@ -2,7 +2,7 @@
 
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/dialogue/request_slot.hpp"
-#include "kube/request.hpp"
+#include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

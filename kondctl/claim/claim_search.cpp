@@ -56,7 +56,7 @@ void ClaimSearch::judge(std::shared_ptr<const json> claim) {
     return;
   }
   // A claim that is over does not end the search, because the Pod may have made another one under its other name.
-  if (!runtime::is_terminal(view->claim.status.phase)) next_.reset();
+  if (!core::is_terminal(view->claim.status.phase)) next_.reset();
   found_ = Found{std::move(claim), std::move(*view)};
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/dialogue/request_slot.hpp"
+#include "kube/values/error.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "client/clock.hpp"
-#include "kube/resource.hpp"
-#include "model/claim.hpp"
-#include "model/kind.hpp"
+#include "core/model/claim.hpp"
+#include "core/model/kind.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -13,10 +13,10 @@ namespace konductor::kondctl {
 
 /// A claim as the API server showed it at one moment, with some fields that only kondctl reads.
 struct ClaimSnapshot {
-  runtime::Claim claim;
-  bool answered = false;                         // an operator has written its status
-  std::optional<runtime::WallTime> answered_at;  // when it wrote the condition Granted, in whole seconds of its clock
-  std::string requested_at;                      // spec.requestedAt as text, only compared for equality
+  core::Claim claim;
+  bool answered = false;                      // an operator has written its status
+  std::optional<kube::WallTime> answered_at;  // when it wrote the condition Granted, in whole seconds of its clock
+  std::string requested_at;                   // spec.requestedAt as text, only compared for equality
   std::string message;  // message of the condition Granted if that is not True, or if the claim is Revoking
   std::string verdict;  // message of the condition Served; empty: its primitive has not decided
 
@@ -30,15 +30,15 @@ struct ClaimSnapshot {
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
   /// Returns whether the claim still has this grant.
   [[nodiscard]] bool is_granted(const std::string& uid, std::int64_t token) const {
-    return claim.status.phase == runtime::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;
+    return claim.status.phase == core::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;
   }
   /// Returns whether the operator may have bound the claim to its primitive, and not decided on it yet. A decision soon
   /// grants or denies a claim that does not wait. A claim that waits also looks like this far back in a long line.
   [[nodiscard]] bool may_be_undecided() const {
-    return answered && claim.status.phase == runtime::Phase::pending && claim.status.reason == runtime::queued;
+    return answered && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
   }
   /// Returns how long the work may go on after a revocation.
-  [[nodiscard]] runtime::Duration grace() const { return runtime::Duration{claim.status.grace.value_or(0)}; }
+  [[nodiscard]] kube::Duration grace() const { return kube::Duration{claim.status.grace.value_or(0)}; }
 };
 
 }  // namespace konductor::kondctl

@@ -1,6 +1,6 @@
 #include "kondctl/claim/enclosing.hpp"
 
-#include "kube/words.hpp"
+#include "kube/values/words.hpp"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "kondctl/claim/claim_host.hpp"
 #include "kondctl/claim/claim_owner.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -62,7 +62,7 @@ Establishing::Next Establishing::on_search(const Result<json>& answer, ClaimWish
   if (!answer && is_retryable(answer.error().code)) return Failed{Ask::search, answer.error()};
   const Result<ClaimSnapshot> view = answer ? view_of_claim(*answer, *wish.kind) : answer.error();
   const bool goes_on = view && other_owner(*answer, wish).empty() && !view->claim.metadata.deleting &&
-                       !runtime::is_terminal(view->claim.status.phase);
+                       !core::is_terminal(view->claim.status.phase);
   if (!goes_on) return NextAsk{Ask::create, {}};
   wish.claim.name = wish.reserved_name;
   return on_existing(*answer, *view, wish, judge);
@@ -72,7 +72,7 @@ Establishing::Next Establishing::on_search(const Result<json>& answer, ClaimWish
 /// earlier process of the same holder may have created it. It may have ended. Or it is another's.
 Establishing::Next Establishing::on_existing(const json& object, const ClaimSnapshot& view, ClaimWish& wish,
                                              const Judge& judge) {
-  const runtime::Claim& claim = view.claim;
+  const core::Claim& claim = view.claim;
   const std::optional<Error> pause = ++rounds_ > rounds_at_once ? std::optional(Error{}) : std::nullopt;
   const std::string owner = other_owner(object, wish);
   if (!owner.empty() && !wish.reserved_name.empty() && wish.claim.name != wish.reserved_name) {
@@ -81,8 +81,7 @@ Establishing::Next Establishing::on_existing(const json& object, const ClaimSnap
     return NextAsk{Ask::create, pause};
   }
   if (claim.metadata.deleting) return NextAsk{Ask::inspect, Error{}};
-  if (!owner.empty() && !runtime::is_terminal(claim.status.phase))
-    return Refused{ExitCode::usage, taken_by(owner, wish)};
+  if (!owner.empty() && !core::is_terminal(claim.status.phase)) return Refused{ExitCode::usage, taken_by(owner, wish)};
   if (!claim.is_used_up() && may_have_created(object, view, wish))
     return EstablishedClaim{view, EstablishedClaim::Origin::recovered};
   ExistingClaim existing = judge(object, view);
@@ -97,7 +96,7 @@ Establishing::Next Establishing::on_existing(const json& object, const ClaimSnap
   return NextAsk{Ask::look_up, pause};
 }
 
-runtime::WallTime Establishing::stamp(runtime::WallTime now) {
+kube::WallTime Establishing::stamp(kube::WallTime now) {
   if (!requested_at_) requested_at_ = now;
   return *requested_at_;
 }
@@ -106,7 +105,7 @@ void Establishing::note_failed_create(const Error& error) {
   unsure_ = unsure_ || is_retryable(error.code);
 }
 
-Ask Establishing::replace(runtime::Claim old) {
+Ask Establishing::replace(core::Claim old) {
   existing_ = std::move(old);
   return Ask::remove;
 }

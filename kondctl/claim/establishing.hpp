@@ -1,9 +1,9 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/dialogue/dialogue_state.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
+#include "kube/values/error.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -64,10 +64,10 @@ class Establishing {
   [[nodiscard]] Next on_answer(Ask asked, const Result<nlohmann::json>& answer, ClaimWish& wish, const Judge& judge);
   /// Returns the requestedAt for a request that creates the claim. It is the time of the first such request, so that a
   /// claim can be recognized whose answer was lost.
-  runtime::WallTime stamp(runtime::WallTime now);
+  kube::WallTime stamp(kube::WallTime now);
   void note_failed_create(const Error& error);
   /// Remembers that this claim has to be replaced. Returns the request that deletes it.
-  Ask replace(runtime::Claim old);
+  Ask replace(core::Claim old);
   /// Call this after a look at the primitive. `usable` says whether the unclear claim belongs to it. Returns the next
   /// request.
   Ask resolve(bool usable);
@@ -78,18 +78,18 @@ class Establishing {
   [[nodiscard]] bool may_have_created(const nlohmann::json& object, const ClaimSnapshot& view,
                                       const ClaimWish& wish) const;
   /// Returns the claim to delete.
-  [[nodiscard]] const runtime::Claim& old() const { return existing_; }
+  [[nodiscard]] const core::Claim& old() const { return existing_; }
   /// Returns the claim that waits for resolve(), or null.
-  [[nodiscard]] const runtime::Claim* unclear() const { return is_unclear_ ? &existing_ : nullptr; }
+  [[nodiscard]] const core::Claim* unclear() const { return is_unclear_ ? &existing_ : nullptr; }
 
  private:
   Next on_search(const Result<nlohmann::json>& answer, ClaimWish& wish, const Judge& judge);
   Next on_existing(const nlohmann::json& object, const ClaimSnapshot& view, ClaimWish& wish, const Judge& judge);
 
-  std::optional<runtime::WallTime> requested_at_;
+  std::optional<kube::WallTime> requested_at_;
   bool unsure_ = false;
   int rounds_ = 0;  // how often a claim with this name was found
-  runtime::Claim existing_;
+  core::Claim existing_;
   bool is_unclear_ = false;
 };
 

@@ -1,8 +1,8 @@
 #include "kondctl/claim/holder_names.hpp"
 
-#include "claims/holder_lines.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "core/decision/holder_lines.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -36,7 +36,7 @@ std::string held_by_status(const nlohmann::json& primitive) {
     const std::string& holder = kube::text_at(line, "holder");
     holders.push_back(holder.empty() ? kube::text_at(line, "name") : holder);
   }
-  return held_by(holders, holders.size() < runtime::most_holder_lines);
+  return held_by(holders, holders.size() < core::most_holder_lines);
 }
 
 }  // namespace konductor::kondctl

@@ -1,6 +1,6 @@
 #include "kondctl/claim/same_holder.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 namespace konductor::kondctl {
 
@@ -8,7 +8,7 @@ std::string claims_shown_with(std::span<const ClaimSnapshot> claims, const std::
                               const std::string& own_name) {
   std::string flags;
   for (const ClaimSnapshot& view : claims) {
-    if (view.claim.spec.holder != holder || runtime::is_terminal(view.claim.status.phase)) continue;
+    if (view.claim.spec.holder != holder || core::is_terminal(view.claim.status.phase)) continue;
     if (view.claim.metadata.name.name == own_name) continue;
     flags += (flags.empty() ? "--claim " : " or --claim ") + view.claim.metadata.name.name;
   }

@@ -1,6 +1,6 @@
 #include "kondctl/claim/succession.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -17,11 +17,11 @@ constexpr std::size_t most_shown = 10;
 constexpr std::size_t longest_holder = 60;
 
 bool is_held(const ClaimSnapshot& view) {
-  return runtime::holds(view.claim.status.phase) && !view.claim.metadata.deleting;
+  return core::holds(view.claim.status.phase) && !view.claim.metadata.deleting;
 }
 
 bool waits(const ClaimSnapshot& view) {
-  return view.claim.status.phase == runtime::Phase::pending && !view.claim.metadata.deleting;
+  return view.claim.status.phase == core::Phase::pending && !view.claim.metadata.deleting;
 }
 
 template <class Predicate>
@@ -67,7 +67,7 @@ std::string listed(const Claims& claims) {
       std::ranges::any_of(claims, [](const ClaimSnapshot* view) { return view->claim.crosses_namespaces(); });
   std::string text;
   for (std::size_t i = 0; i < std::min(claims.size(), most_shown); ++i) {
-    const runtime::Claim& claim = claims[i]->claim;
+    const core::Claim& claim = claims[i]->claim;
     text += (i == 0 ? "" : ", ") + (in_full ? kube::to_string(claim.metadata.name) : claim.metadata.name.name) + " (" +
             kube::one_line(claim.spec.holder, longest_holder) + ")";
   }

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/claim/claim_codec.hpp"
+#include "kube/values/error.hpp"
 
 #include <span>
 #include <string>

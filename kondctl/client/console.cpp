@@ -1,6 +1,6 @@
 #include "kondctl/client/console.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -20,7 +20,7 @@ constexpr std::chrono::milliseconds moment{20};
 }  // namespace
 
 void Console::print(std::string_view text) {
-  if (finds_room(io::StandardFile::output)) out_ << text << std::flush;
+  if (finds_room(StandardFile::output)) out_ << text << std::flush;
 }
 
 bool Console::has_failed() const {
@@ -33,7 +33,7 @@ void Console::error(std::string_view sentence) {
 }
 
 void Console::say(std::string_view sentence) {
-  if (finds_room(io::StandardFile::error))
+  if (finds_room(StandardFile::error))
     err_ << "kondctl: " + kube::one_line(sentence, longest_sentence) + '\n' << std::flush;
 }
 
@@ -45,7 +45,7 @@ void Console::warning(std::string_view text) {
   if (quiet_ || warnings_.size() == most_warnings) return;
   const auto [line, is_new] = warnings_.insert(kube::one_line(text, longest_warning));
   if (!is_new) return;
-  if (finds_room(io::StandardFile::error)) err_ << "Warning: " + *line + '\n' << std::flush;
+  if (finds_room(StandardFile::error)) err_ << "Warning: " + *line + '\n' << std::flush;
   if (warnings_.size() == most_warnings) say("further warnings of the API server are not shown");
 }
 
@@ -55,11 +55,11 @@ void Console::detail(std::string_view sentence) {
 
 void Console::lines(std::string_view sentence, std::string_view text) {
   note(sentence);
-  if (!quiet_ && finds_room(io::StandardFile::error)) err_ << text << std::flush;
+  if (!quiet_ && finds_room(StandardFile::error)) err_ << text << std::flush;
 }
 
-bool Console::finds_room(io::StandardFile file) const {
-  return waits_ || io::has_room(file, moment);
+bool Console::finds_room(StandardFile file) const {
+  return waits_ || has_room(file, moment);
 }
 
 }  // namespace konductor::kondctl

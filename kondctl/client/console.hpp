@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/commands/options.hpp"
-#include "os/file.hpp"
+#include "kondctl/os/file.hpp"
 
 #include <iosfwd>
 #include <set>
@@ -40,7 +40,7 @@ class Console {
 
  private:
   void say(std::string_view sentence);
-  [[nodiscard]] bool finds_room(io::StandardFile file) const;
+  [[nodiscard]] bool finds_room(StandardFile file) const;
 
   std::ostream& out_;
   std::ostream& err_;

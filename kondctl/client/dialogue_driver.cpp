@@ -1,9 +1,9 @@
 #include "kondctl/client/dialogue_driver.hpp"
 
-#include "kube/line_splitter.hpp"
-#include "kube/watch_event.hpp"
-#include "os/clock.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/line_splitter.hpp"
+#include "kube/values/watch_event.hpp"
 
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
@@ -93,7 +93,7 @@ class Dialogue::Impl {
 
   asio::awaitable<void> read_watch(std::shared_ptr<WatchStream> stream) {
     std::optional<Error> refused;
-    io::StreamSink sink;
+    kube::StreamSink sink;
     sink.on_response = [&refused](const kube::Response& response) {
       if (response.status == 200) return;
       if (const auto answer = kube::classify(response, "watch"); !answer) refused = answer.error();
@@ -135,7 +135,7 @@ class Dialogue::Impl {
   Session& session_;
   Resume resume_;
   std::function<void()> on_end_;
-  io::BootTimer timer_;
+  kube::BootTimer timer_;
   std::shared_ptr<WatchStream> stream_;
   bool over_ = false;
 };
@@ -158,8 +158,8 @@ void Dialogue::tell(const DialogueEvent& event) {
 void drive_dialogue(Session& session, Resume resume) {
   Dialogue dialogue(session, std::move(resume));
   asio::signal_set signals(session.io);
-  io::hear(signals, io::ending_signals);
-  io::await_signals(signals, [&dialogue](int number) {
+  hear(signals, ending_signals);
+  await_signals(signals, [&dialogue](int number) {
     dialogue.tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
   });
   dialogue.run();

@@ -34,7 +34,7 @@ class Dialogue {
   std::unique_ptr<Impl> impl_;
 };
 
-/// Runs a dialogue until it is over. Signals that end a wait (io::ending_signals) are events for it too.
+/// Runs a dialogue until it is over. Signals that end a wait (kondctl::ending_signals) are events for it too.
 void drive_dialogue(Session& session, Resume resume);
 
 /// Runs a machine until it finishes. `look_at` sees each step first.

@@ -1,10 +1,10 @@
 #include "kondctl/client/elections.hpp"
 
-#include "client/election_record.hpp"
-#include "kondctl/graph/leadership.hpp"
-#include "kube/text.hpp"
-#include "manifests/rbac.hpp"
-#include "os/environment.hpp"
+#include "core/manifests/rbac.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/client/election_record.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/text.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <nlohmann/json.hpp>
@@ -17,9 +17,9 @@
 namespace konductor::kondctl {
 namespace {
 
-boost::asio::awaitable<void> send_once(io::KubeClient& client, const kube::Request& request,
+boost::asio::awaitable<void> send_once(kube::KubeClient& client, const kube::Request& request,
                                        std::optional<Result<kube::Response>>& out) {
-  constexpr runtime::Duration patience = std::chrono::seconds{2};
+  constexpr kube::Duration patience = std::chrono::seconds{2};
   auto answer = co_await client.send(request, patience);
   out = std::move(answer);
 }
@@ -27,12 +27,12 @@ boost::asio::awaitable<void> send_once(io::KubeClient& client, const kube::Reque
 }  // namespace
 
 std::string operator_namespace() {
-  const std::string given(kube::trimmed(io::system_environment().variable(operator_ns_variable).value_or("")));
-  return given.empty() ? host::lock_namespace : given;
+  const std::string given(kube::trimmed(kube::system_environment().variable(operator_ns_variable).value_or("")));
+  return given.empty() ? core::lock_namespace : given;
 }
 
 Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {
-  const auto request = kube::get(runtime::lease_resource(), lease);
+  const auto request = kube::get(kube::lease_resource(), lease);
   std::optional<Result<kube::Response>> answer;
   boost::asio::co_spawn(session.io, send_once(*session.client, request, answer),
                         [&session](const std::exception_ptr&) { session.io.stop(); });

@@ -1,6 +1,6 @@
 #include "kondctl/client/evaluation_run.hpp"
 
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
@@ -17,8 +17,8 @@ namespace {
 constexpr std::chrono::milliseconds longest_end{200};
 
 /// Pauses are short, because a user waits.
-runtime::WatchSettings users_pace() {
-  runtime::WatchSettings pace;
+kube::WatchSettings users_pace() {
+  kube::WatchSettings pace;
   pace.retry_most = std::chrono::seconds{2};
   pace.poll_every = std::chrono::seconds{1};
   return pace;
@@ -31,15 +31,15 @@ EvaluationRun::EvaluationRun(Session& session, EvaluationMachine& machine)
       machine_(machine),
       timer_(session.io.get_executor()),
       watches_(session.io.get_executor(), *session.client,
-               {.on_event = [this](const runtime::WatchTarget& target,
-                                   const runtime::ViewEvent& event) { tell(ObjectObserved{target, event}); },
-                .on_types = [this](const Result<runtime::ObservedView::Types>& types) { tell(TypesListed{types}); }},
+               {.on_event = [this](const core::WatchTarget& target,
+                                   const kube::ViewEvent& event) { tell(ObjectObserved{target, event}); },
+                .on_types = [this](const Result<core::ObservedView::Types>& types) { tell(TypesListed{types}); }},
                users_pace()) {}
 
 WaitOutcome EvaluationRun::run() {
   session_.io.restart();
   boost::asio::signal_set signals(session_.io);
-  io::hear(signals, io::ending_signals);
+  hear(signals, ending_signals);
   signals.async_wait([this](const boost::system::error_code& error, int number) {
     if (!error) tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
   });

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "http/observed_watches.hpp"
+#include "core/drivers/observed_watches.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/wait/evaluation_machine.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
 
 #include <optional>
 
@@ -24,8 +24,8 @@ class EvaluationRun {
 
   Session& session_;
   EvaluationMachine& machine_;
-  io::BootTimer timer_;
-  io::ObservedWatches watches_;
+  kube::BootTimer timer_;
+  core::ObservedWatches watches_;
   std::optional<WaitOutcome> outcome_;
 };
 

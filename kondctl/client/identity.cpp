@@ -1,9 +1,9 @@
 #include "kondctl/client/identity.hpp"
 
-#include "http/pem.hpp"
 #include "kondctl/claim/claim_name.hpp"
-#include "kube/resource.hpp"
-#include "kubeconfig/jwt.hpp"
+#include "kube/config/jwt.hpp"
+#include "kube/http/pem.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstddef>
 #include <sstream>
@@ -58,7 +58,7 @@ std::string why_not_this_pod(const Surroundings& surroundings) {
   const Surroundings& found = surroundings;
   const bool named = !found.pod_name.empty() || !found.pod_uid.empty() || !found.pod_namespace.empty();
   if (!named || !found.token.empty() || found.own_ca.empty()) return {};
-  if (io::share_a_block(found.own_ca, found.cluster_ca)) return {};
+  if (kube::share_a_block(found.own_ca, found.cluster_ca)) return {};
   return "POD_NAME, POD_NAMESPACE and POD_UID are ignored, because the kubeconfig is for another cluster than this "
          "Pod's: its certificate-authority is not the service account's ca.crt";
 }

@@ -1,8 +1,8 @@
 #include "kondctl/client/missing_role.hpp"
 
-#include "manifests/rbac.hpp"
-#include "manifests/yaml_printer.hpp"
-#include "observe/watch_target.hpp"
+#include "core/manifests/rbac.hpp"
+#include "core/manifests/yaml_printer.hpp"
+#include "core/observe/watch_target.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 
 namespace {
 
+using core::Action;
+using core::KindDeclaration;
 using nlohmann::json;
-using runtime::Action;
-using runtime::KindDeclaration;
 
 constexpr const char* rbac_group = "rbac.authorization.k8s.io";
 constexpr const char* user_role_name = "konductor-user";
@@ -70,11 +70,11 @@ bool is_of_readers(Action action) {
 
 Needs needs_of(const KindDeclaration& kind, Action action, const kube::MissingRight& right) {
   // Two groups may have a resource of the same name.
-  const std::string group = kind.group == runtime::api_group ? "" : "." + kind.group;
+  const std::string group = kind.group == core::api_group ? "" : "." + kind.group;
   const std::string before = "konductor-" + kind.names.plural + group;
   Needs needs;
   if (is_of_workloads(action)) {
-    needs = {before + "-user", host::user_role({&kind, 1})["rules"]};
+    needs = {before + "-user", core::user_role({&kind, 1})["rules"]};
   } else if (is_of_readers(action)) {
     json both = json::array({kind.names.plural});
     if (!kind.claim.plural.empty()) both.push_back(kind.claim.plural);
@@ -118,7 +118,7 @@ std::string name_part(const std::string& user) {
 std::string installed_role(const kube::MissingRight& right, Action action, const KindDeclaration& kind) {
   if (is_of_workloads(action)) {
     const bool needed = right.verb != "list" && right.verb != "watch";
-    return needed && covers(host::user_role({&kind, 1})["rules"], right) ? user_role_name : "";
+    return needed && covers(core::user_role({&kind, 1})["rules"], right) ? user_role_name : "";
   }
   const char* needed = action == Action::list ? "list" : "get";
   return is_of_readers(action) && right.verb == needed && right.resource == kind.names.plural ? view_role_name : "";
@@ -135,12 +135,12 @@ std::string allowing_command(const kube::MissingRight& right, Action action, con
 std::vector<std::string> commands_to_observe(const kube::MissingRight& right, const std::string& object) {
   const std::string to_view = binding_command(right, "--clusterrole", view_role_name);
   if (to_view.empty()) return {};
-  if (right.group == runtime::api_group) return {to_view};
-  const json installed = host::wait_role();
+  if (right.group == core::api_group) return {to_view};
+  const json installed = core::wait_role();
   if (covers(installed["rules"], right))
     return {binding_command(right, "--clusterrole", installed["metadata"]["name"])};
   const kube::Resource type{right.group, {}, right.resource};
-  const bool by_name = runtime::is_secrets(type) && !object.empty();
+  const bool by_name = core::is_secrets(type) && !object.empty();
   const std::string role = "konductor-wait-" + kube::to_string(type) + (by_name ? "-" + object : "");
   const std::string scope = right.ns.empty() ? "clusterrole " : "role -n " + right.ns + " ";
   return {"kubectl create " + scope + role + " --verb=get,list,watch --resource=" + kube::to_string(type) +
@@ -167,7 +167,7 @@ std::string missing_role(const kube::MissingRight& right, Action action, std::sp
                         {"metadata", std::move(metadata)},
                         {"roleRef", {{"apiGroup", rbac_group}, {"kind", role["kind"]}, {"name", needs.name}}},
                         {"subjects", json::array({subject_of(right.user)})}};
-  return "---\n" + host::to_yaml(role) + "---\n" + host::to_yaml(binding);
+  return "---\n" + core::to_yaml(role) + "---\n" + core::to_yaml(binding);
 }
 
 }  // namespace konductor::kondctl

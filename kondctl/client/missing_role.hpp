@@ -1,7 +1,7 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/dialogue/role_binding.hpp"
-#include "model/kind.hpp"
 
 #include <span>
 #include <string>
@@ -14,14 +14,14 @@ namespace konductor::kondctl {
 /// other. Actions that write primitives get only the missing right. Roles for other users and kinds do not replace this
 /// one. Returns an empty text if the right is not about these kinds or the user has no name. It is also empty if a
 /// workload may not list or watch, because kondctl then polls.
-[[nodiscard]] std::string missing_role(const kube::MissingRight& right, runtime::Action action,
-                                       std::span<const runtime::KindDeclaration> kinds);
+[[nodiscard]] std::string missing_role(const kube::MissingRight& right, core::Action action,
+                                       std::span<const core::KindDeclaration> kinds);
 
 /// Returns the command that allows the action: it binds an installed ClusterRole, konductor-user for workloads and
 /// konductor-view for those who only look. It is empty if that role lacks the right, or if the action can do without
 /// it. In all namespaces it only allows people to look.
-[[nodiscard]] std::string allowing_command(const kube::MissingRight& right, runtime::Action action,
-                                           const runtime::KindDeclaration& kind);
+[[nodiscard]] std::string allowing_command(const kube::MissingRight& right, core::Action action,
+                                           const core::KindDeclaration& kind);
 
 /// Returns the commands that let a user read a type that a decision observes. If an installed ClusterRole has the type,
 /// one command binds it. Otherwise the first command creates a role. `object` is the name of the one object that is

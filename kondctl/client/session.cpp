@@ -1,15 +1,15 @@
 #include "kondctl/client/session.hpp"
 
-#include "client/paged_list.hpp"
-#include "http/config_loader.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/dialogue/retry_delay.hpp"
-#include "kube/text.hpp"
-#include "os/clock.hpp"
-#include "os/environment.hpp"
-#include "os/file.hpp"
-#include "os/name_lock.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/file.hpp"
+#include "kondctl/os/name_lock.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kube/client/paged_list.hpp"
+#include "kube/http/config_loader.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/text.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -29,16 +29,16 @@ namespace {
 
 constexpr const char* service_account_token = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 constexpr const char* service_account_ca = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
-constexpr runtime::Duration longest_request = std::chrono::seconds{10};
-constexpr runtime::Duration retry_first = std::chrono::milliseconds{100};
-constexpr runtime::Duration retry_most = std::chrono::seconds{2};
+constexpr kube::Duration longest_request = std::chrono::seconds{10};
+constexpr kube::Duration retry_first = std::chrono::milliseconds{100};
+constexpr kube::Duration retry_most = std::chrono::seconds{2};
 
 std::uint64_t random_number() {
   std::random_device device;
   return (std::uint64_t{device()} << 32U) | device();
 }
 
-Surroundings look_around(const kube::ClusterAccess& access, const io::Environment& environment) {
+Surroundings look_around(const kube::ClusterAccess& access, const kube::Environment& environment) {
   const auto variable = [&environment](const char* name) { return environment.variable(name).value_or(""); };
   Surroundings found;
   // The token names our Pod only in the cluster that issued it.
@@ -53,24 +53,24 @@ Surroundings look_around(const kube::ClusterAccess& access, const io::Environmen
   found.pod_name = variable("POD_NAME");
   found.pod_namespace = variable("POD_NAMESPACE");
   found.pod_uid = variable("POD_UID");
-  found.user = io::user_name(environment);
-  found.host = io::host_name();
+  found.user = kube::user_name(environment);
+  found.host = kube::host_name();
   if (!found.token.empty() || !found.pod_uid.empty()) {
     if (auto mounts = environment.read_file("/proc/self/mountinfo")) found.mounts = std::move(*mounts);
   }
   if (auto id = environment.read_file("/proc/sys/kernel/random/boot_id")) found.boot_id = id->substr(0, id->find('\n'));
-  found.network = io::NameLock::scope();
+  found.network = NameLock::scope();
   found.random = random_number();
   return found;
 }
 
 boost::asio::awaitable<void> send_patiently(Session& session, const kube::Request& request, const std::string& doing,
-                                            runtime::MonoTime until, std::optional<Result<nlohmann::json>>& out) {
+                                            kube::MonoTime until, std::optional<Result<nlohmann::json>>& out) {
   RetryDelay delay(retry_first, retry_most, random_number());
-  io::BootTimer timer(co_await boost::asio::this_coro::executor);
+  kube::BootTimer timer(co_await boost::asio::this_coro::executor);
   while (true) {
-    const runtime::Duration left = until - io::mono_now();
-    const runtime::Duration time = std::clamp(left, runtime::Duration{1}, longest_request);
+    const kube::Duration left = until - kube::mono_now();
+    const kube::Duration time = std::clamp(left, kube::Duration{1}, longest_request);
     auto answer = co_await session.client->send(request, time);
     session.learn_rights(request.method, answer);
     if (answer) {
@@ -81,32 +81,31 @@ boost::asio::awaitable<void> send_patiently(Session& session, const kube::Reques
       out = std::move(error);
     }
     if (*out || !is_retryable(out->error().code)) co_return;
-    timer.expires_at(std::min(io::mono_now() + delay.next(out->error()), until));
+    timer.expires_at(std::min(kube::mono_now() + delay.next(out->error()), until));
     co_await timer.async_wait(boost::asio::use_awaitable);
-    if (io::mono_now() >= until) co_return;
+    if (kube::mono_now() >= until) co_return;
   }
 }
 
 }  // namespace
 
-Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Console& console,
-                                               runtime::MonoTime started, Asks asks) {
-  io::Environment environment = io::system_environment();
+Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Console& console, kube::MonoTime started,
+                                               Asks asks) {
+  kube::Environment environment = kube::system_environment();
   if (asks == Asks::the_user) {
-    environment.audience = {.answers = io::is_terminal(io::StandardFile::input),
-                            .reads = io::is_terminal(io::StandardFile::error)};
+    environment.audience = {.answers = is_terminal(StandardFile::input), .reads = is_terminal(StandardFile::error)};
   }
-  const auto access = io::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
+  const auto access = kube::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
   if (!access) return access.error();
   const std::string& default_ns = access->ns;
   std::unique_ptr<Session> session(new Session(invocation, console, started));
-  io::TransportSettings transport;
+  kube::TransportSettings transport;
   // The part before the slash is also the manager of our writes in metadata.managedFields.
   transport.user_agent = "kondctl/" KONDCTL_VERSION;
   // The watch goes on with the connection that created the claim, which saves a TLS handshake. `run` and `hold` also
   // need one to release the claim at once.
-  transport.streams_take_idle = invocation.action != runtime::Action::run && invocation.action != runtime::Action::hold;
-  auto client = io::KubeClient::create(session->io.get_executor(), *access, environment, transport);
+  transport.streams_take_idle = invocation.action != core::Action::run && invocation.action != core::Action::hold;
+  auto client = kube::KubeClient::create(session->io.get_executor(), *access, environment, transport);
   if (!client) return client.error();
   session->client = std::move(*client);
   session->client->on_warning([&console](const std::string& text) { console.warning(text); });
@@ -129,27 +128,27 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
 void Session::log_in() {
   if (exec_plugin_.empty()) return;
   const auto& timeout = invocation.claim.timeout;
-  const runtime::MonoTime until = timeout ? started + *timeout : runtime::MonoTime::max();
+  const kube::MonoTime until = timeout ? started + *timeout : kube::MonoTime::max();
   // Signals stay pending for the action that follows, which knows how to end.
-  const io::PendingSignals signals(io.get_executor(), io::ending_signals);
+  const PendingSignals signals(io.get_executor(), ending_signals);
   io.restart();
-  boost::asio::co_spawn(io, client->log_in(until), [this](const std::exception_ptr&) { ready_ = io::mono_now(); });
+  boost::asio::co_spawn(io, client->log_in(until), [this](const std::exception_ptr&) { ready_ = kube::mono_now(); });
   while (!ready_ && !signals.came() && io.run_one() != 0) {
   }
 }
 
-runtime::MonoTime Session::limit(runtime::Duration usual) const {
+kube::MonoTime Session::limit(kube::Duration usual) const {
   const auto& timeout = invocation.claim.timeout;
   return timeout ? started + *timeout : ready() + usual;
 }
 
-Result<nlohmann::json> Session::ask(const kube::Request& request, const std::string& doing, runtime::MonoTime until) {
+Result<nlohmann::json> Session::ask(const kube::Request& request, const std::string& doing, kube::MonoTime until) {
   std::optional<Result<nlohmann::json>> answer;
   console.detail(std::string(to_string(request.method)) + " " + request.target);
   io.restart();
   int signalled = 0;
   boost::asio::signal_set signals(io);
-  io::hear(signals, io::ending_signals);
+  hear(signals, ending_signals);
   signals.async_wait([&](const boost::system::error_code& error, int number) {
     if (error) return;
     signalled = number;
@@ -166,11 +165,11 @@ Result<nlohmann::json> Session::ask(const kube::Request& request, const std::str
 }
 
 Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource, const std::string& ns,
-                                                  const std::string& field_selector, runtime::MonoTime until) {
+                                                  const std::string& field_selector, kube::MonoTime until) {
   std::vector<nlohmann::json> objects;
   kube::ListOptions options;
   options.field_selector = field_selector;
-  runtime::PagedList pages(options.limit);
+  kube::PagedList pages(options.limit);
   const std::string doing = "list " + to_string(resource);
   while (true) {
     pages.ask_for_next(options);

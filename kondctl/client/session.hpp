@@ -1,11 +1,11 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "http/kube_client.hpp"
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/identity.hpp"
 #include "kondctl/commands/options.hpp"
-#include "kube/missing_right.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/missing_right.hpp"
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
@@ -26,8 +26,8 @@ class Session {
   enum class Asks { the_user, nothing };
   /// Finds the cluster and reads its credentials, but does not connect yet. All arguments must outlive the session.
   /// `asks` says whether a credential plugin may ask the user at the terminal.
-  static Result<std::unique_ptr<Session>> open(const Invocation& invocation, Console& console,
-                                               runtime::MonoTime started, Asks asks = Asks::the_user);
+  static Result<std::unique_ptr<Session>> open(const Invocation& invocation, Console& console, kube::MonoTime started,
+                                               Asks asks = Asks::the_user);
 
   /// Runs the kubeconfig's exec plugin, if it names one, for as long as that takes or --timeout allows. If the plugin
   /// fails, the first request reports it.
@@ -35,10 +35,10 @@ class Session {
 
   /// Sends a request, waits for the answer and classifies it. Errors start with `doing`. While the server cannot be
   /// reached, it tries again until `until`.
-  Result<nlohmann::json> ask(const kube::Request& request, const std::string& doing, runtime::MonoTime until);
+  Result<nlohmann::json> ask(const kube::Request& request, const std::string& doing, kube::MonoTime until);
   /// Returns all objects of a list, which it reads page by page.
   Result<std::vector<nlohmann::json>> list(const kube::Resource& resource, const std::string& ns,
-                                           const std::string& field_selector, runtime::MonoTime until);
+                                           const std::string& field_selector, kube::MonoTime until);
 
   /// Learns from the answer to any request: a 403 may say which right is missing.
   void learn_rights(kube::Method method, const Result<kube::Response>& answer);
@@ -60,31 +60,31 @@ class Session {
   [[nodiscard]] const std::string& exec_plugin() const { return exec_plugin_; }
 
   /// Our own time limits start here, because the time for a login does not count.
-  [[nodiscard]] runtime::MonoTime ready() const { return ready_.value_or(started); }
+  [[nodiscard]] kube::MonoTime ready() const { return ready_.value_or(started); }
   /// Returns when to give up: after --timeout, which counts from the start of the program, or else `usual` after
   /// ready().
-  [[nodiscard]] runtime::MonoTime limit(runtime::Duration usual) const;
-  static constexpr runtime::Duration for_objects = std::chrono::seconds{10};  // to read or write one object, or to list
-  static constexpr runtime::Duration for_claims = std::chrono::seconds{30};   // to change a claim that others change
+  [[nodiscard]] kube::MonoTime limit(kube::Duration usual) const;
+  static constexpr kube::Duration for_objects = std::chrono::seconds{10};  // to read or write one object, or to list
+  static constexpr kube::Duration for_claims = std::chrono::seconds{30};   // to change a claim that others change
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.
   [[nodiscard]] bool withholds_credentials() const { return withholds_credentials_; }
 
   const Invocation& invocation;
   Console& console;
-  const runtime::MonoTime started;
+  const kube::MonoTime started;
   boost::asio::io_context io{1};
-  std::unique_ptr<io::KubeClient> client;
+  std::unique_ptr<kube::KubeClient> client;
   bool command_exited = false;  // the exit code is that of the user's command, which ended without a signal
 
  private:
-  Session(const Invocation& command, Console& words, runtime::MonoTime start)
+  Session(const Invocation& command, Console& words, kube::MonoTime start)
       : invocation(command), console(words), started(start) {}
 
   Surroundings surroundings_;
   std::string ns_;
   std::string exec_plugin_;
   bool withholds_credentials_ = false;
-  std::optional<runtime::MonoTime> ready_;
+  std::optional<kube::MonoTime> ready_;
   std::map<kube::Method, kube::MissingRight> missing_rights_;
   std::string allowing_;  // the last command that was shown to give a missing right
 };

@@ -1,7 +1,7 @@
 #include "kondctl/client/watches.hpp"
 
-#include "os/background.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kube/os/background.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
@@ -13,15 +13,15 @@
 
 namespace konductor::kondctl {
 
-io::WatchDriver& Watches::start(runtime::WatchSettings settings, io::WatchDriver::Consumer consumer) {
+kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer) {
   settings.retry_most = std::chrono::seconds{2};  // short, because a user looks on
-  auto driver = std::make_shared<io::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
-                                                  std::move(consumer));
+  auto driver = std::make_shared<kube::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
+                                                    std::move(consumer));
   if (has_stopped_) driver->stop();
   // Inside of the loop, co_spawn would run the driver at once.
   boost::asio::post(session_.io, [&loop = session_.io, driver] {
     boost::asio::co_spawn(loop, driver->run(),
-                          [driver](const std::exception_ptr& exception) { io::end_loop_by(exception); });
+                          [driver](const std::exception_ptr& exception) { kube::end_loop_by(exception); });
   });
   return *drivers_.emplace_back(std::move(driver));
 }
@@ -29,7 +29,7 @@ io::WatchDriver& Watches::start(runtime::WatchSettings settings, io::WatchDriver
 ExitCode Watches::run() {
   constexpr auto time_to_close = std::chrono::milliseconds{200};
   boost::asio::signal_set signals(session_.io);
-  io::hear(signals, io::ending_signals);
+  hear(signals, ending_signals);
   signals.async_wait([this](const boost::system::error_code& error, int number) {
     if (!error) finish(number == SIGINT ? ExitCode::interrupted : ExitCode::terminated);
   });
@@ -38,7 +38,7 @@ ExitCode Watches::run() {
   signals.cancel();
   session_.client->close();
   session_.io.restart();
-  for (const auto until = io::mono_now() + time_to_close; io::mono_now() < until && session_.io.poll() != 0;) {
+  for (const auto until = kube::mono_now() + time_to_close; kube::mono_now() < until && session_.io.poll() != 0;) {
   }
   return code_.value_or(ExitCode::failed);
 }

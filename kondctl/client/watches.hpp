@@ -1,8 +1,8 @@
 #pragma once
 
-#include "http/watch_driver.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
+#include "kube/http/watch_driver.hpp"
 
 #include <memory>
 #include <optional>
@@ -19,7 +19,7 @@ class Watches {
   Watches& operator=(const Watches&) = delete;
 
   /// Starts a watch. The consumer gets its first event after this has returned. The driver lives as long as `this`.
-  io::WatchDriver& start(runtime::WatchSettings settings, io::WatchDriver::Consumer consumer);
+  kube::WatchDriver& start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer);
   /// Runs the event loop until finish() or a signal, and then closes the session's connections.
   ExitCode run();
   /// Makes run() return. The first code counts.
@@ -30,7 +30,7 @@ class Watches {
 
  private:
   Session& session_;
-  std::vector<std::shared_ptr<io::WatchDriver>> drivers_;  // each is shared with its coroutine
+  std::vector<std::shared_ptr<kube::WatchDriver>> drivers_;  // each is shared with its coroutine
   std::optional<ExitCode> code_;
   bool has_stopped_ = false;
 };

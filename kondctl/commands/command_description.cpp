@@ -1,7 +1,7 @@
 #include "kondctl/commands/command_description.hpp"
 
 #include "kondctl/commands/field_schema.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
@@ -58,8 +58,8 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
   return description;
 }
 
-std::vector<std::string> values_of(const runtime::FlagDeclaration& flag, const std::string& spec_schema) {
-  if (flag.type == runtime::ValueType::boolean) return {"true", "false"};
+std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std::string& spec_schema) {
+  if (flag.type == core::ValueType::boolean) return {"true", "false"};
   const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
   const auto* values = field == nullptr ? nullptr : kube::member(*field, "enum");

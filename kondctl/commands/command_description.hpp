@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <functional>
 #include <string>
@@ -27,9 +27,9 @@ struct CommandDescription {
   std::string summary;
   std::string footer;
   std::vector<OptionDescription> options;
-  std::string positional;                          // "NAME"; empty: there is no positional argument
-  std::vector<std::string> values;                 // all possible values of the positional argument, if there are few
-  const runtime::KindDeclaration* kind = nullptr;  // the kind of its objects, or null; must outlive this
+  std::string positional;                       // "NAME"; empty: there is no positional argument
+  std::vector<std::string> values;              // all possible values of the positional argument, if there are few
+  const core::KindDeclaration* kind = nullptr;  // the kind of its objects, or null; must outlive this
   std::vector<CommandDescription> commands;
 
   /// Returns the option with this name, or null.
@@ -41,6 +41,6 @@ using Enrich = std::function<void(const CLI::App&, CommandDescription&)>;
 [[nodiscard]] CommandDescription describe(const CLI::App& app, const Enrich& enrich);
 
 /// Returns the values that a flag can have, by the schema of its field. Empty if there are too many to list.
-[[nodiscard]] std::vector<std::string> values_of(const runtime::FlagDeclaration& flag, const std::string& spec_schema);
+[[nodiscard]] std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std::string& spec_schema);
 
 }  // namespace konductor::kondctl

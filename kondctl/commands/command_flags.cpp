@@ -8,9 +8,9 @@
 
 namespace konductor::kondctl {
 
-using runtime::Action;
-using runtime::CommandDeclaration;
-using runtime::KindDeclaration;
+using core::Action;
+using core::CommandDeclaration;
+using core::KindDeclaration;
 
 namespace {
 
@@ -19,7 +19,7 @@ constexpr const char* lifetime_words = "pod|ttl";
 
 bool declares(const CommandDeclaration* command, std::string_view flag) {
   return command != nullptr &&
-         std::ranges::find(command->flags, flag, &runtime::FlagDeclaration::name) != command->flags.end();
+         std::ranges::find(command->flags, flag, &core::FlagDeclaration::name) != command->flags.end();
 }
 
 /// Each use of the flag takes one word.
@@ -160,7 +160,7 @@ void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration*
 }
 
 void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const KindDeclaration& kind) {
-  const bool granted = kind.mode == runtime::Mode::granted;
+  const bool granted = kind.mode == core::Mode::granted;
   const CommandDeclaration* command = command_for(kind, granted ? Action::acquire : Action::join);
   const std::string maker = command == nullptr ? std::string("kondctl") : "`" + command->verb + "`";
   add_host_flag(app, "claim", "CLAIM", fmt::format("Name of the claim, as {} printed it", maker));
@@ -194,7 +194,7 @@ CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& 
 void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
   const bool names_itself = leaf.action == Action::join || leaf.action == Action::release;
   const std::string participant = names_itself ? "spec." + leaf.kind->participant_field : std::string{};
-  for (const runtime::FlagDeclaration& flag : leaf.command->flags) {
+  for (const core::FlagDeclaration& flag : leaf.command->flags) {
     std::string name = "--" + flag.name;
     // The host's own flags and those above keep their meaning.
     if (app.get_option_no_throw(name) != nullptr || app_.get_option_no_throw(name) != nullptr) continue;
@@ -212,7 +212,7 @@ void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
       const auto take = [this, word = flag.name](const std::string& text) { raw_.declared_flags[word] = {text}; };
       option = app.add_option_function<std::string>(name, take, help);
     }
-    if (flag.type == runtime::ValueType::boolean) option->expected(0, 1)->default_str("true");
+    if (flag.type == core::ValueType::boolean) option->expected(0, 1)->default_str("true");
     option->type_name(flag.placeholder.empty() ? "VALUE" : flag.placeholder);
     option->required(flag.required && !leaf.name_optional);
   }

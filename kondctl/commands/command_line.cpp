@@ -10,9 +10,9 @@
 #include "kondctl/commands/unknown_word.hpp"
 #include "kondctl/commands/view_flags.hpp"
 #include "kondctl/commands/with_flag.hpp"
-#include "kube/resource.hpp"
-#include "kube/text.hpp"
-#include "kube/time.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <array>
@@ -26,7 +26,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Action;
+using core::Action;
 
 constexpr IntegerRange ttl_range{std::chrono::microseconds{std::chrono::seconds{1}}.count(),
                                  std::chrono::microseconds{std::chrono::hours{8760}}.count()};
@@ -103,8 +103,8 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   }
   if (raw.has("lifetime")) {
     const std::string lifetime = raw.text("lifetime");
-    claim.lifetime = runtime::parse_claim_lifetime(lifetime);
-    using runtime::ClaimLifetime;
+    claim.lifetime = core::parse_claim_lifetime(lifetime);
+    using core::ClaimLifetime;
     if (claim.lifetime != ClaimLifetime::pod && claim.lifetime != ClaimLifetime::ttl)
       return Error{Errc::bad_config, "--lifetime must be pod or ttl, not " + kube::quoted(lifetime), 0};
   }
@@ -136,7 +136,7 @@ bool writes_primitive(Action action) {
 // Takes the flags that each choose one value of a field.
 Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, Invocation& invocation) {
   std::map<std::string, std::string> chosen;  // flags by their paths
-  for (const runtime::FlagDeclaration& flag : invocation.command->flags) {
+  for (const core::FlagDeclaration& flag : invocation.command->flags) {
     const std::string choice = raw.has_declared(flag.name) ? choice_of(schema, flag) : std::string{};
     if (choice.empty()) continue;
     const auto is_on = parse_declared_flag(flag, raw.declared(flag.name));
@@ -149,7 +149,7 @@ Result<void> take_choices(const RawCommandLine& raw, const std::string& schema, 
   return {};
 }
 
-Result<void> take_identity(const runtime::FlagDeclaration& flag, const std::string& text, Invocation& invocation) {
+Result<void> take_identity(const core::FlagDeclaration& flag, const std::string& text, Invocation& invocation) {
   const auto identity = parse_identity(flag.name, text);
   const auto value = identity ? parse_declared_flag(flag, *identity) : identity;
   if (!value) return value.error();
@@ -163,7 +163,7 @@ Result<void> take_declared_flags(const RawCommandLine& raw, Invocation& invocati
   invocation.fields = invocation.command->fixed;
   const bool of_claim = !writes_primitive(invocation.action) && invocation.action != Action::evaluate;
   const std::string& schema = of_claim ? invocation.kind->claim_spec_schema : invocation.kind->spec_schema;
-  for (const runtime::FlagDeclaration& flag : invocation.command->flags) {
+  for (const core::FlagDeclaration& flag : invocation.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
     if (given == raw.declared_flags.end() || !choice_of(schema, flag).empty()) continue;
     if (of_claim && flag.path == "spec." + invocation.kind->identity_field) {
@@ -195,7 +195,7 @@ Result<void> take_primitive_flags(Invocation& invocation) {
   if (invocation.action == Action::create || !invocation.fields.empty()) return {};
   std::vector<std::string> flags;
   flags.reserve(invocation.command->flags.size() + 2);
-  for (const runtime::FlagDeclaration& flag : invocation.command->flags) flags.push_back("--" + flag.name);
+  for (const core::FlagDeclaration& flag : invocation.command->flags) flags.push_back("--" + flag.name);
   for (const std::string& field : host_fields(*invocation.kind)) {
     if (std::ranges::find(flags, "--" + field) == flags.end()) flags.push_back("--" + field);
   }
@@ -207,7 +207,7 @@ Result<void> check_evaluated(const RawCommandLine& raw, const Invocation& invoca
   if (invocation.action != Action::evaluate) return {};
   const std::string& kind = invocation.kind->names.singular;
   std::vector<std::string> flags;
-  for (const runtime::FlagDeclaration& flag : invocation.command->flags) {
+  for (const core::FlagDeclaration& flag : invocation.command->flags) {
     const bool given = raw.has_declared(flag.name);
     if (given && !raw.name.empty()) {
       return Error{Errc::bad_config,
@@ -226,14 +226,14 @@ Result<void> check_evaluated(const RawCommandLine& raw, const Invocation& invoca
                0};
 }
 
-const runtime::FlagDeclaration* flag_of(const Invocation& invocation, const std::string& member) {
+const core::FlagDeclaration* flag_of(const Invocation& invocation, const std::string& member) {
   if (invocation.command == nullptr || member.empty()) return nullptr;
   return invocation.command->flag_for("spec." + member);
 }
 
 // Takes the participant of a join or a release from its flag, or else from the environment.
 Result<void> take_participant(const RawCommandLine& raw, const std::string& from_environment, Invocation& invocation) {
-  const runtime::FlagDeclaration* flag = flag_of(invocation, invocation.kind->participant_field);
+  const core::FlagDeclaration* flag = flag_of(invocation, invocation.kind->participant_field);
   const bool of_joined = invocation.action == Action::join || invocation.action == Action::release;
   if (!of_joined || flag == nullptr) return {};
   invocation.claim.participant_flag = "--" + flag->name;
@@ -252,7 +252,7 @@ Result<void> take_participant(const RawCommandLine& raw, const std::string& from
 }
 
 Result<void> take_round(const RawCommandLine& raw, Invocation& invocation) {
-  const runtime::FlagDeclaration* flag = flag_of(invocation, invocation.kind->wait.round_field);
+  const core::FlagDeclaration* flag = flag_of(invocation, invocation.kind->wait.round_field);
   if (flag == nullptr || !raw.has_declared(flag->name)) return {};
   const auto round =
       parse_integer_flag(flag->name, raw.declared(flag->name), {std::max(flag->minimum, first_round), flag->maximum});
@@ -295,16 +295,16 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   return invocation;
 }
 
-bool is_switch(const runtime::CommandDeclaration* command, const std::string& word) {
-  return command != nullptr && std::ranges::any_of(command->flags, [&word](const runtime::FlagDeclaration& flag) {
-           return flag.type == runtime::ValueType::boolean && word == "--" + flag.name;
+bool is_switch(const core::CommandDeclaration* command, const std::string& word) {
+  return command != nullptr && std::ranges::any_of(command->flags, [&word](const core::FlagDeclaration& flag) {
+           return flag.type == core::ValueType::boolean && word == "--" + flag.name;
          });
 }
 
 // Returns "--name" for a declared "-x", and "--name=VALUE" for "-x=VALUE".
-std::string with_long_name(const runtime::CommandDeclaration* command, const std::string& word) {
+std::string with_long_name(const core::CommandDeclaration* command, const std::string& word) {
   if (command == nullptr) return word;
-  for (const runtime::FlagDeclaration& flag : command->flags) {
+  for (const core::FlagDeclaration& flag : command->flags) {
     const bool is_short = !flag.letter.empty() && (word + "=").starts_with("-" + flag.letter + "=");
     if (is_short) return "--" + flag.name + word.substr(2);
   }
@@ -314,7 +314,7 @@ std::string with_long_name(const runtime::CommandDeclaration* command, const std
 // Rewrites words that CLI11 reads in another way than kubectl. CLI11 would take "-o=json" for the value "=json". After
 // a boolean flag, it would take any next word for the flag's value.
 std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
-                                             const runtime::CommandDeclaration* command) {
+                                             const core::CommandDeclaration* command) {
   std::vector<std::string> words(args.begin(), args.end());
   for (std::size_t i = 0; i < words.size() && words[i] != "--"; ++i) {
     std::string& word = words[i];
@@ -348,12 +348,12 @@ FirstLook first_look(std::span<const std::string> args) {
   return look;
 }
 
-CommandLine parse_command_line(std::span<const std::string> args, std::span<const runtime::KindDeclaration> kinds,
+CommandLine parse_command_line(std::span<const std::string> args, std::span<const core::KindDeclaration> kinds,
                                const std::string& participant, const std::string& program) {
   const std::vector<std::string> asked = as_commands(args, kinds);
   if (const std::string unknown = unknown_word(asked, kinds); !unknown.empty()) return usage(unknown);
   CommandTree tree(kinds, program);
-  const runtime::CommandDeclaration* command = command_of(asked, kinds);
+  const core::CommandDeclaration* command = command_of(asked, kinds);
   // The words after `--` are the command to run.
   const bool runs = command != nullptr && command->action == Action::run;
   const auto end = runs ? static_cast<std::size_t>(std::ranges::find(asked, "--") - asked.begin()) : asked.size();

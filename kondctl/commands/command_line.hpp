@@ -27,11 +27,11 @@ inline constexpr const char* participant_variable = "KONDUCTOR_PARTICIPANT";
 /// prints nothing. `participant` is the value of participant_variable, or empty. `program` is the name that users type
 /// for kondctl.
 [[nodiscard]] CommandLine parse_command_line(std::span<const std::string> args,
-                                             std::span<const runtime::KindDeclaration> kinds,
+                                             std::span<const core::KindDeclaration> kinds,
                                              const std::string& participant = {},
                                              const std::string& program = "kondctl");
 
 /// Returns whether this kondctl has code for the action. Commands with other actions are left out.
-[[nodiscard]] bool has_action(runtime::Action action) noexcept;
+[[nodiscard]] bool has_action(core::Action action) noexcept;
 
 }  // namespace konductor::kondctl

@@ -2,7 +2,7 @@
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/help_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -14,9 +14,9 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Action;
-using runtime::CommandDeclaration;
-using runtime::KindDeclaration;
+using core::Action;
+using core::CommandDeclaration;
+using core::KindDeclaration;
 
 constexpr const char* watch_help = "Keep showing changes until interrupted";
 constexpr const char* exit_code_help =
@@ -316,7 +316,7 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   if (leaf.command == nullptr) return;
   const bool of_primitive =
       leaf.action == Action::create || leaf.action == Action::set || leaf.action == Action::evaluate;
-  for (const runtime::FlagDeclaration& flag : leaf.command->flags) {
+  for (const core::FlagDeclaration& flag : leaf.command->flags) {
     OptionDescription* option = description.option("--" + flag.name);
     if (option != nullptr)
       option->values = values_of(flag, of_primitive ? leaf.kind->spec_schema : leaf.kind->claim_spec_schema);

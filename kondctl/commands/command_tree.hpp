@@ -16,9 +16,9 @@ namespace konductor::kondctl {
 /// The words that the user typed, before their values are checked.
 struct RawCommandLine {
   Invocation::Purpose purpose = Invocation::Purpose::version;
-  const runtime::KindDeclaration* kind = nullptr;
-  const runtime::CommandDeclaration* command = nullptr;
-  runtime::Action action = runtime::Action::show;
+  const core::KindDeclaration* kind = nullptr;
+  const core::CommandDeclaration* command = nullptr;
+  core::Action action = core::Action::show;
   std::string name;
   bool all_namespaces = false;
   bool watch = false;
@@ -45,7 +45,7 @@ struct RawCommandLine {
 /// The commands of the host and of all kinds, with their help.
 class CommandTree {
  public:
-  explicit CommandTree(std::span<const runtime::KindDeclaration> kinds, const std::string& program = "kondctl");
+  explicit CommandTree(std::span<const core::KindDeclaration> kinds, const std::string& program = "kondctl");
   ~CommandTree();
   CommandTree(const CommandTree&) = delete;
   CommandTree& operator=(const CommandTree&) = delete;
@@ -62,21 +62,20 @@ class CommandTree {
 [[nodiscard]] bool is_reserved_word(std::string_view word) noexcept;
 /// Returns whether a first word is `why`, `top` or `dashboard`. Plugins are older than these commands, so a kind of
 /// such a name keeps it.
-[[nodiscard]] bool is_view_word(std::string_view word, std::span<const runtime::KindDeclaration> kinds);
+[[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
-[[nodiscard]] std::vector<std::string> first_words(std::span<const runtime::KindDeclaration> kinds);
+[[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
 /// Returns the kind with this singular, plural or short name, or null. Its API group may follow after a dot.
-[[nodiscard]] const runtime::KindDeclaration* kind_named(std::span<const runtime::KindDeclaration> kinds,
-                                                         std::string_view word);
+[[nodiscard]] const core::KindDeclaration* kind_named(std::span<const core::KindDeclaration> kinds,
+                                                      std::string_view word);
 /// Returns the kind's first command with this action, or null.
-[[nodiscard]] const runtime::CommandDeclaration* command_for(const runtime::KindDeclaration& kind,
-                                                             runtime::Action action);
+[[nodiscard]] const core::CommandDeclaration* command_for(const core::KindDeclaration& kind, core::Action action);
 /// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
 /// `lifetime`. A field that the kind has itself is left out.
-[[nodiscard]] std::vector<std::string> host_fields(const runtime::KindDeclaration& kind);
+[[nodiscard]] std::vector<std::string> host_fields(const core::KindDeclaration& kind);
 /// Returns whether kondctl has code for the action, and the action makes sense for this kind.
-[[nodiscard]] bool is_usable(const runtime::KindDeclaration& kind, runtime::Action action);
+[[nodiscard]] bool is_usable(const core::KindDeclaration& kind, core::Action action);
 /// Returns the kind's verbs that kondctl has code for, in the order of the declaration.
-[[nodiscard]] std::vector<std::string> verbs_of(const runtime::KindDeclaration& kind);
+[[nodiscard]] std::vector<std::string> verbs_of(const core::KindDeclaration& kind);
 
 }  // namespace konductor::kondctl

@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 /// The implementation of CommandTree. command_tree.cpp has the commands, and command_flags.cpp has their flags.
 class CommandTree::Impl {
  public:
-  Impl(std::span<const runtime::KindDeclaration> kinds, const std::string& program);
+  Impl(std::span<const core::KindDeclaration> kinds, const std::string& program);
   [[nodiscard]] CommandDescription describe() const;
   std::variant<RawCommandLine, Farewell> parse(std::span<const std::string> args);
 
@@ -26,17 +26,17 @@ class CommandTree::Impl {
   struct Leaf {
     CLI::App* app = nullptr;
     Invocation::Purpose purpose = Invocation::Purpose::action;
-    const runtime::KindDeclaration* kind = nullptr;
-    const runtime::CommandDeclaration* command = nullptr;
-    runtime::Action action = runtime::Action::show;
+    const core::KindDeclaration* kind = nullptr;
+    const core::CommandDeclaration* command = nullptr;
+    core::Action action = core::Action::show;
     bool name_optional = false;  // without a name it is about all objects of the kind, or about what the flags say
   };
 
   CLI::App* add_command(CLI::App& parent, const std::string& word, const std::string& help);
   void add_globals();
-  void add_host_commands(std::span<const runtime::KindDeclaration> kinds);
-  void add_kind(const runtime::KindDeclaration& kind, std::span<const runtime::KindDeclaration> kinds);
-  void add_view_commands(std::span<const runtime::KindDeclaration> kinds);
+  void add_host_commands(std::span<const core::KindDeclaration> kinds);
+  void add_kind(const core::KindDeclaration& kind, std::span<const core::KindDeclaration> kinds);
+  void add_view_commands(std::span<const core::KindDeclaration> kinds);
   void add_plugin_commands();
   void add_helping_commands();
   void add_values(CommandDescription& description, const Leaf& leaf) const;
@@ -48,14 +48,14 @@ class CommandTree::Impl {
 
   // Flags.
   void add_flags(CLI::App& app, const Leaf& leaf);
-  void add_acquire_flags(CLI::App& app, const runtime::KindDeclaration& kind, bool always_waits);
-  void add_run_flags(CLI::App& app, const runtime::CommandDeclaration* command);
+  void add_acquire_flags(CLI::App& app, const core::KindDeclaration& kind, bool always_waits);
+  void add_run_flags(CLI::App& app, const core::CommandDeclaration* command);
   void add_view_flags(CLI::App& app, bool of_namespaces);
   void add_hold_flags(CLI::App& app);
-  void add_stdio_flags(CLI::App& app, const runtime::CommandDeclaration* command);
-  void add_known_claim_flags(CLI::App& app, const runtime::KindDeclaration& kind);
-  void add_join_flags(CLI::App& app, const runtime::KindDeclaration& kind);
-  void add_primitive_flags(CLI::App& app, const runtime::KindDeclaration& kind);
+  void add_stdio_flags(CLI::App& app, const core::CommandDeclaration* command);
+  void add_known_claim_flags(CLI::App& app, const core::KindDeclaration& kind);
+  void add_join_flags(CLI::App& app, const core::KindDeclaration& kind);
+  void add_primitive_flags(CLI::App& app, const core::KindDeclaration& kind);
   CLI::Option* add_host_flag(CLI::App& app, const std::string& flag, const std::string& placeholder,
                              const std::string& help);
   void add_declared_flags(CLI::App& app, const Leaf& leaf);
@@ -65,7 +65,7 @@ class CommandTree::Impl {
   std::string ignored_;
   CLI::App app_{"Acquires and releases Konductor's synchronization primitives."};
   std::vector<Leaf> leaves_;
-  std::map<const CLI::App*, const runtime::KindDeclaration*> groups_;  // the commands of each kind are below these
+  std::map<const CLI::App*, const core::KindDeclaration*> groups_;  // the commands of each kind are below these
 };
 
 }  // namespace konductor::kondctl

@@ -1,6 +1,6 @@
 #include "kondctl/commands/completion.hpp"
 
-#include "kube/resource.hpp"
+#include "kube/values/resource.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -26,10 +26,10 @@ struct Completion {
   };
   std::vector<Word> words;
   Also also = Also::nothing;
-  const runtime::KindDeclaration* kind = nullptr;  // the kind whose primitives or claims can follow
-  std::string prefix;                              // names must begin with it
-  std::string before;                              // goes before each word, such as "--claim="
-  GlobalOptions global;                            // namespace, context and kubeconfig, if they were typed
+  const core::KindDeclaration* kind = nullptr;  // the kind whose primitives or claims can follow
+  std::string prefix;                           // names must begin with it
+  std::string before;                           // goes before each word, such as "--claim="
+  GlobalOptions global;                         // namespace, context and kubeconfig, if they were typed
 };
 
 /// `words` are those after the program's name up to the cursor. The last one is not finished, and may be empty.

@@ -1,7 +1,7 @@
 #include "kondctl/commands/example.hpp"
 
-#include "client/clock.hpp"
-#include "kube/time.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -10,26 +10,26 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Action;
+using core::Action;
 
 constexpr std::int64_t some_number = 3;
 constexpr std::int64_t some_time = std::chrono::microseconds{std::chrono::minutes{5}}.count();
 
-std::string with_value(const runtime::FlagDeclaration& flag) {
+std::string with_value(const core::FlagDeclaration& flag) {
   std::string name = " --" + flag.name;
   switch (flag.type) {
-    case runtime::ValueType::boolean: return name;
-    case runtime::ValueType::integer:
+    case core::ValueType::boolean: return name;
+    case core::ValueType::integer:
       return name + " " + std::to_string(std::clamp(some_number, flag.minimum, flag.maximum));
-    case runtime::ValueType::duration:
-      return name + " " + kube::to_string(runtime::Duration{std::clamp(some_time, flag.minimum, flag.maximum)});
-    case runtime::ValueType::string: break;
+    case core::ValueType::duration:
+      return name + " " + kube::to_string(kube::Duration{std::clamp(some_time, flag.minimum, flag.maximum)});
+    case core::ValueType::string: break;
   }
   return name + " " + (flag.placeholder.empty() ? "VALUE" : flag.placeholder);
 }
 
 // Returns flags that such a command needs, or that users give most often.
-std::string flags_of(const runtime::KindDeclaration& kind, Action action) {
+std::string flags_of(const core::KindDeclaration& kind, Action action) {
   std::string wait = kind.always_waits ? "" : " --wait";
   switch (action) {
     case Action::acquire: return wait;
@@ -47,11 +47,11 @@ std::string flags_of(const runtime::KindDeclaration& kind, Action action) {
 
 }  // namespace
 
-std::string example(const runtime::KindDeclaration& kind, const runtime::CommandDeclaration& command) {
+std::string example(const core::KindDeclaration& kind, const core::CommandDeclaration& command) {
   std::string line = "kondctl " + kind.word() + " " + command.verb;
   if (command.action == Action::list) return line;
   line += " my-" + kind.names.singular;
-  for (const runtime::FlagDeclaration& flag : command.flags) {
+  for (const core::FlagDeclaration& flag : command.flags) {
     // `set` needs at least one flag, whichever it is. `evaluate` needs none with a name, because the object says what
     // to wait for.
     const bool only = command.action == Action::set && &flag == &command.flags.front();

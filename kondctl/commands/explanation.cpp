@@ -1,9 +1,9 @@
 #include "kondctl/commands/explanation.hpp"
 
+#include "core/manifests/crd.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "manifests/crd.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,8 +15,8 @@ namespace konductor::kondctl {
 
 namespace {
 
+using core::KindDeclaration;
 using nlohmann::json;
-using runtime::KindDeclaration;
 
 constexpr std::size_t line_width = 80;
 constexpr const char* no_description = "<no description>";
@@ -98,7 +98,7 @@ struct Found {
   json schema;
 };
 
-bool is_named(const runtime::Names& names, const std::string& word) {
+bool is_named(const core::Names& names, const std::string& word) {
   return !word.empty() &&
          (word == names.singular || word == names.plural || word == names.short_name || word == names.kind);
 }
@@ -123,10 +123,10 @@ Result<Found> find_kind(std::span<const KindDeclaration> kinds, const std::strin
     const bool claims = !kind.claim.plural.empty();
     for (const bool claim : {false, true}) {
       if (claim && !claims) continue;
-      const runtime::Names& names = claim ? kind.claim : kind.names;
+      const core::Names& names = claim ? kind.claim : kind.names;
       known.push_back(names.singular + suffix);
       if (!is_named(names, word) || (group.empty() && kind.yields_name)) continue;
-      const json crd = claim ? host::claim_crd(kind) : host::primitive_crd(kind);
+      const json crd = claim ? core::claim_crd(kind) : core::primitive_crd(kind);
       return Found{names.kind, kind.group, crd["spec"]["versions"][0]["schema"][schema_path]};
     }
   }
@@ -167,7 +167,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
     field = word;
   }
   std::string text =
-      "GROUP:      " + found->group + "\nKIND:       " + found->kind + "\nVERSION:    " + runtime::api_version + "\n\n";
+      "GROUP:      " + found->group + "\nKIND:       " + found->kind + "\nVERSION:    " + core::api_version + "\n\n";
   if (!field.empty()) text += "FIELD: " + field + " <" + type_of(*schema) + ">\n\n";
   text += enum_of(*schema) + "DESCRIPTION:\n" + wrapped(kube::text_at(*schema, "description"), 4);
   const std::string fields = fields_of(*element_of(schema));

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/error.hpp"
 
 #include <span>
 #include <string>
@@ -10,6 +10,6 @@ namespace konductor::kondctl {
 
 /// Explains a kind, or one of its fields ("widget.spec.size"), like `kubectl explain`. It asks no server, because the
 /// plugin has the schema. The error is Errc::bad_config if there is no such kind or field.
-[[nodiscard]] Result<std::string> explain(std::span<const runtime::KindDeclaration> kinds, const std::string& path);
+[[nodiscard]] Result<std::string> explain(std::span<const core::KindDeclaration> kinds, const std::string& path);
 
 }  // namespace konductor::kondctl

@@ -1,10 +1,10 @@
 #include "kondctl/commands/flag_value.hpp"
 
+#include "core/model/identity.hpp"
 #include "kondctl/commands/field_schema.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "kube/time.hpp"
-#include "model/identity.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -29,7 +29,7 @@ std::string number(std::int64_t value) {
   return std::to_string(value);
 }
 std::string duration(std::int64_t value) {
-  return kube::to_string(runtime::Duration{value});
+  return kube::to_string(kube::Duration{value});
 }
 
 // Returns the allowed range in words, or an empty text if `value` is in it.
@@ -59,7 +59,7 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
   return value;
 }
 
-Result<runtime::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
+Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
   const auto value = kube::parse_duration(kube::trimmed(text));
   const char* hint = kube::trimmed(text).ends_with('d') ? "; a day is 24h" : "";
   if (!value) return wrong(flag, kube::quoted(text) + ": " + value.error().detail + hint);
@@ -68,12 +68,12 @@ Result<runtime::Duration> parse_duration_flag(std::string_view flag, std::string
   return *value;
 }
 
-bool may_repeat(const runtime::FlagDeclaration& flag) {
+bool may_repeat(const core::FlagDeclaration& flag) {
   return flag.path.find("[]") != std::string::npos;
 }
 
-std::string as_listed(const std::string& spec_schema, const runtime::FlagDeclaration& flag, const std::string& text) {
-  if (flag.type != runtime::ValueType::string) return text;
+std::string as_listed(const std::string& spec_schema, const core::FlagDeclaration& flag, const std::string& text) {
+  if (flag.type != core::ValueType::string) return text;
   const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
   const auto* listed = field == nullptr ? nullptr : kube::member(*field, "enum");
@@ -89,49 +89,49 @@ std::string as_listed(const std::string& spec_schema, const runtime::FlagDeclara
   return text;
 }
 
-std::string choice_of(const std::string& spec_schema, const runtime::FlagDeclaration& flag) {
-  if (flag.type != runtime::ValueType::boolean) return {};
+std::string choice_of(const std::string& spec_schema, const core::FlagDeclaration& flag) {
+  if (flag.type != core::ValueType::boolean) return {};
   const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
   if (field == nullptr || kube::text_at(*field, "type") != "string") return {};
   auto as_text = flag;
-  as_text.type = runtime::ValueType::string;
+  as_text.type = core::ValueType::string;
   return as_listed(spec_schema, as_text, flag.name);
 }
 
 Result<std::string> parse_identity(std::string_view flag, std::string_view text) {
   const std::string_view value = kube::trimmed(text);
-  if (const auto why = runtime::why_not_identity(runtime::stored_text(value)); !why.empty()) return wrong(flag, why);
+  if (const auto why = core::why_not_identity(core::stored_text(value)); !why.empty()) return wrong(flag, why);
   // After an unset variable without quotes, the next flag becomes the value.
   if (value == "--wait" || value == "--timeout") return wrong(flag, "has no value before " + std::string(value));
   return std::string(value);
 }
 
-Result<std::string> parse_declared_flag(const runtime::FlagDeclaration& flag, std::string_view text) {
+Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::string_view text) {
   const IntegerRange range{flag.minimum, flag.maximum};
   switch (flag.type) {
-    case runtime::ValueType::integer: {
+    case core::ValueType::integer: {
       const auto value = parse_integer_flag(flag.name, text, range);
       if (!value) return value.error();
       return std::to_string(*value);
     }
-    case runtime::ValueType::duration: {
+    case core::ValueType::duration: {
       const auto value = parse_duration_flag(flag.name, text, range);
       if (!value) return value.error();
       return nlohmann::json(kube::to_string(*value)).dump();
     }
-    case runtime::ValueType::boolean:
+    case core::ValueType::boolean:
       if (text != "true" && text != "false")
         return wrong(flag.name, "must be true or false, not " + kube::quoted(text));
       return std::string(text);
-    case runtime::ValueType::string: break;
+    case core::ValueType::string: break;
   }
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-Result<void> check_length(const runtime::KindDeclaration& kind, const runtime::FlagDeclaration& flag,
-                          const std::string& word, std::string_view text) {
-  if (flag.type != runtime::ValueType::string) return {};
+Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDeclaration& flag, const std::string& word,
+                          std::string_view text) {
+  if (flag.type != core::ValueType::string) return {};
   const auto schema = nlohmann::json::parse(kind.claim_spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
   const auto most = field == nullptr ? std::nullopt : kube::integer_at(*field, "maxLength");

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
 
 #include <cstdint>
 #include <string>
@@ -18,25 +18,25 @@ struct IntegerRange {
 
 Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view text, IntegerRange range);
 /// `range` is in microseconds.
-Result<runtime::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range);
+Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range);
 /// Returns whether the flag may be repeated: each value makes an element of a list.
-[[nodiscard]] bool may_repeat(const runtime::FlagDeclaration& flag);
+[[nodiscard]] bool may_repeat(const core::FlagDeclaration& flag);
 /// Returns `text` in the spelling of `spec_schema`, if that lists the values of the flag's field. Letter case does not
 /// count. A text that is not listed comes back as it is.
-[[nodiscard]] std::string as_listed(const std::string& spec_schema, const runtime::FlagDeclaration& flag,
+[[nodiscard]] std::string as_listed(const std::string& spec_schema, const core::FlagDeclaration& flag,
                                     const std::string& text);
 /// Returns the value that a boolean flag chooses for a field whose schema lists texts: the one that equals the flag's
 /// name. Empty for all other flags.
-[[nodiscard]] std::string choice_of(const std::string& spec_schema, const runtime::FlagDeclaration& flag);
+[[nodiscard]] std::string choice_of(const std::string& spec_schema, const core::FlagDeclaration& flag);
 
 /// Returns the value of a claim's identity_field. Blanks at its ends do not count, such as the line end of a file.
 Result<std::string> parse_identity(std::string_view flag, std::string_view text);
 
 /// Returns the value of a declared flag as JSON text, ready for the object.
-Result<std::string> parse_declared_flag(const runtime::FlagDeclaration& flag, std::string_view text);
+Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::string_view text);
 /// Checks that a text for a claim is not longer than the schema of its kind allows. `word` names the flag or variable
 /// that the text comes from.
-Result<void> check_length(const runtime::KindDeclaration& kind, const runtime::FlagDeclaration& flag,
-                          const std::string& word, std::string_view text);
+Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDeclaration& flag, const std::string& word,
+                          std::string_view text);
 
 }  // namespace konductor::kondctl

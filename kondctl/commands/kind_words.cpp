@@ -8,7 +8,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::KindDeclaration;
+using core::KindDeclaration;
 
 constexpr std::array<std::string_view, 7> reserved_words{"plugin",     "version", "status", "help",
                                                          "completion", "explain", "man"};
@@ -45,17 +45,17 @@ const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::s
 }
 
 std::vector<std::string> host_fields(const KindDeclaration& kind) {
-  if (kind.mode != runtime::Mode::granted) return {};
+  if (kind.mode != core::Mode::granted) return {};
   std::vector<std::string> fields = {"ttl"};
   if (!kind.own_priority) fields.emplace_back("priority");
   if (kind.offers_lifetime()) fields.emplace_back("lifetime");
   return fields;
 }
 
-bool is_usable(const KindDeclaration& kind, runtime::Action action) {
-  using runtime::Action;
+bool is_usable(const KindDeclaration& kind, core::Action action) {
+  using core::Action;
   if (!has_action(action)) return false;
-  const bool counted = kind.mode == runtime::Mode::counted;
+  const bool counted = kind.mode == core::Mode::counted;
   switch (action) {
     case Action::acquire:
     case Action::run:
@@ -73,7 +73,7 @@ bool is_usable(const KindDeclaration& kind, runtime::Action action) {
 
 std::vector<std::string> verbs_of(const KindDeclaration& kind) {
   std::vector<std::string> verbs;
-  for (const runtime::CommandDeclaration& command : kind.commands) {
+  for (const core::CommandDeclaration& command : kind.commands) {
     if (is_usable(kind, command.action)) verbs.push_back(command.verb);
   }
   return verbs;

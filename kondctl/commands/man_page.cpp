@@ -1,7 +1,7 @@
 #include "kondctl/commands/man_page.hpp"
 
 #include "kondctl/commands/example.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -115,7 +115,7 @@ std::string man_page_of_kind(const CommandDescription& group, const std::string&
   text += ".SH DESCRIPTION\n" + escaped(group.summary) + "\n.SH COMMANDS\n";
   for (const CommandDescription& verb : group.commands) {
     text += ".SS " + quoted_argument(verb.name) + "\n" + escaped(verb.summary) + "\n" + options_text(verb);
-    const auto command = std::ranges::find(group.kind->commands, verb.name, &runtime::CommandDeclaration::verb);
+    const auto command = std::ranges::find(group.kind->commands, verb.name, &core::CommandDeclaration::verb);
     if (command != group.kind->commands.end()) text += ".PP\nExample: " + bold(example(*group.kind, *command)) + "\n";
     if (!verb.footer.empty() && verb.footer != group.footer) text += ".PP\n" + escaped(verb.footer) + "\n";
   }

@@ -1,6 +1,6 @@
 #include "kondctl/commands/object_name.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <cstddef>
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "kube/resource.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/resource.hpp"
 
 #include <string_view>
 

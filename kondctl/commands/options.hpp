@@ -1,9 +1,9 @@
 #pragma once
 
-#include "client/clock.hpp"
+#include "core/model/claim_lifetime.hpp"
+#include "core/model/kind.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
-#include "model/claim_lifetime.hpp"
-#include "model/kind.hpp"
+#include "kube/client/clock.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -27,7 +27,7 @@ struct GlobalOptions {
 
 /// The flags of `run` and `hold`, which keep a claim while other processes work.
 struct HoldingOptions {
-  std::optional<runtime::Duration> stop_grace;  // the time to stop in before the claim is lost
+  std::optional<kube::Duration> stop_grace;  // the time to stop in before the claim is lost
   std::string ready_file;
   std::string probe_address;
   bool keep = false;          // do not release the claim at the end
@@ -39,10 +39,10 @@ struct HoldingOptions {
 /// The host's own flags for actions that make or end claims. They are the same for every kind.
 struct ClaimOptions {
   bool wait = false;
-  std::optional<runtime::Duration> timeout;
-  std::optional<runtime::Duration> ttl;
+  std::optional<kube::Duration> timeout;
+  std::optional<kube::Duration> ttl;
   std::optional<std::int64_t> priority;
-  runtime::ClaimLifetime lifetime = runtime::ClaimLifetime::unsaid;
+  core::ClaimLifetime lifetime = core::ClaimLifetime::unsaid;
   std::optional<std::string> holder;
   std::string slot;
   std::string identity;  // the value of the kind's identity_field; empty: none was given
@@ -81,9 +81,9 @@ struct Invocation {
     explain,
     version
   } purpose = Purpose::version;
-  const runtime::KindDeclaration* kind = nullptr;        // only for an action; must outlive this
-  const runtime::CommandDeclaration* command = nullptr;  // null for commands of the host itself (`status KIND NAME`)
-  runtime::Action action = runtime::Action::show;
+  const core::KindDeclaration* kind = nullptr;        // only for an action; must outlive this
+  const core::CommandDeclaration* command = nullptr;  // null for commands of the host itself (`status KIND NAME`)
+  core::Action action = core::Action::show;
   std::string name;     // of the primitive; empty: none was typed
   std::string name_ns;  // the namespace that was typed with the name, as NAMESPACE/NAME; empty: none was
   bool all_namespaces = false;
@@ -95,9 +95,9 @@ struct Invocation {
   GlobalOptions global;
   ClaimOptions claim;
   ViewOptions view;
-  std::vector<Invocation> with;             // for `run`: its other claims
-  std::vector<runtime::FixedValue> fields;  // from declared flags and fixed values
-  std::vector<std::string> words;           // for `run`: the user's command
+  std::vector<Invocation> with;          // for `run`: its other claims
+  std::vector<core::FixedValue> fields;  // from declared flags and fixed values
+  std::vector<std::string> words;        // for `run`: the user's command
 };
 
 /// The answer to a command line that does nothing else: help, or an error.

@@ -1,8 +1,8 @@
 #include "kondctl/commands/primitive_edit.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "model/wait_verdict.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -30,8 +30,8 @@ std::string shown_name(const std::string& path) {
 
 }  // namespace
 
-json compose_primitive(const runtime::KindDeclaration& kind, const std::string& name,
-                       std::span<const runtime::FixedValue> fields) {
+json compose_primitive(const core::KindDeclaration& kind, const std::string& name,
+                       std::span<const core::FixedValue> fields) {
   json object = compose_change(fields);
   object["apiVersion"] = kind.group_version();
   object["kind"] = kind.names.kind;
@@ -41,17 +41,17 @@ json compose_primitive(const runtime::KindDeclaration& kind, const std::string& 
   return object;
 }
 
-json compose_change(std::span<const runtime::FixedValue> fields) {
+json compose_change(std::span<const core::FixedValue> fields) {
   json change = json::object();
-  for (const runtime::FixedValue& field : fields)
+  for (const core::FixedValue& field : fields)
     kube::set_path(change, field.path, json::parse(field.json, nullptr, false));
   return change;
 }
 
-std::string described(std::span<const runtime::FixedValue> fields) {
+std::string described(std::span<const core::FixedValue> fields) {
   std::string text;
   const std::string* last_path = nullptr;
-  for (const runtime::FixedValue& field : fields) {
+  for (const core::FixedValue& field : fields) {
     const json value = json::parse(field.json, nullptr, false);
     const std::string shown = value.is_string() ? value.get<std::string>() : field.json;
     const bool is_more = field.path.ends_with("[]") && last_path != nullptr && *last_path == field.path;
@@ -62,24 +62,24 @@ std::string described(std::span<const runtime::FixedValue> fields) {
   return text;
 }
 
-std::string how_to_change(const runtime::KindDeclaration& kind) {
-  const auto set = std::ranges::find(kind.commands, runtime::Action::set, &runtime::CommandDeclaration::action);
+std::string how_to_change(const core::KindDeclaration& kind) {
+  const auto set = std::ranges::find(kind.commands, core::Action::set, &core::CommandDeclaration::action);
   if (set == kind.commands.end()) return {};
   return "; to change it, use `kondctl " + kind.word() + " " + set->verb + "`";
 }
 
-std::string why_in_vain(const runtime::KindDeclaration& kind, const std::string& subject, const json& object) {
-  using Kind = runtime::WaitVerdict::Kind;
+std::string why_in_vain(const core::KindDeclaration& kind, const std::string& subject, const json& object) {
+  using Kind = core::WaitVerdict::Kind;
   // An object that observes others is judged again after a change of its spec.
-  if (kind.mode == runtime::Mode::observed) return {};
-  const auto verdict = runtime::wait_verdict(object, kind.wait, {});
+  if (kind.mode == core::Mode::observed) return {};
+  const auto verdict = core::wait_verdict(object, kind.wait, {});
   const std::string why = verdict.words.empty() ? "" : ": " + verdict.words;
   if (verdict.kind == Kind::failed) {
     return subject + " is " + kind.wait.failed_phase + ", which is final, so this change has no effect" + why +
            ". To try again, delete it and create it again";
   }
   // With rounds, the change counts for the next one.
-  const bool is_over = kind.mode == runtime::Mode::counted && !runtime::has_rounds(object, kind.wait);
+  const bool is_over = kind.mode == core::Mode::counted && !core::has_rounds(object, kind.wait);
   if (verdict.kind != Kind::served || !is_over) return {};
   return subject + " is " + kind.wait.open_phase +
          " already, so this change does not affect workloads that waited for it" + why;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -10,16 +10,16 @@
 /// Returns the object for `create`, from the values of declared flags.
 namespace konductor::kondctl {
 
-[[nodiscard]] nlohmann::json compose_primitive(const runtime::KindDeclaration& kind, const std::string& name,
-                                               std::span<const runtime::FixedValue> fields);
+[[nodiscard]] nlohmann::json compose_primitive(const core::KindDeclaration& kind, const std::string& name,
+                                               std::span<const core::FixedValue> fields);
 /// Returns a merge patch of only these fields, for `set`.
-[[nodiscard]] nlohmann::json compose_change(std::span<const runtime::FixedValue> fields);
+[[nodiscard]] nlohmann::json compose_change(std::span<const core::FixedValue> fields);
 /// Returns what was set, for people: "size 6, grace 10s".
-[[nodiscard]] std::string described(std::span<const runtime::FixedValue> fields);
+[[nodiscard]] std::string described(std::span<const core::FixedValue> fields);
 /// Returns the end of the error that `create` reports if the object exists: the command that changes it.
-[[nodiscard]] std::string how_to_change(const runtime::KindDeclaration& kind);
+[[nodiscard]] std::string how_to_change(const core::KindDeclaration& kind);
 /// Returns why a change of this object comes too late, and what to do, or an empty text. `subject` names the object.
-[[nodiscard]] std::string why_in_vain(const runtime::KindDeclaration& kind, const std::string& subject,
+[[nodiscard]] std::string why_in_vain(const core::KindDeclaration& kind, const std::string& subject,
                                       const nlohmann::json& object);
 
 }  // namespace konductor::kondctl

@@ -1,7 +1,7 @@
 #include "kondctl/commands/stdio_flags.hpp"
 
 #include "kondctl/commands/flag_value.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -38,10 +38,10 @@ Result<int> parse_signal(const std::string& text) {
 
 }  // namespace
 
-std::vector<runtime::KindDeclaration> with_hold(std::vector<runtime::KindDeclaration> kinds) {
-  using runtime::Action;
-  using runtime::CommandDeclaration;
-  for (runtime::KindDeclaration& kind : kinds) {
+std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> kinds) {
+  using core::Action;
+  using core::CommandDeclaration;
+  for (core::KindDeclaration& kind : kinds) {
     auto& commands = kind.commands;
     if (std::ranges::find(commands, "hold", &CommandDeclaration::verb) != commands.end()) continue;
     for (const Action action : {Action::hold, Action::run, Action::acquire}) {

@@ -9,7 +9,7 @@ namespace konductor::kondctl {
 
 /// Gives the verb `hold` to each kind that grants claims and lacks it, so that a client library can use any kind in one
 /// way. Without --stdio such a verb would mislead: a signal cannot say whether the work has succeeded.
-[[nodiscard]] std::vector<runtime::KindDeclaration> with_hold(std::vector<runtime::KindDeclaration> kinds);
+[[nodiscard]] std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> kinds);
 
 /// Checks --stdio, --parent-pid and --signal-parent, and writes them to `options`.
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options);

@@ -1,6 +1,6 @@
 #include "kondctl/commands/suggestion.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <cstddef>

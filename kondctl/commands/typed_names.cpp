@@ -1,7 +1,7 @@
 #include "kondctl/commands/typed_names.hpp"
 
+#include "core/model/identity.hpp"
 #include "kondctl/commands/flag_value.hpp"
-#include "model/identity.hpp"
 
 #include <fmt/format.h>
 #include <string>
@@ -9,14 +9,14 @@
 namespace konductor::kondctl {
 namespace {
 
-Result<void> resolve_name(const std::string& word, runtime::Action action, std::string& name) {
-  using runtime::Action;
+Result<void> resolve_name(const std::string& word, core::Action action, std::string& name) {
+  using core::Action;
   if (name.empty()) return {};
   const bool makes_claim =
       action == Action::acquire || action == Action::run || action == Action::hold || action == Action::join;
-  if (const auto why = runtime::why_unexpanded(name); makes_claim && !why.empty())
+  if (const auto why = core::why_unexpanded(name); makes_claim && !why.empty())
     return Error{Errc::bad_config, fmt::format("{} {}", word, why), 0};
-  name = std::string(runtime::stored_text(name));
+  name = std::string(core::stored_text(name));
   if (name.empty()) return Error{Errc::bad_config, word + " is empty: check that its variable is set", 0};
   return {};
 }
@@ -28,7 +28,7 @@ Result<void> resolve_field(const std::string& member, std::string& name, Invocat
   if (const auto ok = resolve_name("--" + flag->name, invocation.action, name); !ok) return ok;
   const auto value = parse_declared_flag(*flag, name);
   if (!value) return value.error();
-  for (runtime::FixedValue& field : invocation.fields)
+  for (core::FixedValue& field : invocation.fields)
     if (field.path == flag->path) field.json = *value;
   return {};
 }

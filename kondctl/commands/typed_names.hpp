@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/commands/options.hpp"
+#include "kube/values/error.hpp"
 
 namespace konductor::kondctl {
 

@@ -10,7 +10,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::KindDeclaration;
+using core::KindDeclaration;
 using Words = std::vector<std::string>;
 
 constexpr const char* help_word = "help";
@@ -92,12 +92,11 @@ Words as_commands(std::span<const std::string> args, std::span<const KindDeclara
   return with_kind_word(with_kind_and_name(with_help(std::move(words), kinds), kinds), kinds);
 }
 
-const runtime::CommandDeclaration* command_of(std::span<const std::string> args,
-                                              std::span<const KindDeclaration> kinds) {
+const core::CommandDeclaration* command_of(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {
   const Words words = leading_words(args, 2);
   const KindDeclaration* kind = words.size() < 2 ? nullptr : kind_named(kinds, words[0]);
   if (kind == nullptr) return nullptr;
-  const auto found = std::ranges::find(kind->commands, words[1], &runtime::CommandDeclaration::verb);
+  const auto found = std::ranges::find(kind->commands, words[1], &core::CommandDeclaration::verb);
   return found == kind->commands.end() ? nullptr : &*found;
 }
 

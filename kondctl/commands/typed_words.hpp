@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <cstddef>
 #include <span>
@@ -20,10 +20,10 @@ namespace konductor::kondctl {
 /// Rewrites shortcuts into the commands that the tree knows: `help KIND` into `KIND --help`, `--version` into
 /// `version`, and `status KIND/NAME` into `status KIND NAME`.
 [[nodiscard]] std::vector<std::string> as_commands(std::span<const std::string> args,
-                                                   std::span<const runtime::KindDeclaration> kinds);
+                                                   std::span<const core::KindDeclaration> kinds);
 
 /// Returns the kind's command that was typed, or null.
-[[nodiscard]] const runtime::CommandDeclaration* command_of(std::span<const std::string> args,
-                                                            std::span<const runtime::KindDeclaration> kinds);
+[[nodiscard]] const core::CommandDeclaration* command_of(std::span<const std::string> args,
+                                                         std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::kondctl

@@ -4,7 +4,7 @@
 #include "kondctl/commands/object_name.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/typed_words.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,8 +17,8 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Action;
-using runtime::KindDeclaration;
+using core::Action;
+using core::KindDeclaration;
 
 // Words that people type for an action, because other tools or other kinds have them.
 constexpr std::array<std::pair<std::string_view, Action>, 21> other_words{
@@ -40,7 +40,7 @@ std::string verb_for(const KindDeclaration& kind, const std::string& word, bool 
   if (std::ranges::find(verbs, word) != verbs.end()) return word;
   auto action = meant_by(word);
   if (action == Action::show && !of_one_object) action = Action::list;
-  for (const runtime::CommandDeclaration& command : kind.commands) {
+  for (const core::CommandDeclaration& command : kind.commands) {
     if (command.action == action && is_usable(kind, command.action)) return command.verb;
   }
   return {};

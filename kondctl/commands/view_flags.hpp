@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/commands/command_tree.hpp"
+#include "kube/values/error.hpp"
 
 namespace konductor::kondctl {
 

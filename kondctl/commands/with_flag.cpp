@@ -1,10 +1,10 @@
 #include "kondctl/commands/with_flag.hpp"
 
+#include "core/model/asking_order.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
-#include "kube/text.hpp"
-#include "model/asking_order.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -14,9 +14,9 @@
 namespace konductor::kondctl {
 namespace {
 
-using runtime::Action;
-using runtime::CommandDeclaration;
-using runtime::KindDeclaration;
+using core::Action;
+using core::CommandDeclaration;
+using core::KindDeclaration;
 
 constexpr std::size_t most_with = 32;
 
@@ -34,7 +34,7 @@ Error mistake(std::string why) {
 Result<const KindDeclaration*> kind_to_hold(const std::string& word, std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words;
   for (const KindDeclaration& kind : kinds) {
-    if (kind.mode != runtime::Mode::granted || command_for(kind, Action::run) == nullptr) continue;
+    if (kind.mode != core::Mode::granted || command_for(kind, Action::run) == nullptr) continue;
     if (kind_named(kinds, kube::in_lower_case(word)) == &kind) return &kind;
     words.push_back(kind.word());
   }
@@ -47,8 +47,8 @@ Result<std::string> own_flag(std::string_view text, const CommandDeclaration& co
   std::string name = cut_off(text, '=');
   name.erase(0, name.find_first_not_of('-'));
   std::vector<std::string> names;
-  for (const runtime::FlagDeclaration& flag : command.flags) {
-    const bool is_switch = flag.type == runtime::ValueType::boolean;
+  for (const core::FlagDeclaration& flag : command.flags) {
+    const bool is_switch = flag.type == core::ValueType::boolean;
     if (flag.name == name && (has_value || is_switch))
       return fmt::format("--{}={}", name, has_value ? kube::trimmed(text) : "true");
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
@@ -109,7 +109,7 @@ Result<std::vector<const Invocation*>> in_asking_order(const Invocation& run, co
   std::vector<const Invocation*> all = {&run};
   for (const Invocation& other : run.with) all.push_back(&other);
   const auto rank = [&ns](const Invocation* one) {
-    return runtime::asking_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
+    return core::asking_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
   };
   const auto named = [](const Invocation* one) { return one->kind->word() + "/" + one->name; };
   std::ranges::sort(all, {}, rank);

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/commands/options.hpp"
+#include "kube/values/error.hpp"
 
 #include <span>
 #include <string>
@@ -13,7 +13,7 @@ namespace konductor::kondctl {
 /// would run a command under that claim alone, with the host's flags of `run`.
 [[nodiscard]] Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values,
                                                                const Invocation& run,
-                                                               std::span<const runtime::KindDeclaration> kinds);
+                                                               std::span<const core::KindDeclaration> kinds);
 
 /// Returns `run` and those of its --with in the order in which they ask. `ns` is the namespace of names without one.
 /// Fails if two of them cannot be held together.

@@ -1,6 +1,6 @@
 #include "kondctl/dialogue/absence.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 #include "kondctl/dialogue/advice.hpp"
 
-#include "model/apply_manifests.hpp"
+#include "core/model/apply_manifests.hpp"
 
 namespace konductor::kondctl {
 
@@ -14,16 +14,16 @@ constexpr const char* unknown_field = "unknown field \"";
 std::string sentence_for(const Error& error) {
   std::string text = error.detail.empty() ? std::string(to_string(error.code)) : error.detail;
   if (error.code == Errc::not_installed) {
-    text += std::string(": to install the CRDs of Konductor run ") + runtime::apply_manifests;
+    text += std::string(": to install the CRDs of Konductor run ") + core::apply_manifests;
   }
   if (error.code == Errc::invalid && text.find(unknown_field) != std::string::npos) {
     text += std::string(": the installed CRDs are older than the plugins of this kondctl; to update them run ") +
-            runtime::apply_manifests;
+            core::apply_manifests;
   }
   return text;
 }
 
-std::string sentence_for(const Error& error, const runtime::KindDeclaration& kind, const std::string& ns) {
+std::string sentence_for(const Error& error, const core::KindDeclaration& kind, const std::string& ns) {
   const std::string claims = to_string(kind.claim_resource());
   const auto says = [&error](const std::string& words) { return error.detail.find(words) != std::string::npos; };
   std::string text = sentence_for(error);
@@ -40,10 +40,10 @@ bool lacks_lifetime(const Error& error) {
          error.detail.find(unknown_field + std::string("spec.lifetime")) != std::string::npos;
 }
 
-std::string release_command(const runtime::KindDeclaration& kind, const kube::NamespacedName& primitive,
+std::string release_command(const core::KindDeclaration& kind, const kube::NamespacedName& primitive,
                             const kube::NamespacedName& claim) {
-  for (const runtime::CommandDeclaration& command : kind.commands) {
-    if (command.action != runtime::Action::release) continue;
+  for (const core::CommandDeclaration& command : kind.commands) {
+    if (command.action != core::Action::release) continue;
     std::string text = "kondctl ";
     text.append(kind.word()).append(" ").append(command.verb).append(" ");
     text.append(primitive.ns == claim.ns ? primitive.name : kube::to_string(primitive));

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
-#include "kube/request.hpp"
-#include "kube/response.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/response.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -18,9 +18,9 @@
 /// simulation runs the same objects as kondctl.
 namespace konductor::kondctl {
 
-using runtime::Duration;
-using runtime::MonoTime;
-using runtime::Now;
+using kube::Duration;
+using kube::MonoTime;
+using kube::Now;
 
 struct DialogueSettings {
   std::optional<MonoTime> deadline;                  // --timeout; without --wait it replaces the patience

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "base/error.hpp"
+#include "kube/values/error.hpp"
 
 namespace konductor::kondctl {
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
+#include "kube/values/error.hpp"
 
 #include <optional>
 #include <string>

@@ -1,6 +1,6 @@
 #include "kondctl/dialogue/progress.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <chrono>
 

@@ -5,12 +5,12 @@
 
 namespace konductor::kondctl {
 
-std::optional<runtime::MonoTime> RequestSlot::due() const {
+std::optional<kube::MonoTime> RequestSlot::due() const {
   if (!next_ || in_flight()) return std::nullopt;
   return next_->at;
 }
 
-Ask RequestSlot::send(std::uint64_t id, runtime::MonoTime now) {
+Ask RequestSlot::send(std::uint64_t id, kube::MonoTime now) {
   assert(due() && id != 0);
   id_ = id;
   sent_ = {next_->ask, now};

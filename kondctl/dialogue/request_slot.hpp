@@ -1,6 +1,6 @@
 #pragma once
 
-#include "client/clock.hpp"
+#include "kube/client/clock.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -28,12 +28,12 @@ class RequestSlot {
  public:
   struct Sent {
     Ask ask = Ask::look_up;
-    runtime::MonoTime at;
+    kube::MonoTime at;
   };
 
   /// Plans the next request, and forgets an earlier plan. The request is sent at `at`, but not before the one in flight
   /// is answered.
-  void plan(Ask ask, runtime::MonoTime at) { next_ = Sent{ask, at}; }
+  void plan(Ask ask, kube::MonoTime at) { next_ = Sent{ask, at}; }
   void drop_plan() { next_.reset(); }
   /// Forgets the plan, and ignores the answer to the request in flight.
   void clear() { *this = {}; }
@@ -44,10 +44,10 @@ class RequestSlot {
   /// Returns whether such a request is planned or in flight.
   [[nodiscard]] bool is_for(Ask ask) const { return (next_ && next_->ask == ask) || (in_flight() && sent_.ask == ask); }
   /// Returns when to send the planned request. Returns nothing if none is planned, or if one is still in flight.
-  [[nodiscard]] std::optional<runtime::MonoTime> due() const;
+  [[nodiscard]] std::optional<kube::MonoTime> due() const;
 
   /// Marks the planned request as sent with this id, and returns it.
-  Ask send(std::uint64_t id, runtime::MonoTime now);
+  Ask send(std::uint64_t id, kube::MonoTime now);
   /// Call this when a request was answered. Returns the request in flight if it has this id.
   std::optional<Sent> take(std::uint64_t id);
 

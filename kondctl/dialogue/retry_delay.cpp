@@ -2,8 +2,8 @@
 
 namespace konductor::kondctl {
 
-runtime::Duration RetryDelay::next(const Error& error) {
-  return backoff_.next(jitter(), runtime::requested_pause(error.retry_after_s));
+kube::Duration RetryDelay::next(const Error& error) {
+  return backoff_.next(jitter(), kube::requested_pause(error.retry_after_s));
 }
 
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
-#include "client/retry.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/client/retry.hpp"
+#include "kube/values/error.hpp"
 
 #include <cstdint>
 
@@ -23,17 +23,16 @@ class Jitter {
 /// A back-off that makes its jitter from a seed. It respects the pause that a server asks for.
 class RetryDelay {
  public:
-  RetryDelay(runtime::Duration first, runtime::Duration most, std::uint64_t seed)
-      : backoff_(first, most), jitter_(seed) {}
+  RetryDelay(kube::Duration first, kube::Duration most, std::uint64_t seed) : backoff_(first, most), jitter_(seed) {}
 
-  [[nodiscard]] runtime::Duration next(const Error& error);
-  [[nodiscard]] runtime::Duration next() { return next(Error{}); }
+  [[nodiscard]] kube::Duration next(const Error& error);
+  [[nodiscard]] kube::Duration next() { return next(Error{}); }
   void reset() { backoff_.reset(); }
   /// Returns a new number in [0, 1) each time.
   [[nodiscard]] double jitter() { return jitter_.next(); }
 
  private:
-  runtime::Backoff backoff_;
+  kube::Backoff backoff_;
   Jitter jitter_;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kube/missing_right.hpp"
+#include "kube/values/missing_right.hpp"
 
 #include <string>
 #include <string_view>

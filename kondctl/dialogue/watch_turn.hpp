@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
 #include "kondctl/dialogue/retry_delay.hpp"
+#include "kube/values/error.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

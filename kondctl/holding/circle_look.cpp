@@ -1,9 +1,9 @@
 #include "kondctl/holding/circle_look.hpp"
 
-#include "jobs/workload_table.hpp"
+#include "jobs/workloads/workload_table.hpp"
 #include "kondctl/client/elections.hpp"
-#include "kondctl/graph/build.hpp"
-#include "kondctl/graph/lookup.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/graph/lookup.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -12,13 +12,13 @@
 namespace konductor::kondctl {
 namespace {
 
-constexpr runtime::Duration first_pause = std::chrono::seconds{30};
-constexpr runtime::Duration longest_pause = std::chrono::minutes{10};
+constexpr kube::Duration first_pause = std::chrono::seconds{30};
+constexpr kube::Duration longest_pause = std::chrono::minutes{10};
 constexpr const char* cannot_look = "this wait may be a deadlock, but kondctl cannot check that: ";
 
 }  // namespace
 
-CircleLook::CircleLook(Session& session, std::span<const runtime::KindDeclaration> kinds, Awaited awaited)
+CircleLook::CircleLook(Session& session, std::span<const core::KindDeclaration> kinds, Awaited awaited)
     : session_(session),
       catalogue_{kinds, jobs::workload_types()},
       awaited_(std::move(awaited)),

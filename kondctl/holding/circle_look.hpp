@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/claim/claim_codec.hpp"
-#include "kondctl/client/survey.hpp"
+#include "kondctl/why/survey.hpp"
 
 #include <functional>
 #include <optional>
@@ -16,7 +16,7 @@ class CircleLook {
   /// Returns the claim that waits at the moment, or null.
   using Awaited = std::function<const ClaimWish*()>;
 
-  CircleLook(Session& session, std::span<const runtime::KindDeclaration> kinds, Awaited awaited);
+  CircleLook(Session& session, std::span<const core::KindDeclaration> kinds, Awaited awaited);
 
  private:
   void plan();
@@ -26,8 +26,8 @@ class CircleLook {
   Session& session_;
   Catalogue catalogue_;
   Awaited awaited_;
-  io::BootTimer timer_;
-  runtime::Duration pause_;
+  kube::BootTimer timer_;
+  kube::Duration pause_;
   std::optional<Survey> survey_;
 };
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "kondctl/acquire/claim_machine.hpp"
-#include "kube/object_meta.hpp"
-#include "os/name_lock.hpp"
+#include "kondctl/os/name_lock.hpp"
+#include "kube/values/object_meta.hpp"
 
 namespace konductor::kondctl {
 
@@ -15,7 +15,7 @@ class ClaimLock {
   void reserve(ClaimStep& step, const kube::NamespacedName& claim);
 
  private:
-  io::NameLock lock_;
+  NameLock lock_;
 };
 
 }  // namespace konductor::kondctl

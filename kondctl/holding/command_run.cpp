@@ -1,7 +1,7 @@
 #include "kondctl/holding/command_run.hpp"
 
-#include "kube/text.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -28,7 +28,7 @@ constexpr int not_found = 127;
 }  // namespace
 
 CommandRun::CommandRun(Session& session, std::vector<JointTenure::Part> parts, std::size_t main, RunSettings settings,
-                       std::unique_ptr<io::GroupGuard> guard)
+                       std::unique_ptr<GroupGuard> guard)
     : session_(session),
       settings_(settings),
       guard_(std::move(guard)),
@@ -39,13 +39,13 @@ CommandRun::CommandRun(Session& session, std::vector<JointTenure::Part> parts, s
   session_.console.never_wait();
   // Under nohup our parent makes us ignore signals, for us and for the command. These two are needed all the same.
   for (const int number : about_children) std::signal(number, SIG_DFL);
-  io::hear(signals_, about_children);
-  io::hear(signals_, passed_on);
+  hear(signals_, about_children);
+  hear(signals_, passed_on);
   std::signal(SIGPIPE, SIG_IGN);  // readers of our output may end before the command does
 }
 
 int CommandRun::run() {
-  io::await_signals(signals_, [this](int number) { on_signal(number); });
+  await_signals(signals_, [this](int number) { on_signal(number); });
   const int code = tenure_.run();
   // Ctrl-C at a terminal reaches our whole process group. But the command had the terminal, so pass the signal on, for
   // example to the script that runs us.
@@ -69,7 +69,7 @@ JointTenure::Hooks CommandRun::hooks() {
 // ---- carry out what the machine decides
 
 void CommandRun::tell(const RunEvent& event) {
-  const RunStep step = run_->resume(event, io::mono_now());
+  const RunStep step = run_->resume(event, kube::mono_now());
   wake_at_ = step.wake_at;
   for (const RunAction& action : step.actions) execute(action);
   // Messages come last, because their reader may have stopped reading.
@@ -112,7 +112,7 @@ void CommandRun::on_signal(int number) {
     tell(SignalCame{number});
     return tenure_.turn();
   }
-  if (std::ranges::find(io::ending_signals, number) == io::ending_signals.end()) return;
+  if (std::ranges::find(ending_signals, number) == ending_signals.end()) return;
   tenure_.signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
 }
 
@@ -121,8 +121,8 @@ void CommandRun::look_at_children() {
     session_.console.error("the guard process of the command has ended, and kondctl cannot start it again");
   if (command_.has_ended() && await_inner_claims()) return;
   const auto end = command_.look([this] { guard_->done(); });
-  if (end) await_end(*end, io::mono_now() + remains_patience);
-  io::collect_orphans({guard_->pid(), command_.pid()});
+  if (end) await_end(*end, kube::mono_now() + remains_patience);
+  collect_orphans({guard_->pid(), command_.pid()});
 }
 
 // A shell ends at SIGTERM at once, while a kondctl that it has started still has a claim to release. Returns whether
@@ -131,12 +131,12 @@ bool CommandRun::await_inner_claims() {
   const std::vector<pid_t> inner = strays_.of_this_program(command_.pid());
   if (inner.empty()) return false;
   if (!inner_claims_until_) {
-    inner_claims_until_ = io::mono_now() + settings_.stop_grace;
+    inner_claims_until_ = kube::mono_now() + settings_.stop_grace;
     for (const pid_t process : inner) {
       if (!passed_on_end_) kill(process, SIGTERM);
     }
   }
-  if (io::mono_now() >= *inner_claims_until_) return false;
+  if (kube::mono_now() >= *inner_claims_until_) return false;
   remains_timer_.expires_after(look_again);
   remains_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) look_at_children();
@@ -145,11 +145,11 @@ bool CommandRun::await_inner_claims() {
 }
 
 // Waits until the processes that were killed in the command's groups are gone, but only for a moment.
-void CommandRun::await_end(io::CommandEnd end, MonoTime until) {
+void CommandRun::await_end(CommandEnd end, MonoTime until) {
   session_.command_exited = end.signal == 0;
   const bool has_remains = command_.has_remains();
   const bool has_strays = strays_.kill_groups();
-  if (!(has_remains || has_strays) || io::mono_now() >= until) {
+  if (!(has_remains || has_strays) || kube::mono_now() >= until) {
     tell(CommandEnded{end.code, end.signal});
     for (const std::string& daemon : strays_.daemons()) {
       session_.console.note("the command has left process " + daemon +
@@ -159,7 +159,7 @@ void CommandRun::await_end(io::CommandEnd end, MonoTime until) {
   }
   remains_timer_.expires_after(look_again);
   remains_timer_.async_wait([this, end, until](const boost::system::error_code& error) {
-    io::collect_orphans({guard_->pid()});
+    collect_orphans({guard_->pid()});
     if (!error) await_end(end, until);
   });
 }

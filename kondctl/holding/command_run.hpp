@@ -2,10 +2,10 @@
 
 #include "kondctl/acquire/run_machine.hpp"
 #include "kondctl/holding/joint_tenure.hpp"
-#include "os/clock.hpp"
-#include "os/command_group.hpp"
-#include "os/group_guard.hpp"
-#include "os/stray_processes.hpp"
+#include "kondctl/os/command_group.hpp"
+#include "kondctl/os/group_guard.hpp"
+#include "kondctl/os/stray_processes.hpp"
+#include "kube/os/clock.hpp"
 
 #include <boost/asio/signal_set.hpp>
 
@@ -19,7 +19,7 @@ class CommandRun {
  public:
   /// `guard` must be forked before other things exist that it could inherit. `parts[main]` is not from --with.
   CommandRun(Session& session, std::vector<JointTenure::Part> parts, std::size_t main, RunSettings settings,
-             std::unique_ptr<io::GroupGuard> guard);
+             std::unique_ptr<GroupGuard> guard);
 
   /// Runs until everything is over. Returns the exit code.
   int run();
@@ -33,15 +33,15 @@ class CommandRun {
   void on_signal(int number);
   void look_at_children();
   bool await_inner_claims();
-  void await_end(io::CommandEnd end, MonoTime until);
+  void await_end(CommandEnd end, MonoTime until);
 
   Session& session_;
   RunSettings settings_;
-  std::unique_ptr<io::GroupGuard> guard_;
-  io::CommandGroup command_;
-  io::StrayProcesses strays_;
+  std::unique_ptr<GroupGuard> guard_;
+  CommandGroup command_;
+  StrayProcesses strays_;
   boost::asio::signal_set signals_;
-  io::BootTimer remains_timer_;
+  kube::BootTimer remains_timer_;
   JointTenure tenure_;
   std::size_t main_;
   std::optional<RunMachine> run_;  // set once all claims are granted

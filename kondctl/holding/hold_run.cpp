@@ -2,7 +2,7 @@
 
 #include "kondctl/acquire/renewals.hpp"
 #include "kondctl/acquire/run_machine.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -27,7 +27,7 @@ HoldRun::HoldRun(Session& session, ClaimWish wish, HoldOptions options, OnGrant 
       signals_(session.io),
       tenure_(session, std::move(wish), hooks()),
       ready_file_(options_.ready_file) {
-  io::hear(signals_, io::ending_signals);
+  hear(signals_, ending_signals);
   session_.console.never_wait();
   std::signal(SIGPIPE, SIG_IGN);  // readers of the grant may end at once
 }
@@ -44,13 +44,13 @@ int HoldRun::run(ClaimSettings settings) {
     session_.console.error(opened.error().detail);
     return static_cast<int>(exit_code_for(opened.error()));
   }
-  io::await_signals(signals_, [this](int number) { on_signal(number); });
+  await_signals(signals_, [this](int number) { on_signal(number); });
   return tenure_.run(std::move(settings));
 }
 
 Result<void> HoldRun::open_probe() {
   if (options_.probe_address.empty() || options_.probe_address == "off") return {};
-  auto probe = io::ProbeServer::listen(
+  auto probe = kube::ProbeServer::listen(
       session_.io.get_executor(), options_.probe_address, [this](std::string_view path) { return answer(path); },
       "--probe-address");
   if (!probe) return probe.error();
@@ -70,7 +70,7 @@ Tenure::Hooks HoldRun::hooks() {
               },
           .look =
               [this] {
-                while (const auto due = deadlines().due(io::mono_now())) on_due(*due);
+                while (const auto due = deadlines().due(kube::mono_now())) on_due(*due);
                 return deadlines().next();
               }};
 }
@@ -85,7 +85,7 @@ void HoldRun::begin(const ClaimOutcome::Grant& grant) {
 
 void HoldRun::on_renewal(MonoTime lost_at) {
   lost_at_ = lost_at;
-  const bool in_time = io::mono_now() < stop_times(lost_at_, ttl_, options_.stop_grace).terminate;
+  const bool in_time = kube::mono_now() < stop_times(lost_at_, ttl_, options_.stop_grace).terminate;
   if (state_ == State::overdue && in_time) set(State::held);
 }
 
@@ -107,7 +107,7 @@ Deadlines<HoldRun::Due> HoldRun::deadlines() const {
 }
 
 void HoldRun::on_due(Due due) {
-  const MonoTime now = io::mono_now();
+  const MonoTime now = kube::mono_now();
   if (due == Due::release) {
     give_back_at_.reset();
     return tenure_.release(std::min(now + lost_release_time, lost_at_));
@@ -131,7 +131,7 @@ void HoldRun::set(State state) {
     session_.console.error(written.error().detail);
     code_ = static_cast<int>(exit_code_for(written.error()));
     state_ = State::ending;
-    tenure_.release(io::mono_now() + options_.release_time);
+    tenure_.release(kube::mono_now() + options_.release_time);
   }
 }
 
@@ -139,19 +139,19 @@ void HoldRun::on_signal(int number) {
   if (state_ == State::waiting) return tenure_.signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
   if (state_ == State::ending || state_ == State::lost) {
     if (number == SIGINT) tenure_.end(code_);  // a second Ctrl-C does not wait
-    if (give_back_at_) give_back_at_ = io::mono_now();
+    if (give_back_at_) give_back_at_ = kube::mono_now();
     return tenure_.turn();
   }
   set(State::ending);
   if (options_.keep) {
     tenure_.end(0);
   } else {
-    tenure_.release(io::mono_now() + options_.release_time);
+    tenure_.release(kube::mono_now() + options_.release_time);
   }
   tenure_.turn();
 }
 
-io::ProbeAnswer HoldRun::answer(std::string_view path) const {
+kube::ProbeAnswer HoldRun::answer(std::string_view path) const {
   if (path == "/healthz") return {.status = 200, .body = "ok\n"};
   if (path != "/readyz") return {.status = 404, .body = "not found: use /healthz or /readyz\n"};
   switch (state_) {

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "http/probe_server.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
 #include "kondctl/holding/tenure.hpp"
-#include "os/clock.hpp"
-#include "os/file.hpp"
+#include "kondctl/os/file.hpp"
+#include "kube/http/probe_server.hpp"
+#include "kube/os/clock.hpp"
 
 #include <boost/asio/signal_set.hpp>
 
@@ -48,15 +48,15 @@ class HoldRun {
   void on_due(Due due);
   void set(State state);
   void on_signal(int number);
-  [[nodiscard]] io::ProbeAnswer answer(std::string_view path) const;
+  [[nodiscard]] kube::ProbeAnswer answer(std::string_view path) const;
 
   Session& session_;
   HoldOptions options_;
   OnGrant on_grant_;
   boost::asio::signal_set signals_;
   Tenure tenure_;
-  std::unique_ptr<io::ProbeServer> probe_;
-  io::TellingFile ready_file_;  // used only if the options name a file
+  std::unique_ptr<kube::ProbeServer> probe_;
+  TellingFile ready_file_;  // used only if the options name a file
   State state_ = State::waiting;
   std::string given_;  // the value of the grant
   Duration ttl_{0};

@@ -2,7 +2,7 @@
 
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/acquire/run_machine.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
 
 #include <boost/asio/post.hpp>
 
@@ -53,7 +53,7 @@ void JointTenure::ask_next() {
   for (const GrantedClaim& earlier : granted_) part.wish.enclosing.push_back(earlier.grant.uid);
   // A claim that stayed in line could be granted while its Pod does not hold the earlier ones.
   part.settings.stays_in_line = parts_.size() == 1;
-  const MonoTime started = index == 0 ? session_.ready() : io::mono_now();
+  const MonoTime started = index == 0 ? session_.ready() : kube::mono_now();
   part.settings.waited = started - session_.ready();
   is_asking_ = true;
   tenures_.emplace_back(session_, part.wish, hooks_of(index)).start(part.settings, started, [this](int code) {
@@ -115,7 +115,7 @@ void JointTenure::give_up(int code) {
 
 void JointTenure::wind_up() {
   if (granted_.empty()) return end(*failure_);
-  release(io::mono_now() + RunSettings{}.release_time, false);
+  release(kube::mono_now() + RunSettings{}.release_time, false);
 }
 
 /// A machine must not be resumed from its own hook.

@@ -1,9 +1,9 @@
 #include "kondctl/holding/stdio_run.hpp"
 
-#include "kube/text.hpp"
-#include "os/clock.hpp"
-#include "os/process.hpp"
-#include "os/signals.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/process.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -23,7 +23,7 @@ constexpr std::chrono::seconds last_line_patience{1};
 }  // namespace
 
 StdioRun::StdioRun(Session& session, ClaimWish wish, RunSettings settings, Describe describe,
-                   std::unique_ptr<io::GroupGuard> guard)
+                   std::unique_ptr<GroupGuard> guard)
     : session_(session),
       settings_(settings),
       describe_(std::move(describe)),
@@ -31,18 +31,18 @@ StdioRun::StdioRun(Session& session, ClaimWish wish, RunSettings settings, Descr
       signals_(session.io),
       tenure_(session, std::move(wish), tenure_hooks()),
       input_(longest_input_line),
-      parent_(session.io.get_executor(), session.invocation.claim.holding.parent.value_or(io::parent_process()),
+      parent_(session.io.get_executor(), session.invocation.claim.holding.parent.value_or(kube::parent_process()),
               parent_hooks()) {
   session_.console.never_wait();
   std::signal(SIGPIPE, SIG_IGN);
-  io::hear(signals_, io::ending_signals);
+  hear(signals_, ending_signals);
   if (!guard_) return;
   std::signal(SIGCHLD, SIG_DFL);  // our parent may have made us ignore it
-  io::hear(signals_, std::array{SIGCHLD});
+  hear(signals_, std::array{SIGCHLD});
 }
 
 int StdioRun::run(ClaimSettings settings) {
-  io::await_signals(signals_, [this](int number) { on_signal(number); });
+  await_signals(signals_, [this](int number) { on_signal(number); });
   int code = tenure_.run(std::move(settings));
   if (!tenure_.was_granted()) {
     if (code == static_cast<int>(ExitCode::not_available)) code = session_.invocation.claim.conflict_exit_code;
@@ -54,7 +54,7 @@ int StdioRun::run(ClaimSettings settings) {
   nlohmann::json last = {{"event", "ended"}, {"exitCode", code}};
   if (!error_.empty()) last["message"] = error_;
   if (!warning_.empty()) last["warning"] = warning_;
-  backlog_.add(std::move(last), io::mono_now());
+  backlog_.add(std::move(last), kube::mono_now());
   parent_.flush(last_line_patience);
   return code;
 }
@@ -72,7 +72,7 @@ Tenure::Hooks StdioRun::tenure_hooks() {
           .asking = [this](const ClaimStep& step) { on_asking(step); }};
 }
 
-io::ParentLink::Hooks StdioRun::parent_hooks() {
+ParentLink::Hooks StdioRun::parent_hooks() {
   return {.read = [this](std::string_view bytes) { on_input(bytes); },
           .orphaned = [this] { end_work({}, "the parent process has ended"); },
           .next = [this] { return backlog_.take(); }};
@@ -107,7 +107,7 @@ void StdioRun::on_release(const std::string& problem) {
 
 void StdioRun::tell(const StdioEvent& event) {
   if (!machine_) return;
-  StdioStep step = machine_->resume(event, io::mono_now());
+  StdioStep step = machine_->resume(event, kube::mono_now());
   wake_at_ = step.wake_at;
   if (guard_ && step.guard_at) guard_->kill_at(*step.guard_at);
   for (Notice& notice : step.notices) {
@@ -126,7 +126,7 @@ void StdioRun::tell(const StdioEvent& event) {
 // ---- the parent
 
 void StdioRun::say(nlohmann::json members) {
-  backlog_.add(std::move(members), io::mono_now());
+  backlog_.add(std::move(members), kube::mono_now());
   parent_.write();
 }
 
@@ -161,7 +161,7 @@ void StdioRun::on_signal(int number) {
     return session_.console.error("the guard process has ended, and kondctl cannot start it again");
   }
   // Ctrl-C and a service manager signal the parent too. Its work may go on for a while.
-  if (machine_ && !io::is_terminal(io::StandardFile::input))
+  if (machine_ && !is_terminal(StandardFile::input))
     return session_.console.note("got a signal, but keeps the claim until standard input ends");
   end_work({}, "kondctl got a signal");
 }

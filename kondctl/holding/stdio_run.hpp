@@ -3,9 +3,9 @@
 #include "kondctl/acquire/stdio_lines.hpp"
 #include "kondctl/acquire/stdio_machine.hpp"
 #include "kondctl/holding/tenure.hpp"
-#include "kube/line_splitter.hpp"
-#include "os/group_guard.hpp"
-#include "os/parent_link.hpp"
+#include "kondctl/os/group_guard.hpp"
+#include "kondctl/os/parent_link.hpp"
+#include "kube/values/line_splitter.hpp"
 
 #include <boost/asio/signal_set.hpp>
 #include <nlohmann/json_fwd.hpp>
@@ -25,14 +25,14 @@ class StdioRun {
   /// `guard` is null unless the parent wants a signal. It must be forked before other things exist that it could
   /// inherit.
   StdioRun(Session& session, ClaimWish wish, RunSettings settings, Describe describe,
-           std::unique_ptr<io::GroupGuard> guard);
+           std::unique_ptr<GroupGuard> guard);
 
   /// Runs until everything is over. Returns the exit code.
   int run(ClaimSettings settings);
 
  private:
   Tenure::Hooks tenure_hooks();
-  io::ParentLink::Hooks parent_hooks();
+  ParentLink::Hooks parent_hooks();
   void on_asking(const ClaimStep& step);
   void on_grant(const ClaimOutcome::Grant& grant);
   void on_release(const std::string& problem);
@@ -45,12 +45,12 @@ class StdioRun {
   Session& session_;
   RunSettings settings_;
   Describe describe_;
-  std::unique_ptr<io::GroupGuard> guard_;
+  std::unique_ptr<GroupGuard> guard_;
   boost::asio::signal_set signals_;
   Tenure tenure_;
   StdioBacklog backlog_;
   kube::LineSplitter input_;
-  io::ParentLink parent_;
+  ParentLink parent_;
   std::optional<StdioMachine> machine_;  // set once the claim is granted, unless that has used it up
   ClaimOutcome::Grant grant_;
   std::optional<MonoTime> wake_at_;

@@ -60,7 +60,7 @@ bool Tenure::acquire(const DialogueEvent& event, Now now, DialogueStep& step) {
   if (!outcome) return true;
   // Other commands must not exit with 0 then: their callers would take that for a grant.
   const Invocation& typed = session_.invocation;
-  if (outcome->is_done_already && (typed.action == runtime::Action::run || typed.claim.holding.stdio)) {
+  if (outcome->is_done_already && (typed.action == core::Action::run || typed.claim.holding.stdio)) {
     session_.console.note(outcome->message);
     end(static_cast<int>(ExitCode::done));
     return false;

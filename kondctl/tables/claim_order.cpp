@@ -1,10 +1,10 @@
 #include "kondctl/tables/claim_order.hpp"
 
-#include "claims/claim_view.hpp"
-#include "claims/decision.hpp"
+#include "core/decision/claim_view.hpp"
+#include "core/decision/decision.hpp"
+#include "core/model/primitive.hpp"
 #include "kondctl/claim/holder_names.hpp"
-#include "kube/json_fields.hpp"
-#include "model/primitive.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,67 +21,67 @@
 
 namespace konductor::kondctl {
 
-std::optional<DryVerdicts> dry_run(std::span<const runtime::Claim* const> claims, const runtime::KindDeclaration& kind,
-                                   const runtime::Primitive& primitive, kube::WallTime now) {
+std::optional<DryVerdicts> dry_run(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                                   const core::Primitive& primitive, kube::WallTime now) {
   if (!kind.decide) return std::nullopt;
-  runtime::ClaimView view;
-  std::map<std::string_view, const runtime::Claim*> given;
-  for (const runtime::Claim* claim : claims) {
+  core::ClaimView view;
+  std::map<std::string_view, const core::Claim*> given;
+  for (const core::Claim* claim : claims) {
     view.apply(*claim);
     given.emplace(claim->metadata.key, claim);
   }
-  view.set_default_priority(primitive.name, runtime::default_priority(kind, primitive));
-  const runtime::Ledger none;
+  view.set_default_priority(primitive.name, core::default_priority(kind, primitive));
+  const core::Ledger none;
   constexpr auto all = std::numeric_limits<std::uint32_t>::max();
-  const auto decision = runtime::decide({.kind = kind,
-                                         .primitive = primitive,
-                                         .claims = view.of(primitive.name),
-                                         .ledger = primitive.ledger ? *primitive.ledger : none,
-                                         .max_grants = all,
-                                         .max_claims = all,
-                                         .now = runtime::plan_time(primitive, now),
-                                         .observed = {},
-                                         .may_be_served = [](const runtime::KnownClaim&) { return true; },
-                                         .deadline = [](const runtime::KnownClaim&) { return std::int64_t{0}; }});
+  const auto decision = core::decide({.kind = kind,
+                                      .primitive = primitive,
+                                      .claims = view.of(primitive.name),
+                                      .ledger = primitive.ledger ? *primitive.ledger : none,
+                                      .max_grants = all,
+                                      .max_claims = all,
+                                      .now = core::plan_time(primitive, now),
+                                      .observed = {},
+                                      .may_be_served = [](const core::KnownClaim&) { return true; },
+                                      .deadline = [](const core::KnownClaim&) { return std::int64_t{0}; }});
   if (!decision) return std::nullopt;
   DryVerdicts verdicts;
-  for (const runtime::Verdict& verdict : decision->plan.verdicts) {
-    const runtime::KnownClaim* known = decision->claims[verdict.claim];
+  for (const core::Verdict& verdict : decision->plan.verdicts) {
+    const core::KnownClaim* known = decision->claims[verdict.claim];
     if (known != nullptr) verdicts.emplace_back(given.at(known->claim.metadata.key), verdict.kind);
   }
   return verdicts;
 }
 
-DecidedPlaces::DecidedPlaces(std::span<const runtime::Claim* const> claims, const runtime::KindDeclaration& kind,
-                             const runtime::Primitive& primitive, kube::WallTime now) {
+DecidedPlaces::DecidedPlaces(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                             const core::Primitive& primitive, kube::WallTime now) {
   for (const auto& [claim, verdict] : dry_run(claims, kind, primitive, now).value_or(DryVerdicts{}))
     places_.emplace(claim->metadata.key, places_.size());
 }
 
-std::size_t DecidedPlaces::of(const runtime::Claim& claim) const {
+std::size_t DecidedPlaces::of(const core::Claim& claim) const {
   const auto found = places_.find(claim.metadata.key);
   return found == places_.end() ? std::numeric_limits<std::size_t>::max() : found->second;
 }
 
-void order_as_decided(ShownClaims& claims, const runtime::KindDeclaration& kind, const nlohmann::json& primitive,
+void order_as_decided(ShownClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
                       kube::WallTime now) {
-  if (kind.mode != runtime::Mode::granted || !kind.decide || claims.waiting.empty()) return;
-  const auto parsed = runtime::parse_primitive(std::make_shared<const nlohmann::json>(primitive));
+  if (kind.mode != core::Mode::granted || !kind.decide || claims.waiting.empty()) return;
+  const auto parsed = core::parse_primitive(std::make_shared<const nlohmann::json>(primitive));
   if (!parsed) return;
-  std::vector<const runtime::Claim*> all;
+  std::vector<const core::Claim*> all;
   for (const auto* group : {&claims.holding, &claims.waiting})
     for (const ShownClaim& shown : *group) all.push_back(&shown.view.claim);
   const DecidedPlaces places(all, kind, *parsed, now);
   for (ShownClaim& shown : claims.waiting)
-    if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = runtime::default_priority(kind, *parsed);
+    if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
   std::ranges::stable_sort(claims.waiting, {},
                            [&places](const ShownClaim& shown) { return places.of(shown.view.claim); });
 }
 
-std::string place_in_line(const nlohmann::json& list, const runtime::KindDeclaration& kind,
+std::string place_in_line(const nlohmann::json& list, const core::KindDeclaration& kind,
                           const nlohmann::json& primitive, const std::string& uid, kube::WallTime now) {
   const auto* items = kube::find_path(list, "items");
-  if (items == nullptr || !items->is_array() || runtime::may_be_held_elsewhere(primitive)) return {};
+  if (items == nullptr || !items->is_array() || core::may_be_held_elsewhere(primitive)) return {};
   ShownClaims claims = sorted_claims({items->begin(), items->end()}, kind, name_of(primitive));
   order_as_decided(claims, kind, primitive, now);
   const auto ours = std::ranges::find_if(
@@ -91,7 +91,7 @@ std::string place_in_line(const nlohmann::json& list, const runtime::KindDeclara
   if (claims.holding.empty()) return fmt::format("{} of {} in line", place, claims.waiting.size());
   std::vector<std::string> holders;
   for (const ShownClaim& shown : claims.holding) {
-    const runtime::Claim& claim = shown.view.claim;
+    const core::Claim& claim = shown.view.claim;
     holders.push_back(claim.spec.holder.empty() ? claim.metadata.name.name : claim.spec.holder);
   }
   return fmt::format("{} of {} in line; {}", place, claims.waiting.size(), held_by(holders, true));

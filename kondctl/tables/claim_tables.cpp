@@ -1,10 +1,10 @@
 #include "kondctl/tables/claim_tables.hpp"
 
+#include "core/model/wait_verdict.hpp"
 #include "kondctl/tables/table.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/text.hpp"
-#include "model/wait_verdict.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -25,7 +25,7 @@ constexpr std::size_t longest_holder = 60;
 constexpr std::size_t longest_reason = 200;
 
 // Leaves out the column of units if each claim is one unit.
-std::string without_units(std::vector<Row>& rows, const runtime::KindDeclaration& kind, std::ptrdiff_t units) {
+std::string without_units(std::vector<Row>& rows, const core::KindDeclaration& kind, std::ptrdiff_t units) {
   if (kind.units_field.empty()) {
     for (Row& row : rows) row.erase(row.begin() + units);
   }
@@ -43,24 +43,23 @@ void add_column(std::vector<Row>& rows, const std::string& title, const std::vec
 }
 
 // Adds the texts that claims ask with, and the values that they were granted.
-void add_own_columns(std::vector<Row>& rows, const std::vector<ShownClaim>& claims,
-                     const runtime::KindDeclaration& kind) {
+void add_own_columns(std::vector<Row>& rows, const std::vector<ShownClaim>& claims, const core::KindDeclaration& kind) {
   for (std::size_t field = 0; field < kind.claim_fields.size(); ++field) {
     const std::string& path = kind.claim_fields[field].path;
     add_column(rows, path.substr(path.rfind('.') + 1), claims,
-               [field](const runtime::Claim& claim) { return claim.spec.fields[field].text; });
+               [field](const core::Claim& claim) { return claim.spec.fields[field].text; });
   }
-  add_column(rows, kind.given_word, claims, [](const runtime::Claim& claim) { return claim.status.given; });
+  add_column(rows, kind.given_word, claims, [](const core::Claim& claim) { return claim.status.given; });
 }
 
-std::int64_t round_of(const json& claim, const runtime::KindDeclaration& kind) {
+std::int64_t round_of(const json& claim, const core::KindDeclaration& kind) {
   return kube::integer_at(claim, "spec." + kind.wait.round_field).value_or(0);
 }
 
 // Returns a remark on a claim of a kind that counts claims: how it ended, or a problem with its participant.
-std::string remark_on(const ShownClaim& shown, const runtime::KindDeclaration& kind) {
-  const runtime::Claim& claim = shown.view.claim;
-  if (runtime::is_terminal(claim.status.phase)) {
+std::string remark_on(const ShownClaim& shown, const core::KindDeclaration& kind) {
+  const core::Claim& claim = shown.view.claim;
+  if (core::is_terminal(claim.status.phase)) {
     return kube::one_line(std::string(to_string(claim.status.phase)) + shown.view.because(), longest_reason);
   }
   const std::string why = why_unresolved(*shown.object);
@@ -76,9 +75,9 @@ const std::string& ended_at(const ShownClaim& shown) {
 
 // Returns when the claim's TTL is over without another renewal. This is only for people: the operator counts on its own
 // clock, from when it saw the grant or the renewal.
-std::string until_when(const runtime::Claim& claim, kube::WallTime now) {
-  if (claim.status.granted_lifetime == runtime::ClaimLifetime::pod) return "with its Pod";
-  if (claim.status.granted_lifetime == runtime::ClaimLifetime::until_released) return "on release";
+std::string until_when(const core::Claim& claim, kube::WallTime now) {
+  if (claim.status.granted_lifetime == core::ClaimLifetime::pod) return "with its Pod";
+  if (claim.status.granted_lifetime == core::ClaimLifetime::until_released) return "on release";
   if (claim.status.granted_ttl <= 0) return {};
   const auto granted = kube::parse_rfc3339(claim.status.granted_at);
   const auto renewed = kube::parse_rfc3339(claim.spec.renew_time);
@@ -89,8 +88,8 @@ std::string until_when(const runtime::Claim& claim, kube::WallTime now) {
   return until > now ? "in " + human_duration(until - now) : "any moment";
 }
 
-std::string ttl_of(const runtime::Claim& claim) {
-  using runtime::ClaimLifetime;
+std::string ttl_of(const core::Claim& claim) {
+  using core::ClaimLifetime;
   const bool ends_by_time =
       claim.status.granted_lifetime == ClaimLifetime::unsaid || claim.status.granted_lifetime == ClaimLifetime::ttl;
   const bool counts = claim.status.granted_ttl > 0 && ends_by_time;
@@ -103,21 +102,21 @@ kube::NamespacedName name_of(const json& object) {
   return {text_at(object, "metadata.namespace"), text_at(object, "metadata.name")};
 }
 
-ShownClaims sorted_claims(std::vector<json> objects, const runtime::KindDeclaration& kind,
+ShownClaims sorted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
                           const kube::NamespacedName& primitive) {
   ShownClaims claims;
   for (json& object : objects) {
     auto view = view_of_claim(object, kind);
     if (!view || view->claim.spec.primitive != primitive || view->claim.is_used_up()) continue;
-    const runtime::Phase phase = view->claim.status.phase;
-    auto& group = runtime::is_terminal(phase) ? claims.ended : runtime::holds(phase) ? claims.holding : claims.waiting;
+    const core::Phase phase = view->claim.status.phase;
+    auto& group = core::is_terminal(phase) ? claims.ended : core::holds(phase) ? claims.holding : claims.waiting;
     group.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
   std::sort(claims.holding.begin(), claims.holding.end(), [](const ShownClaim& left, const ShownClaim& right) {
     return left.view.claim.status.token < right.view.claim.status.token;
   });
   std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ShownClaim& left, const ShownClaim& right) {
-    return runtime::served_before(left.view.claim, right.view.claim);
+    return core::served_before(left.view.claim, right.view.claim);
   });
   std::sort(claims.ended.begin(), claims.ended.end(), [](const ShownClaim& left, const ShownClaim& right) {
     return std::tie(ended_at(right), left.view.claim.metadata.key) <
@@ -126,29 +125,29 @@ ShownClaims sorted_claims(std::vector<json> objects, const runtime::KindDeclarat
   return claims;
 }
 
-std::string holders_of(const ShownClaims& claims, const runtime::KindDeclaration& kind, kube::WallTime now) {
+std::string holders_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.holding.empty())
     return kind.consumes() ? "its grants are used at once, and nobody holds them\n" : "nobody holds it\n";
   std::vector<Row> rows{{"HELD BY", "CLAIM", title_of(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
   for (const ShownClaim& shown : claims.holding) {
-    const runtime::Claim& claim = shown.view.claim;
+    const core::Claim& claim = shown.view.claim;
     rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
                     std::to_string(claim.status.held_units), age(claim.status.granted_at, now), until_when(claim, now),
                     ttl_of(claim), std::to_string(claim.status.token),
-                    claim.status.phase == runtime::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
+                    claim.status.phase == core::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
   }
   add_own_columns(rows, claims.holding, kind);
   return without_units(rows, kind, 2);
 }
 
-std::string queue_of(const ShownClaims& claims, const runtime::KindDeclaration& kind, kube::WallTime now) {
+std::string queue_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.waiting.empty()) return "no claims are waiting\n";
   std::vector<Row> rows{{"WAITING", "PLACE", "CLAIM", title_of(kind.units_field), "PRIORITY", "AGE", "WHY"}};
   std::size_t place = 0;
   for (const ShownClaim& shown : claims.waiting) {
-    const runtime::Claim& claim = shown.view.claim;
+    const core::Claim& claim = shown.view.claim;
     // This claim is skipped: the claims after it come first.
-    const bool in_line = claim.status.reason != runtime::exceeds_limit;
+    const bool in_line = claim.status.reason != core::exceeds_limit;
     rows.push_back(
         {kube::one_line(claim.spec.holder, longest_holder), in_line ? std::to_string(++place) : "-",
          shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
@@ -165,7 +164,7 @@ std::string ended_of(const ShownClaims& claims, kube::WallTime now) {
   std::vector<Row> rows{{"ENDED", "CLAIM", "PHASE", "REASON", "SINCE"}};
   for (const ShownClaim& shown : claims.ended) {
     if (rows.size() > most_ended) break;
-    const runtime::Claim& claim = shown.view.claim;
+    const core::Claim& claim = shown.view.claim;
     const std::string& since = ended_at(shown);
     rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
                     std::string(to_string(claim.status.phase)), kube::one_line(claim.status.reason, longest_reason),
@@ -175,7 +174,7 @@ std::string ended_of(const ShownClaims& claims, kube::WallTime now) {
   return render_table(rows) + (more == 0 ? "" : "and " + std::to_string(more) + " more\n");
 }
 
-std::vector<ShownClaim> counted_claims(std::vector<json> objects, const runtime::KindDeclaration& kind,
+std::vector<ShownClaim> counted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
                                        const json& primitive) {
   std::vector<ShownClaim> claims;
   const auto meta = kube::parse_meta(primitive);
@@ -195,8 +194,8 @@ std::vector<ShownClaim> counted_claims(std::vector<json> objects, const runtime:
   return claims;
 }
 
-std::string table_of(const std::vector<ShownClaim>& counted, const runtime::KindDeclaration& kind,
-                     const json& primitive, kube::WallTime now) {
+std::string table_of(const std::vector<ShownClaim>& counted, const core::KindDeclaration& kind, const json& primitive,
+                     kube::WallTime now) {
   if (counted.empty()) return "nobody has joined\n";
   const bool named = !kind.participant_field.empty();
   const bool rounds = has_rounds(primitive, kind.wait);
@@ -218,7 +217,7 @@ std::string table_of(const std::vector<ShownClaim>& counted, const runtime::Kind
   return render_table(rows);
 }
 
-std::string first_holders_of(const json& primitive, const runtime::KindDeclaration& kind, kube::WallTime now) {
+std::string first_holders_of(const json& primitive, const core::KindDeclaration& kind, kube::WallTime now) {
   const json* holders = kube::find_path(primitive, "status.holders");
   if (holders == nullptr || !holders->is_array()) return {};
   if (holders->empty()) return "nobody holds it\n";

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/claim/claim_codec.hpp"
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -27,26 +27,25 @@ struct ShownClaims {
   std::vector<ShownClaim> ended;    // the last one first; the operator deletes them after 10 minutes
 };
 
-[[nodiscard]] ShownClaims sorted_claims(std::vector<nlohmann::json> objects, const runtime::KindDeclaration& kind,
+[[nodiscard]] ShownClaims sorted_claims(std::vector<nlohmann::json> objects, const core::KindDeclaration& kind,
                                         const kube::NamespacedName& primitive);
 
-[[nodiscard]] std::string holders_of(const ShownClaims& claims, const runtime::KindDeclaration& kind,
-                                     kube::WallTime now);
+[[nodiscard]] std::string holders_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now);
 /// Shows the present place of each waiting claim. The place in a claim's own status may be old.
-[[nodiscard]] std::string queue_of(const ShownClaims& claims, const runtime::KindDeclaration& kind, kube::WallTime now);
+[[nodiscard]] std::string queue_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now);
 /// Shows how the last claims ended, and why. Empty if none has ended.
 [[nodiscard]] std::string ended_of(const ShownClaims& claims, kube::WallTime now);
 
 /// Returns the claims on this very primitive, sorted by round and age. Only for kinds that count claims.
 [[nodiscard]] std::vector<ShownClaim> counted_claims(std::vector<nlohmann::json> objects,
-                                                     const runtime::KindDeclaration& kind,
+                                                     const core::KindDeclaration& kind,
                                                      const nlohmann::json& primitive);
-[[nodiscard]] std::string table_of(const std::vector<ShownClaim>& counted, const runtime::KindDeclaration& kind,
+[[nodiscard]] std::string table_of(const std::vector<ShownClaim>& counted, const core::KindDeclaration& kind,
                                    const nlohmann::json& primitive, kube::WallTime now);
 
 /// Shows the first holders from the primitive's status, for users who may not list claims. Empty if the operator writes
 /// no holders for this kind.
-[[nodiscard]] std::string first_holders_of(const nlohmann::json& primitive, const runtime::KindDeclaration& kind,
+[[nodiscard]] std::string first_holders_of(const nlohmann::json& primitive, const core::KindDeclaration& kind,
                                            kube::WallTime now);
 
 }  // namespace konductor::kondctl

@@ -1,8 +1,8 @@
 #include "kondctl/tables/primitive_tables.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "model/readiness.hpp"
+#include "core/model/readiness.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -18,11 +18,10 @@ using nlohmann::json;
 
 constexpr std::size_t longest_phase = 128;
 
-std::vector<const runtime::ColumnDeclaration*> columns_of(const runtime::KindDeclaration& kind,
-                                                          const TableShape& shape) {
-  std::vector<const runtime::ColumnDeclaration*> columns;
-  for (const runtime::ColumnDeclaration& column : kind.columns) {
-    if (column.place == runtime::Place::primitive && (shape.wide || column.priority == 0)) columns.push_back(&column);
+std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableShape& shape) {
+  std::vector<const core::ColumnDeclaration*> columns;
+  for (const core::ColumnDeclaration& column : kind.columns) {
+    if (column.place == core::Place::primitive && (shape.wide || column.priority == 0)) columns.push_back(&column);
   }
   return columns;
 }
@@ -34,7 +33,7 @@ const json* condition_with(const json& object, std::string_view type, std::strin
   return condition != nullptr && text_at(*condition, "status") == status ? condition : nullptr;
 }
 
-Row header_of(const runtime::KindDeclaration& kind, const TableShape& shape) {
+Row header_of(const core::KindDeclaration& kind, const TableShape& shape) {
   Row header;
   if (shape.with_namespace) header.emplace_back("NAMESPACE");
   header.emplace_back("NAME");
@@ -43,7 +42,7 @@ Row header_of(const runtime::KindDeclaration& kind, const TableShape& shape) {
   return header;
 }
 
-Row row_of(const json& object, const runtime::KindDeclaration& kind, const TableShape& shape, kube::WallTime now) {
+Row row_of(const json& object, const core::KindDeclaration& kind, const TableShape& shape, kube::WallTime now) {
   Row row;
   if (shape.with_namespace) row.push_back(text_at(object, "metadata.namespace"));
   row.push_back((shape.with_kind ? kind.names.singular + "/" : std::string{}) + text_at(object, "metadata.name"));
@@ -52,7 +51,7 @@ Row row_of(const json& object, const runtime::KindDeclaration& kind, const Table
   return row;
 }
 
-std::string table_of_primitives(const std::vector<json>& objects, const runtime::KindDeclaration& kind,
+std::string table_of_primitives(const std::vector<json>& objects, const core::KindDeclaration& kind,
                                 const TableShape& shape, kube::WallTime now) {
   return GrowingTable(kind, shape).rows(objects, {}, now, true);
 }
@@ -75,14 +74,14 @@ std::string GrowingTable::rows(const std::vector<json>& objects, const std::stri
   return render_rows(rows, tints, widths_);
 }
 
-std::string cell_of(const json& primitive, const runtime::ColumnDeclaration& column,
-                    const runtime::KindDeclaration& kind, kube::WallTime now) {
+std::string cell_of(const json& primitive, const core::ColumnDeclaration& column, const core::KindDeclaration& kind,
+                    kube::WallTime now) {
   if (column.json_path != phase_path) return cell(primitive, column, now);
-  return kube::one_line(runtime::shown_phase(primitive, kind), longest_phase);
+  return kube::one_line(core::shown_phase(primitive, kind), longest_phase);
 }
 
-Colour colour_of(const json& primitive, const runtime::KindDeclaration& kind) {
-  const std::string phase = runtime::shown_phase(primitive, kind);
+Colour colour_of(const json& primitive, const core::KindDeclaration& kind) {
+  const std::string phase = core::shown_phase(primitive, kind);
   if (phase.empty()) return Colour::none;
   if (phase == kind.wait.failed_phase) return Colour::bad;
   if (phase == kind.wait.open_phase) return Colour::good;

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/tables/table.hpp"
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -23,11 +23,11 @@ struct TableShape {
 };
 
 /// Returns the titles: the kind's columns, with the name before and the age after them.
-[[nodiscard]] Row header_of(const runtime::KindDeclaration& kind, const TableShape& shape);
-[[nodiscard]] Row row_of(const nlohmann::json& object, const runtime::KindDeclaration& kind, const TableShape& shape,
+[[nodiscard]] Row header_of(const core::KindDeclaration& kind, const TableShape& shape);
+[[nodiscard]] Row row_of(const nlohmann::json& object, const core::KindDeclaration& kind, const TableShape& shape,
                          kube::WallTime now);
 [[nodiscard]] std::string table_of_primitives(const std::vector<nlohmann::json>& objects,
-                                              const runtime::KindDeclaration& kind, const TableShape& shape,
+                                              const core::KindDeclaration& kind, const TableShape& shape,
                                               kube::WallTime now);
 
 inline constexpr std::string_view phase_path = ".status.phase";
@@ -35,25 +35,25 @@ inline constexpr std::string_view phase_path = ".status.phase";
 class GrowingTable {
  public:
   /// The kind must outlive it.
-  GrowingTable(const runtime::KindDeclaration& kind, const TableShape& shape) : kind_(kind), shape_(shape) {}
+  GrowingTable(const core::KindDeclaration& kind, const TableShape& shape) : kind_(kind), shape_(shape) {}
 
   /// `remark` is appended to each row.
   [[nodiscard]] std::string rows(const std::vector<nlohmann::json>& objects, const std::string& remark,
                                  kube::WallTime now, bool with_header);
 
  private:
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   TableShape shape_;
   std::vector<std::size_t> widths_;
 };
 
 /// Returns what a column of the kind shows for a primitive. If the primitive is not ready, the column of its phase
 /// shows the reason, like `kubectl get`.
-[[nodiscard]] std::string cell_of(const nlohmann::json& primitive, const runtime::ColumnDeclaration& column,
-                                  const runtime::KindDeclaration& kind, kube::WallTime now);
+[[nodiscard]] std::string cell_of(const nlohmann::json& primitive, const core::ColumnDeclaration& column,
+                                  const core::KindDeclaration& kind, kube::WallTime now);
 
 /// Returns the colour of the phase: good if the primitive serves, bad if it says that it is not ready.
-[[nodiscard]] Colour colour_of(const nlohmann::json& primitive, const runtime::KindDeclaration& kind);
+[[nodiscard]] Colour colour_of(const nlohmann::json& primitive, const core::KindDeclaration& kind);
 
 /// Returns a v1 List, which -o json and -o yaml print for several objects.
 [[nodiscard]] nlohmann::json as_list(const std::vector<nlohmann::json>& objects);

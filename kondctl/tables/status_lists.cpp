@@ -1,8 +1,8 @@
 #include "kondctl/tables/status_lists.hpp"
 
 #include "kondctl/tables/table.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -64,7 +64,7 @@ std::string table_of_list(const json& list, const std::vector<std::string>& fiel
 
 }  // namespace
 
-std::string status_lists(const json& primitive, const runtime::KindDeclaration& kind, kube::WallTime now) {
+std::string status_lists(const json& primitive, const core::KindDeclaration& kind, kube::WallTime now) {
   std::string text;
   const Schema schema = Schema::parse(kind.status_schema, nullptr, false);
   const Schema* status = properties_of(schema);

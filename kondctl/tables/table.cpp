@@ -1,7 +1,7 @@
 #include "kondctl/tables/table.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -64,7 +64,7 @@ std::string title_of(std::string_view field) {
   return title;
 }
 
-std::string cell(const nlohmann::json& object, const runtime::ColumnDeclaration& column, kube::WallTime now) {
+std::string cell(const nlohmann::json& object, const core::ColumnDeclaration& column, kube::WallTime now) {
   const nlohmann::json* value = kube::find_column(object, column.json_path);
   if (value == nullptr || value->is_null()) return {};
   if (!value->is_string()) return value->dump();

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/tables/colour.hpp"
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -32,8 +32,7 @@ using Tints = std::map<std::pair<std::size_t, std::size_t>, Colour>;
 [[nodiscard]] std::string title_of(std::string_view field);
 
 /// Returns what a printer column shows for `object`. It is empty if there is no value. Dates become ages.
-[[nodiscard]] std::string cell(const nlohmann::json& object, const runtime::ColumnDeclaration& column,
-                               kube::WallTime now);
+[[nodiscard]] std::string cell(const nlohmann::json& object, const core::ColumnDeclaration& column, kube::WallTime now);
 
 /// Writes durations like kubectl: "45s", "12m", "3h10m", "5d".
 [[nodiscard]] std::string human_duration(kube::Duration duration);

@@ -4,9 +4,9 @@
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/holding/claim_lock.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/text.hpp"
-#include "kube/time.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::KindDeclaration;
+using core::KindDeclaration;
 
 std::string how_to_release(const KindDeclaration& kind, const ClaimPlace& place) {
   return release_command(kind, place.primitive, place.claim);
@@ -29,14 +29,14 @@ std::string sentence(const KindDeclaration& kind, const ClaimPlace& place, const
   if (!kind.units_field.empty()) text += ", " + kind.units_field + " " + std::to_string(grant.units);
   if (!grant.given.empty()) text += ", " + kind.given_word + " " + kube::visible(grant.given);
   if (grant.is_used_up) return text + ", token " + std::to_string(grant.token) + "\n";
-  const bool with_pod = grant.lifetime == runtime::ClaimLifetime::pod;
+  const bool with_pod = grant.lifetime == core::ClaimLifetime::pod;
   return text + ", token " + std::to_string(grant.token) +
          (with_pod ? ", until its Pod has ended\n" : ", ttl " + kube::to_string(grant.ttl) + "\n");
 }
 
 // The operator can only see that a Pod works, and no other process.
 Result<void> check_lifetime(const Session& session, const ClaimPlace& place) {
-  if (session.invocation.claim.lifetime != runtime::ClaimLifetime::pod || place.identity.pod) return {};
+  if (session.invocation.claim.lifetime != core::ClaimLifetime::pod || place.identity.pod) return {};
   const std::string why =
       session.invocation.claim.holder ? "with --holder the claim belongs to no Pod" : "this process runs in no Pod";
   return Error{Errc::bad_config, "--lifetime pod is not possible: " + why + ". Without it the claim lasts for its TTL",
@@ -57,7 +57,7 @@ ExitCode withdraw_unheard(Session& session, const ClaimPlace& place, const Claim
   if (!second) return report(session.console, second.error());
   const auto gone = (*second)->ask(kube::delete_object(kind.claim_resource(), place.claim, {grant.uid, {}}),
                                    "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(place.claim),
-                                   io::mono_now() + withdrawal_patience);
+                                   kube::mono_now() + withdrawal_patience);
   const bool left = !gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict;
   session.console.error(left ? why + " is left behind (" + gone.error().detail + "): `" + how_to_release(kind, place) +
                                    "` releases it"
@@ -108,7 +108,7 @@ ExitCode acquire(Session& session) {
     if (session.console.has_failed()) return withdraw_unheard(session, *place, *outcome.grant);
     if (outcome.grant->is_used_up) return outcome.code;
     if (place->identity.pod) {
-      const auto ends = session.client->server_now() + (outcome.grant->lost_at - io::mono_now());
+      const auto ends = session.client->server_now() + (outcome.grant->lost_at - kube::mono_now());
       const bool is_near = place->primitive.ns == place->claim.ns;
       const auto named = is_near ? place->primitive.name : kube::to_string(place->primitive);
       const auto words =

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "host/plugin_registry.hpp"
+#include "core/loader/plugin_registry.hpp"
 #include "kondctl/acquire/claim_machine.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/claim_search.hpp"
@@ -20,7 +20,7 @@ namespace konductor::kondctl {
 
 ExitCode acquire(Session& session);
 /// `kinds` has all kinds if this process runs inside another `run`.
-ExitCode run(Session& session, std::span<const runtime::KindDeclaration> kinds);
+ExitCode run(Session& session, std::span<const core::KindDeclaration> kinds);
 ExitCode hold(Session& session);
 ExitCode renew(Session& session);
 ExitCode release(Session& session);
@@ -29,7 +29,7 @@ ExitCode hand_over(Session& session);
 ExitCode show(Session& session);
 ExitCode list(Session& session);
 /// Shows every object of every kind.
-ExitCode overview(Session& session, std::span<const runtime::KindDeclaration> kinds);
+ExitCode overview(Session& session, std::span<const core::KindDeclaration> kinds);
 ExitCode join(Session& session);
 ExitCode wait(Session& session);
 /// Like wait(), but also works without a name. Then the flags say what to wait for.
@@ -46,15 +46,14 @@ enum class Asker { script, kubectl };
 inline constexpr std::string_view kubectl_and_files = ":0\n";
 inline constexpr std::string_view kubectl_no_files = ":4\n";
 ExitCode offer(const CommandDescription& commands, std::span<const std::string> words, Console& console,
-               runtime::MonoTime started, Asker asker);
+               kube::MonoTime started, Asker asker);
 ExitCode print_manual(const CommandDescription& commands, const Invocation& invocation, const std::string& version,
                       Console& console);
 
 /// `own` is that of this program. The operator's is printed too, if a cluster is configured and tells it.
-ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console,
-                       runtime::MonoTime started);
+ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console, kube::MonoTime started);
 
-ExitCode list_plugins(const host::PluginRegistry& plugins, Format format, Console& console);
+ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console);
 
 /// Prints an error, and returns its exit code.
 ExitCode report(Console& console, const Error& error);
@@ -87,7 +86,7 @@ void name_own_claim(ClaimPlace& place, const std::string& name);
 /// claim is in another namespace than its primitive, the JSON also says in which.
 void print_claim(Session& session, const ClaimPlace& place, const nlohmann::json& facts, const std::string& sentence);
 /// Returns a grant as -o json shows it.
-[[nodiscard]] nlohmann::json facts_of_grant(const runtime::KindDeclaration& kind, const ClaimPlace& place,
+[[nodiscard]] nlohmann::json facts_of_grant(const core::KindDeclaration& kind, const ClaimPlace& place,
                                             const ClaimOutcome::Grant& grant);
 /// Prints a grant as the result.
 void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant);
@@ -96,13 +95,13 @@ void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::
 Result<ClaimPlace> place_known_claim(const Session& session);
 /// Reads that claim. Its name is not always that of `place`. Errc::not_found: there is none; the detail says so.
 /// If it has to ask for the name of our user, it keeps the name in `place`, for the next call.
-Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, runtime::MonoTime until);
+Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until);
 /// Checks that an existing claim is the one that the user means. It must be for that primitive. If the user did not
 /// name it, it must not belong to another container.
 Result<void> check_meant(const Session& session, const ClaimPlace& place, const nlohmann::json& object,
                          const ClaimSnapshot& view);
 /// Prints an error, and returns its exit code. The code is 124 if the user's own --timeout is over.
-ExitCode give_up(Session& session, const Error& error, runtime::MonoTime until);
+ExitCode give_up(Session& session, const Error& error, kube::MonoTime until);
 
 /// Returns the exit code of an attempt to get a claim. --conflict-exit-code replaces the code for "not available".
 [[nodiscard]] ExitCode code_of(const Session& session, ExitCode code);

@@ -1,3 +1,4 @@
+#include "core/manifests/yaml_printer.hpp"
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/claim/claim_name.hpp"
 #include "kondctl/claim/claim_owner.hpp"
@@ -5,10 +6,9 @@
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/text.hpp"
-#include "manifests/yaml_printer.hpp"
-#include "os/clock.hpp"
-#include "os/environment.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -85,7 +85,7 @@ Result<ClaimPlace> place_known_claim(const Session& session) {
                0};
 }
 
-Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, runtime::MonoTime until) {
+Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until) {
   ClaimSearch search(wish_for(session.invocation, place));
   while (const auto ask = search.next()) {
     search.on_answer(session.ask(reading(*ask, search.wish()), doing(*ask, search.wish()), until));
@@ -103,7 +103,7 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
                              kube::to_string(view.claim.spec.primitive), kube::to_string(place.primitive)),
                  0};
   }
-  if (session.invocation.kind->mode == runtime::Mode::granted) {
+  if (session.invocation.kind->mode == core::Mode::granted) {
     if (const auto field = difference_of_joining(object, wish_for(session.invocation, place)); !field.empty())
       return Error{Errc::bad_config, claim + " has another " + field + " than the flags say; check the flags", 0};
   }
@@ -117,8 +117,8 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
 }
 
 // --timeout has an exit code of its own.
-ExitCode give_up(Session& session, const Error& error, runtime::MonoTime until) {
-  const bool timed_out = session.invocation.claim.timeout && is_retryable(error.code) && io::mono_now() >= until;
+ExitCode give_up(Session& session, const Error& error, kube::MonoTime until) {
+  const bool timed_out = session.invocation.claim.timeout && is_retryable(error.code) && kube::mono_now() >= until;
   const ExitCode code = report(session.console, error);
   return timed_out ? ExitCode::timed_out : code;
 }
@@ -131,20 +131,20 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.pod = place.identity.pod;
   wish.container = place.identity.container;
   wish.host = place.identity.host;
-  wish.is_exclusive = invocation.action != runtime::Action::acquire;
+  wish.is_exclusive = invocation.action != core::Action::acquire;
   wish.own_only = place.own_only;
   wish.reserved_name = place.reserved_name;
   wish.user = place.user;
   wish.holder = place.identity.holder;
   wish.ttl = invocation.claim.ttl;
   // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.
-  const bool renews = invocation.action != runtime::Action::acquire && invocation.kind->offers_lifetime();
-  wish.lifetime = renews ? runtime::ClaimLifetime::ttl : invocation.claim.lifetime;
+  const bool renews = invocation.action != core::Action::acquire && invocation.kind->offers_lifetime();
+  wish.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
   wish.priority = invocation.claim.priority;
   wish.wait = invocation.claim.wait;
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
-  wish.enclosing = parse_enclosing(io::system_environment().variable(enclosing_variable).value_or(""));
+  wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   return wish;
 }
 
@@ -175,7 +175,7 @@ std::string resource_line(const std::string& singular, const std::string& group,
 }
 
 std::string to_text(const nlohmann::json& value, Format format) {
-  if (format == Format::yaml) return host::to_yaml(value);
+  if (format == Format::yaml) return core::to_yaml(value);
   return kube::visible_json(value.dump(2, ' ', false, nlohmann::json::error_handler_t::replace)) + "\n";
 }
 

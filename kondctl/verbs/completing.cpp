@@ -1,7 +1,7 @@
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,7 +15,7 @@ namespace {
 
 using Also = Completion::Also;
 
-constexpr runtime::Duration for_a_tab = std::chrono::seconds{2};
+constexpr kube::Duration for_a_tab = std::chrono::seconds{2};
 constexpr std::size_t longest_help = 100;
 
 const kube::Resource namespaces{"", "v1", "namespaces"};
@@ -49,7 +49,7 @@ std::string line_of(const std::string& text, const std::string& help) {
   return text + (help.empty() ? "" : "\t" + kube::one_line(help, longest_help)) + "\n";
 }
 
-void offer_names(const Completion& completion, Console& console, runtime::MonoTime started) {
+void offer_names(const Completion& completion, Console& console, kube::MonoTime started) {
   std::ostringstream unheard;
   Invocation invocation;
   invocation.global = completion.global;
@@ -64,7 +64,7 @@ void offer_names(const Completion& completion, Console& console, runtime::MonoTi
 }  // namespace
 
 ExitCode offer(const CommandDescription& commands, std::span<const std::string> words, Console& console,
-               runtime::MonoTime started, Asker asker) {
+               kube::MonoTime started, Asker asker) {
   const Completion completion = complete(commands, words);
   const bool files = completion.also == Also::files;
   if (files && asker == Asker::script) console.print(":files\n");

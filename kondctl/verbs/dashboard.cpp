@@ -1,9 +1,9 @@
-#include "http/probe_server.hpp"
-#include "kondctl/graph/build.hpp"
+#include "kondctl/os/secret.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/surveying.hpp"
-#include "kondctl/views/site.hpp"
-#include "os/secret.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/views/site.hpp"
+#include "kube/http/probe_server.hpp"
 
 #include <fmt/format.h>
 #include <memory>
@@ -30,12 +30,12 @@ class Dashboard {
   }
 
   void listen() {
-    auto secret = io::new_secret();
+    auto secret = new_secret();
     if (!secret) return fail(secret.error());
     secret_ = std::move(*secret);
     auto server =
-        io::ProbeServer::listen_for_browsers(session_.io.get_executor(), session_.invocation.view.port,
-                                             [this](const io::ProbeRequest& request) { return answer(request); });
+        kube::ProbeServer::listen_for_browsers(session_.io.get_executor(), session_.invocation.view.port,
+                                               [this](const kube::ProbeRequest& request) { return answer(request); });
     if (!server) return fail(server.error());
     server_ = std::move(*server);
     session_.console.print(fmt::format("http://127.0.0.1:{}/{}/\n", server_->port(), secret_));
@@ -45,7 +45,7 @@ class Dashboard {
           "dashboard");
   }
 
-  io::ProbeAnswer answer(const io::ProbeRequest& request) {
+  kube::ProbeAnswer answer(const kube::ProbeRequest& request) {
     SiteAnswer given = site_answer({request.host, request.path, request.query}, secret_, feed_,
                                    {graph_, survey_.stale(), session_.client->server_now()});
     return {given.status, std::move(given.body), std::move(given.content_type), site_headers};
@@ -57,7 +57,7 @@ class Dashboard {
   std::string secret_;
   Graph graph_;
   Feed feed_;
-  std::unique_ptr<io::ProbeServer> server_;
+  std::unique_ptr<kube::ProbeServer> server_;
   Survey survey_;
 };
 

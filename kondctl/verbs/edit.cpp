@@ -1,9 +1,9 @@
 #include "kondctl/commands/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -80,9 +80,9 @@ ExitCode set(Session& session) {
 }
 
 ExitCode reset(Session& session) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   const kube::NamespacedName name = session.primitive();
-  const runtime::MonoTime until = session.limit(Session::for_objects);
+  const kube::MonoTime until = session.limit(Session::for_objects);
   // The answer also tells the server's time, with which the times of other objects are compared.
   const auto object = session.ask(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
   if (!object) return report(session.console, object.error());
@@ -95,9 +95,9 @@ ExitCode reset(Session& session) {
 }
 
 ExitCode remove(Session& session) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   const kube::NamespacedName name = session.primitive();
-  const runtime::MonoTime until = session.limit(Session::for_objects);
+  const kube::MonoTime until = session.limit(Session::for_objects);
   while (true) {
     const auto object = session.ask(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
     if (!object) return report(session.console, object.error());
@@ -105,7 +105,7 @@ ExitCode remove(Session& session) {
     const auto gone = session.ask(kube::delete_object(kind.primitive_resource(), name, same),
                                   "delete " + resource_text(session), until);
     // Another object of this name was created in between. The user's command means that one too.
-    if (!gone && gone.error().code == Errc::conflict && io::mono_now() < until) continue;
+    if (!gone && gone.error().code == Errc::conflict && kube::mono_now() < until) continue;
     // The object is gone: the answer to an earlier attempt was lost, or somebody else deleted it.
     if (!gone && gone.error().code != Errc::not_found) return report(session.console, gone.error());
     const bool stays = gone && !kube::text_at(*gone, "metadata.deletionTimestamp").empty();

@@ -35,7 +35,7 @@ void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& ses
 ExitCode evaluate(Session& session) {
   const Invocation& invocation = session.invocation;
   if (!invocation.name.empty()) return wait(session);
-  const runtime::KindDeclaration& kind = *invocation.kind;
+  const core::KindDeclaration& kind = *invocation.kind;
   const nlohmann::json spec = compose_change(invocation.fields)["spec"];
   EvaluationMachine machine(kind, session.ns(), spec, dialogue_settings(session),
                             {session.ready(), session.client->server_now()});

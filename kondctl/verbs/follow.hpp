@@ -1,8 +1,8 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/client/session.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
-#include "model/kind.hpp"
 
 #include <span>
 
@@ -10,7 +10,7 @@
 namespace konductor::kondctl {
 
 /// Prints all objects, and then a row for each change, like kubectl.
-ExitCode follow_lists(Session& session, std::span<const runtime::KindDeclaration* const> kinds, bool with_kind);
+ExitCode follow_lists(Session& session, std::span<const core::KindDeclaration* const> kinds, bool with_kind);
 /// Shows one object and its claims again after each change, but only a few times a second.
 ExitCode follow_object(Session& session);
 

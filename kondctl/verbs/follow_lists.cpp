@@ -2,7 +2,7 @@
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/follow.hpp"
 #include "kondctl/verbs/following.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -18,8 +18,8 @@ namespace konductor::kondctl {
 namespace {
 
 using kube::text_at;
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::ViewEvent;
 
 std::string key_of(const json& object) {
   return text_at(object, "metadata.namespace") + "/" + text_at(object, "metadata.name");
@@ -29,8 +29,7 @@ std::string key_of(const json& object) {
 class FollowedKind {
  public:
   /// `last` is the kind whose rows were printed last. All FollowedKinds share it.
-  FollowedKind(Session& session, const runtime::KindDeclaration& kind, bool with_kind,
-               const runtime::KindDeclaration*& last)
+  FollowedKind(Session& session, const core::KindDeclaration& kind, bool with_kind, const core::KindDeclaration*& last)
       : session_(session),
         kind_(kind),
         last_(last),
@@ -85,7 +84,7 @@ class FollowedKind {
   void print(const std::vector<json>& objects, const std::string& remark) {
     const Format format = session_.invocation.global.output;
     if (format == Format::table || format == Format::wide) {
-      const runtime::KindDeclaration* before = std::exchange(last_, &kind_);
+      const core::KindDeclaration* before = std::exchange(last_, &kind_);
       const bool changed = before != &kind_;
       const std::string gap = changed && before != nullptr ? "\n" : "";
       const std::string rows = table_.rows(objects, remark, session_.client->server_now(), changed);
@@ -101,8 +100,8 @@ class FollowedKind {
   }
 
   Session& session_;
-  const runtime::KindDeclaration& kind_;
-  const runtime::KindDeclaration*& last_;
+  const core::KindDeclaration& kind_;
+  const core::KindDeclaration*& last_;
   GrowingTable table_;
   std::map<std::string, std::shared_ptr<const json>> known_;
   std::set<std::string> listed_;  // since the last list began
@@ -111,12 +110,12 @@ class FollowedKind {
 
 }  // namespace
 
-ExitCode follow_lists(Session& session, std::span<const runtime::KindDeclaration* const> kinds, bool with_kind) {
+ExitCode follow_lists(Session& session, std::span<const core::KindDeclaration* const> kinds, bool with_kind) {
   std::vector<Following::Source> sources;
   std::vector<FollowedKind> followed;
   followed.reserve(kinds.size());
-  const runtime::KindDeclaration* last = nullptr;
-  for (const runtime::KindDeclaration* kind : kinds) {
+  const core::KindDeclaration* last = nullptr;
+  for (const core::KindDeclaration* kind : kinds) {
     sources.push_back(
         {kind->primitive_resource(), session.invocation.all_namespaces ? std::string{} : session.ns(), {}});
     followed.emplace_back(session, *kind, with_kind, last);

@@ -1,9 +1,9 @@
+#include "core/model/primitive.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/follow.hpp"
 #include "kondctl/verbs/following.hpp"
 #include "kondctl/verbs/showing.hpp"
-#include "kube/json_fields.hpp"
-#include "model/primitive.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <nlohmann/json.hpp>
@@ -20,8 +20,8 @@ namespace konductor::kondctl {
 namespace {
 
 using kube::text_at;
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::ViewEvent;
 
 constexpr std::chrono::milliseconds quiet_time{200};  // changes within this time are shown together
 
@@ -54,7 +54,7 @@ class FollowedObject {
   // If the object serves other namespaces, its claims can be in all of them. That can change.
   void follow_claims() {
     if (hidden_ || kind_.claim.plural.empty()) return;
-    const bool is_shared = runtime::may_be_held_elsewhere(*object_);
+    const bool is_shared = core::may_be_held_elsewhere(*object_);
     if (of_claims_.source != of_object) {
       if (is_shared == of_claims_.is_shared) return;
       following_.end(of_claims_.source);
@@ -184,7 +184,7 @@ class FollowedObject {
   }
 
   Session& session_;
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   std::shared_ptr<const json> object_;
   OfClaims of_claims_;
   std::map<std::string, std::shared_ptr<const json>> claims_;  // by "namespace/name"

@@ -13,22 +13,22 @@ Following::Following(Session& session, std::vector<Source> sources, Consumer con
 
 std::size_t Following::add(Source source) {
   const std::size_t index = states_.size();
-  runtime::WatchSettings settings;
+  kube::WatchSettings settings;
   settings.resource = std::move(source.resource);
   settings.ns = std::move(source.ns);
   settings.field_selector = std::move(source.field_selector);
-  const auto hear_it = [this, index](const runtime::ViewEvent& event) { hear(index, event); };
+  const auto hear_it = [this, index](const kube::ViewEvent& event) { hear(index, event); };
   states_.emplace_back().driver = &watches_.start(std::move(settings), hear_it);
   return index;
 }
 
-void Following::hear(std::size_t source, const runtime::ViewEvent& event) {
-  if (event.kind == runtime::ViewEvent::Kind::failed) return fail(source, event);
+void Following::hear(std::size_t source, const kube::ViewEvent& event) {
+  if (event.kind == kube::ViewEvent::Kind::failed) return fail(source, event);
   State& state = states_[source];
-  if (event.kind == runtime::ViewEvent::Kind::begin) state.listing = true;
+  if (event.kind == kube::ViewEvent::Kind::begin) state.listing = true;
   // The answer to a list does not prove that the watch after it works again.
   if (!state.listing) state.trouble.clear();
-  if (event.kind == runtime::ViewEvent::Kind::synced) {
+  if (event.kind == kube::ViewEvent::Kind::synced) {
     state.known = true;
     state.listing = false;
   }
@@ -36,7 +36,7 @@ void Following::hear(std::size_t source, const runtime::ViewEvent& event) {
   if (session_.console.has_failed()) stop(ExitCode::failed);
 }
 
-void Following::fail(std::size_t source, const runtime::ViewEvent& event) {
+void Following::fail(std::size_t source, const kube::ViewEvent& event) {
   const Error error{event.code, event.message, 0};
   State& state = states_[source];
   state.listing = false;

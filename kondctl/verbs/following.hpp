@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/client/watches.hpp"
-#include "kube/resource.hpp"
+#include "kube/values/resource.hpp"
 
 #include <cstddef>
 #include <functional>
@@ -20,7 +20,7 @@ class Following {
     std::string field_selector;
   };
   /// Gets the events of a source, by its index. It gets no failures.
-  using Consumer = std::function<void(std::size_t, const runtime::ViewEvent&)>;
+  using Consumer = std::function<void(std::size_t, const kube::ViewEvent&)>;
   /// Called if a source cannot be read, for example because it is forbidden. It has no more events. Returns true if the
   /// others go on. A source that could be read before is tried again, because a server that starts may refuse requests
   /// for a moment.
@@ -38,15 +38,15 @@ class Following {
   void stop(ExitCode code) { watches_.finish(code); }
 
  private:
-  void hear(std::size_t source, const runtime::ViewEvent& event);
-  void fail(std::size_t source, const runtime::ViewEvent& event);
+  void hear(std::size_t source, const kube::ViewEvent& event);
+  void fail(std::size_t source, const kube::ViewEvent& event);
 
   Session& session_;
   Consumer consumer_;
   Refused refused_;
   Watches watches_;
   struct State {
-    io::WatchDriver* driver = nullptr;
+    kube::WatchDriver* driver = nullptr;
     bool known = false;    // it has been read completely
     bool listing = false;  // between begin and synced
     std::string trouble;   // the last problem that was printed; empty once the watch works again

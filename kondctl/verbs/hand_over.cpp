@@ -1,8 +1,8 @@
+#include "core/model/primitive.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/succession.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/text.hpp"
-#include "model/primitive.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -43,8 +43,8 @@ void keep(std::vector<ClaimSnapshot>& claims, const Session& session, const nloh
 
 // Returns the claims that the command line names. Holders may read single claims, but not list them, and a hand-over
 // needs no more. The successor is in the namespace of the holder's claim.
-Result<KnownClaims> named_claims(Session& session, const HolderThere& who, const Error& why, runtime::MonoTime until) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+Result<KnownClaims> named_claims(Session& session, const HolderThere& who, const Error& why, kube::MonoTime until) {
+  const core::KindDeclaration& kind = *session.invocation.kind;
   const std::string& own = who.named.claim;
   const std::string& to = session.invocation.claim.to;
   const std::string next = to.starts_with(who.ns + "/") ? to.substr(who.ns.size() + 1) : to;
@@ -63,20 +63,20 @@ Result<KnownClaims> named_claims(Session& session, const HolderThere& who, const
 
 // Finds out whether claims of other namespaces may be meant, too. That can take a GET of the primitive. If the user may
 // not read it, the answer is yes.
-Result<bool> ask_if_elsewhere(Session& session, const HolderThere& who, runtime::MonoTime until) {
+Result<bool> ask_if_elsewhere(Session& session, const HolderThere& who, kube::MonoTime until) {
   if (!who.named.ns.empty() && session.invocation.claim.to.empty()) return false;
   const kube::NamespacedName primitive = session.primitive();
   if (who.ns != primitive.ns) return true;
   const kube::Resource resource = session.invocation.kind->primitive_resource();
   const auto object = session.ask(kube::get(resource, primitive),
                                   "get " + to_string(resource) + " " + kube::to_string(primitive), until);
-  if (object) return runtime::may_be_held_elsewhere(*object);
+  if (object) return core::may_be_held_elsewhere(*object);
   if (object.error().code == Errc::not_found) return false;
   if (object.error().code == Errc::forbidden) return true;
   return object.error();
 }
 
-Result<KnownClaims> known_claims(Session& session, const HolderThere& who, runtime::MonoTime until) {
+Result<KnownClaims> known_claims(Session& session, const HolderThere& who, kube::MonoTime until) {
   const Invocation& invocation = session.invocation;
   const kube::Resource resource = invocation.kind->claim_resource();
   const std::string selector = "spec." + invocation.kind->primitive_field + "=" + invocation.name;
@@ -107,7 +107,7 @@ ExitCode not_meant(Session& session, const Error& error, const KnownClaims& know
 }
 
 // In a Pod the command is about the Pod's own claim. So a Pod that only waits cannot make another holder leave.
-Result<HolderThere> holder_there(Session& session, runtime::MonoTime until) {
+Result<HolderThere> holder_there(Session& session, kube::MonoTime until) {
   const ClaimOptions& asked = session.invocation.claim;
   if (!asked.claim.empty()) {
     return HolderThere{{asked.claim, {}, asked.claim_ns}, asked.claim_ns.empty() ? session.ns() : asked.claim_ns};
@@ -126,7 +126,7 @@ Result<HolderThere> holder_there(Session& session, runtime::MonoTime until) {
 }
 
 void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {
-  const runtime::Claim& claim = holder.claim;
+  const core::Claim& claim = holder.claim;
   const nlohmann::json facts = {
       {"kind", session.invocation.kind->names.kind},
       {"name", session.invocation.name},
@@ -149,10 +149,10 @@ void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnaps
 }  // namespace
 
 ExitCode hand_over(Session& session) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   const std::string subject = subject_of(session);
   const std::string& to = session.invocation.claim.to;
-  const runtime::MonoTime until = session.limit(Session::for_claims);
+  const kube::MonoTime until = session.limit(Session::for_claims);
   const auto who = holder_there(session, until);
   if (!who) return give_up(session, who.error(), until);
   for (int attempt = 1;; ++attempt) {
@@ -173,7 +173,7 @@ ExitCode hand_over(Session& session) {
       if (!found) return not_meant(session, found.error(), *known);
       successor = *found;
     }
-    const runtime::Claim& claim = (*holder)->claim;
+    const core::Claim& claim = (*holder)->claim;
     const auto change = compose_succession(
         claim.metadata.uid, successor == nullptr ? whoever_is_next : successor->claim.metadata.name.name);
     const auto asked =

@@ -1,7 +1,7 @@
 #include "kondctl/holding/hold_run.hpp"
 #include "kondctl/holding/stdio_run.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "os/process.hpp"
+#include "kube/os/process.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,12 +14,12 @@ namespace konductor::kondctl {
 namespace {
 
 // After its parent's death a process gets another parent, which must not get the signal.
-Result<std::unique_ptr<io::GroupGuard>> guard_for_parent(const HoldingOptions& asked) {
-  if (asked.parent && *asked.parent != io::parent_process()) {
+Result<std::unique_ptr<GroupGuard>> guard_for_parent(const HoldingOptions& asked) {
+  if (asked.parent && *asked.parent != kube::parent_process()) {
     return Error{Errc::bad_config,
                  fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
                              "ended, or a script between them must start kondctl with exec",
-                             *asked.parent, io::parent_process()),
+                             *asked.parent, kube::parent_process()),
                  0};
   }
   if (asked.parent == 1 && asked.parent_signal == SIGKILL) {
@@ -28,8 +28,8 @@ Result<std::unique_ptr<io::GroupGuard>> guard_for_parent(const HoldingOptions& a
                  "whose handler exits, or start the program under an init process",
                  0};
   }
-  if (asked.parent_signal == 0) return std::unique_ptr<io::GroupGuard>{};
-  return io::GroupGuard::start();
+  if (asked.parent_signal == 0) return std::unique_ptr<GroupGuard>{};
+  return GroupGuard::start();
 }
 
 ExitCode hold_for_parent(Session& session, ClaimPlace place) {

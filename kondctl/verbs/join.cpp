@@ -3,7 +3,7 @@
 #include "kondctl/verbs/waiting.hpp"
 #include "kondctl/wait/remote_join_machine.hpp"
 #include "kondctl/wait/wait_words.hpp"
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,7 +2,7 @@
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/follow.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,8 +14,8 @@ namespace konductor::kondctl {
 
 namespace {
 
+using core::KindDeclaration;
 using nlohmann::json;
-using runtime::KindDeclaration;
 
 struct Listed {
   const KindDeclaration* kind = nullptr;

@@ -1,8 +1,8 @@
 #include "kondctl/commands/man_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
+#include "kondctl/os/file.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/text.hpp"
-#include "os/file.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <system_error>
@@ -27,10 +27,10 @@ ExitCode print_manual(const CommandDescription& commands, const Invocation& invo
                       Console& console) {
   const auto groups = groups_of(commands);
   if (!invocation.folder.empty()) {
-    std::error_code error = io::write_file(invocation.folder + "/kondctl.1", man_page(commands, version));
+    std::error_code error = write_file(invocation.folder + "/kondctl.1", man_page(commands, version));
     for (const CommandDescription* group : groups) {
       if (!error)
-        error = io::write_file(invocation.folder + "/kondctl-" + group->name + ".1", man_page_of_kind(*group, version));
+        error = write_file(invocation.folder + "/kondctl-" + group->name + ".1", man_page_of_kind(*group, version));
     }
     if (!error) return ExitCode::done;
     console.error("can't write manual pages into " + kube::quoted(invocation.folder) + ": " + error.message());

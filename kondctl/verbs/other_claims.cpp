@@ -1,7 +1,7 @@
 #include "kondctl/verbs/other_claims.hpp"
 
 #include "kondctl/claim/same_holder.hpp"
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,8 +10,8 @@
 
 namespace konductor::kondctl {
 
-std::string other_claims_of_holder(Session& session, const ClaimPlace& place, runtime::MonoTime until) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+std::string other_claims_of_holder(Session& session, const ClaimPlace& place, kube::MonoTime until) {
+  const core::KindDeclaration& kind = *session.invocation.kind;
   if (!session.invocation.claim.holder) return {};
   const std::string selector = "spec." + kind.primitive_field + "=" + session.invocation.name;
   const auto listed = session.list(kind.claim_resource(), session.ns(), selector, until);

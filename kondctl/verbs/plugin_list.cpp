@@ -13,25 +13,25 @@ namespace {
 using nlohmann::json;
 
 // Returns "Widget", or "Widget.example.com" for a kind of another API group.
-std::vector<std::string> kind_names(const host::LoadedPlugin& plugin) {
+std::vector<std::string> kind_names(const core::LoadedPlugin& plugin) {
   std::vector<std::string> names;
   names.reserve(plugin.declaration.kinds.size());
-  for (const runtime::KindDeclaration& kind : plugin.declaration.kinds) {
-    const bool is_plain = kind.group == runtime::api_group && !kind.yields_name;
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
+    const bool is_plain = kind.group == core::api_group && !kind.yields_name;
     names.push_back(is_plain ? kind.names.kind : kind.names.kind + "." + kind.group);
   }
   return names;
 }
 
-std::vector<std::string> kind_words(const host::LoadedPlugin& plugin) {
+std::vector<std::string> kind_words(const core::LoadedPlugin& plugin) {
   std::vector<std::string> words;
   words.reserve(plugin.declaration.kinds.size());
-  for (const runtime::KindDeclaration& kind : plugin.declaration.kinds) words.push_back(kind.word());
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) words.push_back(kind.word());
   return words;
 }
 
-void say_full_names(const host::LoadedPlugin& plugin, Console& console) {
-  for (const runtime::KindDeclaration& kind : plugin.declaration.kinds) {
+void say_full_names(const core::LoadedPlugin& plugin, Console& console) {
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
     if (!kind.yields_name) continue;
     console.print(fmt::format("same name: {} is a kind of another API group; for that of plugin {}, write {}\n",
                               kind.names.singular, plugin.declaration.name, kind.full_name()));
@@ -39,17 +39,17 @@ void say_full_names(const host::LoadedPlugin& plugin, Console& console) {
 }
 
 // Returns the commands as users would type them: "widget ponder".
-std::vector<std::string> left_out(const host::LoadedPlugin& plugin) {
+std::vector<std::string> left_out(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
-  for (const runtime::KindDeclaration& kind : plugin.declaration.kinds) {
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
     for (const std::string& verb : kind.left_out) commands.push_back(kind.word() + " " + verb);
   }
   return commands;
 }
 
-json as_json(const host::PluginRegistry& plugins) {
+json as_json(const core::PluginRegistry& plugins) {
   json loaded = json::array();
-  for (const host::LoadedPlugin& plugin : plugins.loaded) {
+  for (const core::LoadedPlugin& plugin : plugins.loaded) {
     loaded.push_back({{"name", plugin.declaration.name},
                       {"version", plugin.declaration.version},
                       {"kinds", kind_names(plugin)},
@@ -58,7 +58,7 @@ json as_json(const host::PluginRegistry& plugins) {
                       {"file", plugin.file}});
   }
   json refused = json::array();
-  for (const host::RefusedPlugin& plugin : plugins.refused) {
+  for (const core::RefusedPlugin& plugin : plugins.refused) {
     refused.push_back({{"file", plugin.file}, {"reason", plugin.reason}});
   }
   return {{"loaded", loaded}, {"refused", refused}};
@@ -66,31 +66,31 @@ json as_json(const host::PluginRegistry& plugins) {
 
 }  // namespace
 
-ExitCode list_plugins(const host::PluginRegistry& plugins, Format format, Console& console) {
+ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console) {
   if (format == Format::json || format == Format::yaml) {
     console.print(to_text(as_json(plugins), format));
     return ExitCode::done;
   }
   if (format == Format::name) {
-    for (const host::LoadedPlugin& plugin : plugins.loaded) console.print(plugin.declaration.name + "\n");
+    for (const core::LoadedPlugin& plugin : plugins.loaded) console.print(plugin.declaration.name + "\n");
     return ExitCode::done;
   }
   std::vector<Row> rows{{"NAME", "VERSION", "KINDS", "FILE"}};
-  for (const host::LoadedPlugin& plugin : plugins.loaded) {
+  for (const core::LoadedPlugin& plugin : plugins.loaded) {
     rows.push_back({plugin.declaration.name, plugin.declaration.version, joined(kind_names(plugin)), plugin.file});
   }
   if (plugins.loaded.empty()) console.note("no plugin is loaded");
   for (const std::string& directory : plugins.empty)
     console.note("there is no plugin in " + directory + ": no file there ends in .so");
   if (!plugins.loaded.empty()) console.print(render_table(rows));
-  for (const host::LoadedPlugin& plugin : plugins.loaded) {
+  for (const core::LoadedPlugin& plugin : plugins.loaded) {
     say_full_names(plugin, console);
     const std::vector<std::string> commands = left_out(plugin);
     if (commands.empty()) continue;
     console.print(fmt::format("left out: {}: this kondctl does not support these commands of plugin {}\n",
                               joined(commands), plugin.declaration.name));
   }
-  for (const host::RefusedPlugin& plugin : plugins.refused) {
+  for (const core::RefusedPlugin& plugin : plugins.refused) {
     console.print("refused: " + plugin.reason + "\n");
   }
   return ExitCode::done;

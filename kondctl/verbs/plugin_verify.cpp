@@ -1,14 +1,14 @@
 #include "kondctl/verbs/plugin_verify.hpp"
 
-#include "host/plugin_process.hpp"
-#include "host/plugin_registry.hpp"
+#include "core/loader/plugin_process.hpp"
+#include "core/loader/plugin_registry.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verify/decisions.hpp"
 #include "kondctl/verify/tables.hpp"
-#include "kube/json_text.hpp"
-#include "kube/text.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/json_text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,18 +28,18 @@ struct Verification {
   std::vector<std::string> faults;
 };
 
-Result<host::PluginRegistry> load_in_child(const std::string& file, std::span<const std::string> trusted) {
+Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<const std::string> trusted) {
   const std::size_t slash = file.rfind('/');
   const std::vector<std::string> directory{slash == std::string::npos ? "." : file.substr(0, slash + 1)};
-  auto plugin = host::load_plugin(file, host::plugin_folders(directory, trusted, {}, {}).front(), io::thread_now);
+  auto plugin = core::load_plugin(file, core::plugin_folders(directory, trusted, {}, {}).front(), kube::thread_now);
   if (!plugin) return plugin.error();
-  host::PluginRegistry registry;
+  core::PluginRegistry registry;
   registry.loaded.push_back(std::move(*plugin));
-  host::decide_in_children(registry);
+  core::decide_in_children(registry);
   return registry;
 }
 
-void verify_kind(const runtime::KindDeclaration& kind, const verify::DecisionReport& report, bool has_spec,
+void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport& report, bool has_spec,
                  Verification& result) {
   std::vector<std::string> faults = verify::faults_of_tables(kind);
   if (!report.fault.empty()) {
@@ -56,11 +56,10 @@ void verify_kind(const runtime::KindDeclaration& kind, const verify::DecisionRep
       fmt::format("{}: {} decisions in {} worlds", kind.full_name(), report.decisions, report.worlds));
 }
 
-Verification verify_kinds(std::span<const runtime::KindDeclaration> kinds, std::uint64_t seed,
-                          const std::string& spec) {
+Verification verify_kinds(std::span<const core::KindDeclaration> kinds, std::uint64_t seed, const std::string& spec) {
   std::vector<verify::DecisionReport> reports;
   bool spec_is_used = false;
-  for (const runtime::KindDeclaration& kind : kinds) {
+  for (const core::KindDeclaration& kind : kinds) {
     reports.push_back(verify::check_decisions(kind, seed, spec));
     spec_is_used = spec_is_used || (!spec.empty() && reports.back().worlds > 0);
   }

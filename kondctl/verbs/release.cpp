@@ -1,11 +1,11 @@
-#include "jobs/kept_claim.hpp"
+#include "jobs/claims/kept_claim.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
 #include "kondctl/verbs/waiting.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "os/clock.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,28 +33,28 @@ Result<ClaimPlace> place_joined(const Session& session) {
   return place;
 }
 
-std::string sentence(const runtime::KindDeclaration& kind, const ClaimPlace& place, runtime::Phase phase) {
+std::string sentence(const core::KindDeclaration& kind, const ClaimPlace& place, core::Phase phase) {
   const std::string primitive = kind.names.singular + " " + kube::to_string(place.primitive);
-  if (kind.mode == runtime::Mode::counted) {
+  if (kind.mode == core::Mode::counted) {
     return fmt::format("withdrew claim {} of {}: it no longer counts\n", place.claim.name, primitive);
   }
-  if (runtime::is_terminal(phase)) {
+  if (core::is_terminal(phase)) {
     return "removed claim " + place.claim.name + " of " + primitive + ": it was " + std::string(to_string(phase)) +
            " and held nothing any more\n";
   }
-  if (phase == runtime::Phase::pending) {
+  if (phase == core::Phase::pending) {
     return fmt::format("withdrew claim {} of {}: it was still waiting\n", place.claim.name, primitive);
   }
   return "released " + primitive + ": claim " + place.claim.name + "\n";
 }
 
 void print_released(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   nlohmann::json facts = {{"kind", kind.names.kind},
                           {"name", place.primitive.name},
                           {"namespace", place.primitive.ns},
                           {"claim", place.claim.name}};
-  if (kind.mode == runtime::Mode::granted) {
+  if (kind.mode == core::Mode::granted) {
     facts["phase"] = to_string(view.claim.status.phase);
     facts["token"] = view.claim.status.token;
   }
@@ -64,7 +64,7 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
 /// Nothing stops a workload whose claim is deleted.
 void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
   const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
-  if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !runtime::holds(view.claim.status.phase)) return;
+  if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !core::holds(view.claim.status.phase)) return;
   const std::string workload = kube::one_line(view.claim.spec.holder);
   session.console.note("kondctl does not stop " + workload + ". The limit no longer counts it. If " + workload +
                        " is still running, suspend or delete it");
@@ -73,10 +73,10 @@ void warn_of_workload(Session& session, const nlohmann::json& claim, const Claim
 }  // namespace
 
 ExitCode release(Session& session) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
-  auto place = kind.mode == runtime::Mode::counted ? place_joined(session) : place_known_claim(session);
+  const core::KindDeclaration& kind = *session.invocation.kind;
+  auto place = kind.mode == core::Mode::counted ? place_joined(session) : place_known_claim(session);
   if (!place) return report(session.console, place.error());
-  const runtime::MonoTime until = session.limit(Session::for_claims);
+  const kube::MonoTime until = session.limit(Session::for_claims);
   while (true) {
     const auto found = find_claim(session, *place, until);
     if (!found && found.error().code == Errc::not_found) {
@@ -94,7 +94,7 @@ ExitCode release(Session& session) {
         session.ask(kube::delete_object(kind.claim_resource(), there.claim, {found->view.claim.metadata.uid, {}}),
                     "delete " + to_string(kind.claim_resource()) + " " + kube::to_string(there.claim), until);
     // Another claim of this name was created in between. The next attempt shows whose it is.
-    if (!gone && gone.error().code == Errc::conflict && io::mono_now() < until) continue;
+    if (!gone && gone.error().code == Errc::conflict && kube::mono_now() < until) continue;
     if (!gone && gone.error().code != Errc::not_found) return give_up(session, gone.error(), until);
     print_released(session, there, found->view);
     warn_of_workload(session, *found->object, found->view);

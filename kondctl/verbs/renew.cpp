@@ -1,7 +1,7 @@
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/other_claims.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,7 +12,7 @@ namespace konductor::kondctl {
 
 namespace {
 
-using runtime::Phase;
+using core::Phase;
 
 constexpr int most_conflicts = 10;  // each comes after five attempts of the API server itself
 
@@ -30,8 +30,8 @@ Result<void> check_held(const ClaimSnapshot& view, const std::string& claim, Exi
 }
 
 void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
-  const runtime::Duration ttl{view.claim.status.granted_ttl};
+  const core::KindDeclaration& kind = *session.invocation.kind;
+  const kube::Duration ttl{view.claim.status.granted_ttl};
   const nlohmann::json facts = {{"kind", kind.names.kind},          {"name", place.primitive.name},
                                 {"namespace", place.primitive.ns},  {"claim", place.claim.name},
                                 {"token", view.claim.status.token}, {"ttl", kube::to_string(ttl)},
@@ -57,11 +57,11 @@ ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohman
 }  // namespace
 
 ExitCode renew(Session& session) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   auto place = place_known_claim(session);
   if (!place) return report(session.console, place.error());
-  const runtime::MonoTime until = session.limit(Session::for_claims);
-  runtime::WallTime renewed;
+  const kube::MonoTime until = session.limit(Session::for_claims);
+  kube::WallTime renewed;
   std::string refused;  // UID of the claim whose renewal was refused
   int conflicts = 0;
   while (true) {
@@ -77,8 +77,8 @@ ExitCode renew(Session& session) {
     if (const auto meant = check_meant(session, there, *found->object, found->view); !meant) {
       return report(session.console, meant.error());
     }
-    const runtime::Claim& claim = found->view.claim;
-    if (runtime::is_terminal(claim.status.phase)) return report_renewed(session, there, *found->object);
+    const core::Claim& claim = found->view.claim;
+    if (core::is_terminal(claim.status.phase)) return report_renewed(session, there, *found->object);
     renewed = renewal_time(claim.spec.renew_time, renewed, session.client->server_now());
     const auto patch =
         kube::merge_patch(kind.claim_resource(), there.claim, compose_renewal(claim.metadata.uid, renewed));

@@ -1,8 +1,8 @@
 #include "kondctl/commands/with_flag.hpp"
 #include "kondctl/holding/circle_look.hpp"
 #include "kondctl/holding/command_run.hpp"
+#include "kondctl/os/group_guard.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "os/group_guard.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,7 +12,7 @@
 
 namespace konductor::kondctl {
 
-ExitCode run(Session& session, std::span<const runtime::KindDeclaration> kinds) {
+ExitCode run(Session& session, std::span<const core::KindDeclaration> kinds) {
   const auto order = in_asking_order(session.invocation, session.ns());
   if (!order) return report(session.console, order.error());
   std::vector<JointTenure::Part> parts;
@@ -22,7 +22,7 @@ ExitCode run(Session& session, std::span<const runtime::KindDeclaration> kinds) 
     parts.push_back({wish_for(*one, *place), claim_settings(session, *one)});
   }
   const bool is_nested = !parts.front().wish.enclosing.empty();
-  auto guard = io::GroupGuard::start();
+  auto guard = GroupGuard::start();
   if (!guard) return report(session.console, guard.error());
   RunSettings settings;
   settings.stop_grace = session.invocation.claim.holding.stop_grace.value_or(settings.stop_grace);

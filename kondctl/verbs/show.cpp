@@ -1,7 +1,7 @@
+#include "core/model/primitive.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/follow.hpp"
 #include "kondctl/verbs/showing.hpp"
-#include "model/primitive.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,13 +15,13 @@ using nlohmann::json;
 
 // The claims of an object that serves other namespaces are in all of them. Few users may list so much, so the second
 // choice is the object's own namespace.
-Result<ObjectClaims> listed_claims(Session& session, const json& object, runtime::MonoTime until) {
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+Result<ObjectClaims> listed_claims(Session& session, const json& object, kube::MonoTime until) {
+  const core::KindDeclaration& kind = *session.invocation.kind;
   if (kind.claim.plural.empty()) return ObjectClaims{};
   const std::string selector = "spec." + kind.primitive_field + "=" + session.invocation.name;
   const auto list = [&](const std::string& ns) { return session.list(kind.claim_resource(), ns, selector, until); };
   const std::string home = session.primitive().ns;
-  const bool is_shared = runtime::may_be_held_elsewhere(object);
+  const bool is_shared = core::may_be_held_elsewhere(object);
   auto listed = list(is_shared ? std::string{} : home);
   const bool of_home_only = is_shared && !listed && listed.error().code == Errc::forbidden;
   if (of_home_only) {
@@ -43,9 +43,9 @@ Result<ObjectClaims> listed_claims(Session& session, const json& object, runtime
 
 ExitCode show(Session& session) {
   if (session.invocation.watch) return follow_object(session);
-  const runtime::KindDeclaration& kind = *session.invocation.kind;
+  const core::KindDeclaration& kind = *session.invocation.kind;
   const kube::NamespacedName name = session.primitive();
-  const runtime::MonoTime until = session.limit(Session::for_objects);
+  const kube::MonoTime until = session.limit(Session::for_objects);
   const std::string doing = "get " + to_string(kind.primitive_resource()) + " " + kube::to_string(name);
   const auto object = session.ask(kube::get(kind.primitive_resource(), name), doing, until);
   if (!object) return report(session.console, object.error());

@@ -5,8 +5,8 @@
 #include "kondctl/tables/status_lists.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -38,11 +38,11 @@ std::string how_old(const json& object, bool has_conditions) {
   return changed && seen && *seen < *changed ? "  no operator has seen its last change yet\n" : "";
 }
 
-std::string facts_of(const json& object, const runtime::KindDeclaration& kind, bool colours, kube::WallTime now) {
+std::string facts_of(const json& object, const core::KindDeclaration& kind, bool colours, kube::WallTime now) {
   std::vector<Row> rows;
   Tints tints;
-  for (const runtime::ColumnDeclaration& column : kind.columns) {
-    if (column.place != runtime::Place::primitive) continue;
+  for (const core::ColumnDeclaration& column : kind.columns) {
+    if (column.place != core::Place::primitive) continue;
     const std::string value = cell_of(object, column, kind, now);
     if (value.empty()) continue;
     if (colours && column.json_path == phase_path) tints[{rows.size(), 1}] = colour_of(object, kind);
@@ -61,7 +61,7 @@ json objects_of(const std::vector<ShownClaim>& claims) {
   return objects;
 }
 
-json as_json(const json& object, const ObjectClaims& claims, const runtime::KindDeclaration& kind) {
+json as_json(const json& object, const ObjectClaims& claims, const core::KindDeclaration& kind) {
   json shown = {{"object", object}};
   if (claims.granted) {
     shown["holding"] = objects_of(claims.granted->holding);
@@ -75,7 +75,7 @@ json as_json(const json& object, const ObjectClaims& claims, const runtime::Kind
   return shown;
 }
 
-std::string as_text(const json& object, const ObjectClaims& claims, const runtime::KindDeclaration& kind,
+std::string as_text(const json& object, const ObjectClaims& claims, const core::KindDeclaration& kind,
                     kube::WallTime now) {
   if (claims.granted) {
     const std::string ended = ended_of(*claims.granted, now);
@@ -93,10 +93,10 @@ std::string as_text(const json& object, const ObjectClaims& claims, const runtim
 
 }  // namespace
 
-ObjectClaims claims_of(std::vector<json> listed, const runtime::KindDeclaration& kind, const json& object,
+ObjectClaims claims_of(std::vector<json> listed, const core::KindDeclaration& kind, const json& object,
                        kube::WallTime now) {
   ObjectClaims claims;
-  if (kind.mode == runtime::Mode::counted) {
+  if (kind.mode == core::Mode::counted) {
     claims.counted = counted_claims(std::move(listed), kind, object);
   } else {
     claims.granted = sorted_claims(std::move(listed), kind, name_of(object));
@@ -105,22 +105,22 @@ ObjectClaims claims_of(std::vector<json> listed, const runtime::KindDeclaration&
   return claims;
 }
 
-std::string hidden(const runtime::KindDeclaration& kind, const Error& error) {
-  const std::string what = kind.mode == runtime::Mode::granted
+std::string hidden(const core::KindDeclaration& kind, const Error& error) {
+  const std::string what = kind.mode == core::Mode::granted
                                ? "the full lists of holders and waiters can't be shown, only counts and the first "
                                  "holders: "
                                : "the participants can't be shown, only counts: ";
   return what + error.detail;
 }
 
-std::string hidden_elsewhere(const runtime::KindDeclaration& kind, const Error& error) {
-  const std::string what = kind.mode == runtime::Mode::granted
+std::string hidden_elsewhere(const core::KindDeclaration& kind, const Error& error) {
+  const std::string what = kind.mode == core::Mode::granted
                                ? "claims of other namespaces can't be shown, only the first holders: "
                                : "claims of other namespaces can't be shown, only counts: ";
   return what + error.detail;
 }
 
-std::string shown(const json& object, const ObjectClaims& claims, const runtime::KindDeclaration& kind,
+std::string shown(const json& object, const ObjectClaims& claims, const core::KindDeclaration& kind,
                   const GlobalOptions& options, kube::WallTime now) {
   if (options.output == Format::json || options.output == Format::yaml) {
     return to_text(as_json(object, claims, kind), options.output);

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "core/model/kind.hpp"
 #include "kondctl/commands/options.hpp"
 #include "kondctl/tables/claim_tables.hpp"
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -21,14 +21,14 @@ struct ObjectClaims {
   bool of_home_only = false;  // claims of other namespaces may be missing
 };
 
-[[nodiscard]] ObjectClaims claims_of(std::vector<nlohmann::json> claims, const runtime::KindDeclaration& kind,
+[[nodiscard]] ObjectClaims claims_of(std::vector<nlohmann::json> claims, const core::KindDeclaration& kind,
                                      const nlohmann::json& object, kube::WallTime now);
 /// Returns why claims are not shown: the user may read primitives and their own claim, but not list claims.
-[[nodiscard]] std::string hidden(const runtime::KindDeclaration& kind, const Error& error);
+[[nodiscard]] std::string hidden(const core::KindDeclaration& kind, const Error& error);
 /// Returns why only claims of the object's own namespace are shown, although others may hold it, too.
-[[nodiscard]] std::string hidden_elsewhere(const runtime::KindDeclaration& kind, const Error& error);
+[[nodiscard]] std::string hidden_elsewhere(const core::KindDeclaration& kind, const Error& error);
 /// Returns the output for every format but `name`.
 [[nodiscard]] std::string shown(const nlohmann::json& object, const ObjectClaims& claims,
-                                const runtime::KindDeclaration& kind, const GlobalOptions& options, kube::WallTime now);
+                                const core::KindDeclaration& kind, const GlobalOptions& options, kube::WallTime now);
 
 }  // namespace konductor::kondctl

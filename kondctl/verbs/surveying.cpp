@@ -1,10 +1,10 @@
 #include "kondctl/verbs/surveying.hpp"
 
-#include "jobs/workload_table.hpp"
+#include "core/manifests/rbac.hpp"
+#include "jobs/workloads/workload_table.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "manifests/rbac.hpp"
-#include "os/environment.hpp"
+#include "kube/os/environment.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -19,7 +19,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
   for (const jobs::WorkloadType& type : jobs::built_in_types()) names.push_back(type.singular);
   std::vector<jobs::TypeFile> files;
   for (const std::string& path : paths) {
-    auto text = io::read_file(path);
+    auto text = kube::read_file(path);
     if (!text) return Error{Errc::bad_config, "--workload-types: " + text.error().detail};
     files.push_back({path, std::move(*text)});
   }
@@ -34,7 +34,7 @@ Leadership read_leadership(Session& session, const kube::NamespacedName& lease) 
 
 }  // namespace
 
-ExitCode with_catalogue(Session& session, std::span<const runtime::KindDeclaration> kinds,
+ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration> kinds,
                         ExitCode (*command)(Session&, const Catalogue&)) {
   if (kinds.empty()) return overview(session, kinds);  // it says that no plugin is loaded
   const auto types = workload_types(session.invocation.view.type_files);
@@ -53,11 +53,10 @@ ExitCode survey_once(Session& session, Inventory inventory, const std::function<
   return survey.run();
 }
 
-ExitCode with_note_on_operator(Session& session,
-                               ExitCode (*status)(Session&, std::span<const runtime::KindDeclaration>),
-                               std::span<const runtime::KindDeclaration> kinds) {
+ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, std::span<const core::KindDeclaration>),
+                               std::span<const core::KindDeclaration> kinds) {
   if (session.invocation.global.quiet) return status(session, kinds);
-  const kube::NamespacedName lease{operator_namespace(), host::lock_name};
+  const kube::NamespacedName lease{operator_namespace(), core::lock_name};
   if (!session.invocation.watch) {
     const ExitCode code = status(session, kinds);
     const std::string note = code == ExitCode::done ? note_on_operator(read_leadership(session, lease)) : std::string{};

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kondctl/client/survey.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
+#include "kondctl/why/survey.hpp"
 
 #include <functional>
 #include <memory>
@@ -16,7 +16,7 @@ ExitCode top(Session& session, const Catalogue& catalogue);
 ExitCode dashboard(Session& session, const Catalogue& catalogue);
 
 /// Runs one of them with all built-in types of workloads, and those of --workload-types.
-ExitCode with_catalogue(Session& session, std::span<const runtime::KindDeclaration> kinds,
+ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration> kinds,
                         ExitCode (*command)(Session&, const Catalogue&));
 
 /// Returns an inventory of the namespace of the command line, or of all with -A.
@@ -26,8 +26,7 @@ ExitCode with_catalogue(Session& session, std::span<const runtime::KindDeclarati
 ExitCode survey_once(Session& session, Inventory inventory, const std::function<ExitCode(const Inventory&)>& show);
 
 /// Runs a form of `status`, and says on stderr if no operator leads. With --watch it says so at each change.
-ExitCode with_note_on_operator(Session& session,
-                               ExitCode (*status)(Session&, std::span<const runtime::KindDeclaration>),
-                               std::span<const runtime::KindDeclaration> kinds);
+ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, std::span<const core::KindDeclaration>),
+                               std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::kondctl

@@ -1,8 +1,8 @@
-#include "kondctl/graph/build.hpp"
+#include "kondctl/os/full_screen.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/surveying.hpp"
-#include "kondctl/views/top_frame.hpp"
-#include "os/full_screen.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/views/top_frame.hpp"
 
 #include <optional>
 #include <utility>
@@ -29,22 +29,22 @@ class LiveTop {
     if (state_.chosen.empty()) state_ = after_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays
     if (!screen_) {
       screen_.emplace(session_.io.get_executor(),
-                      io::FullScreen::Hooks{.typed = [this](std::string_view bytes) { on_keys(bytes); },
-                                            .exposed = [this] { draw(); },
-                                            .closed = [this] { survey_.finish(ExitCode::terminated); }});
+                      FullScreen::Hooks{.typed = [this](std::string_view bytes) { on_keys(bytes); },
+                                        .exposed = [this] { draw(); },
+                                        .closed = [this] { survey_.finish(ExitCode::terminated); }});
     }
     draw();
   }
 
   void on_keys(std::string_view bytes) {
-    const std::size_t page = std::max<std::size_t>(io::window_size().rows / 2, 3) - 2;
+    const std::size_t page = std::max<std::size_t>(window_size().rows / 2, 3) - 2;
     for (const Key key : parse_keys(bytes)) state_ = after_key(std::move(state_), key, graph_, page);
     if (state_.quits) return survey_.finish(ExitCode::done);
     draw();
   }
 
   void draw() {
-    const auto [rows, columns] = io::window_size();
+    const auto [rows, columns] = window_size();
     screen_->show(top_frame({graph_, survey_.stale(), session_.client->server_now()}, state_, Window{rows, columns},
                             session_.invocation.global.colours));
   }
@@ -52,7 +52,7 @@ class LiveTop {
   Session& session_;
   TopState state_;
   Graph graph_;
-  std::optional<io::FullScreen> screen_;
+  std::optional<FullScreen> screen_;
   Survey survey_;
 };
 
@@ -62,7 +62,7 @@ ExitCode top(Session& session, const Catalogue& catalogue) {
   const Invocation& typed = session.invocation;
   TopState state;
   state.filter = typed.view.filter;
-  if (!typed.view.once && io::FullScreen::is_possible()) return LiveTop(session, catalogue, std::move(state)).run();
+  if (!typed.view.once && FullScreen::is_possible()) return LiveTop(session, catalogue, std::move(state)).run();
   return survey_once(session, inventory_for(session, catalogue), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);

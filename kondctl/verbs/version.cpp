@@ -1,9 +1,9 @@
 #include "kondctl/verbs/version.hpp"
 
-#include "client/election_record.hpp"
+#include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "manifests/rbac.hpp"
+#include "kube/client/election_record.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,13 +20,13 @@ using nlohmann::json;
 Result<std::string> operator_version(Session& session) {
   const std::string& chosen = session.invocation.global.ns;
   const std::string ns = chosen.empty() ? operator_namespace() : chosen;
-  const auto lock = read_election(session, {ns, host::lock_name});
+  const auto lock = read_election(session, {ns, core::lock_name});
   if (!lock && lock.error().code == Errc::not_found) {
     return Error{Errc::not_found,
                  "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace", 0};
   }
   if (!lock) return lock.error();
-  std::string version = runtime::leader_version(*lock);
+  std::string version = kube::leader_version(*lock);
   if (version.empty()) {
     return Error{Errc::not_found, "no operator leads in namespace " + ns + ", or it is too old to tell its version", 0};
   }
@@ -34,7 +34,7 @@ Result<std::string> operator_version(Session& session) {
 }
 
 /// Empty if it is not known; people are told why, unless no cluster is configured.
-std::string ask_operator(const Invocation& invocation, Console& console, runtime::MonoTime started) {
+std::string ask_operator(const Invocation& invocation, Console& console, kube::MonoTime started) {
   const auto session = Session::open(invocation, console, started, Session::Asks::nothing);
   if (!session) {
     console.detail(session.error().detail);
@@ -69,8 +69,7 @@ bool are_far_apart(std::string_view one, std::string_view other) {
   return left->major != right->major || std::abs(left->minor - right->minor) > 1;
 }
 
-ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console,
-                       runtime::MonoTime started) {
+ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console, kube::MonoTime started) {
   const Format format = invocation.global.output;
   const bool as_object = format == Format::json || format == Format::yaml;
   if (!as_object) console.print("kondctl " + own + "\n");

@@ -29,7 +29,7 @@ WaitWish wish_to_wait(const Session& session) {
   wish.primitive = session.primitive();
   wish.round = invocation.claim.round;
   wish.round_flag = "--round";
-  if (invocation.action == runtime::Action::evaluate) {
+  if (invocation.action == core::Action::evaluate) {
     wish.failure = ExitCode::not_met;
     wish.advice = if_that_is_a_kind(invocation);
   }

@@ -1,10 +1,10 @@
 #include "kondctl/client/elections.hpp"
-#include "kondctl/graph/build.hpp"
-#include "kondctl/graph/lookup.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/surveying.hpp"
-#include "kondctl/views/waiting_list.hpp"
-#include "kondctl/views/why_answer.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/graph/lookup.hpp"
+#include "kondctl/why/views/waiting_list.hpp"
+#include "kondctl/why/views/why_answer.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -15,8 +15,8 @@ namespace konductor::kondctl::verify {
 
 namespace {
 
+using core::Plan;
 using nlohmann::json;
-using runtime::Plan;
 
 constexpr std::size_t wanted_worlds = 30;
 constexpr std::size_t most_specs = 600;
@@ -54,11 +54,11 @@ std::string with_rubbish(json object, const std::string& member) {
 /// The checks of one kind. Each member function returns false, or nothing, once it has noted a fault.
 class Trial {
  public:
-  Trial(const runtime::KindDeclaration& kind, std::uint64_t seed)
+  Trial(const core::KindDeclaration& kind, std::uint64_t seed)
       : kind_(kind),
         spec_schema_(json::parse(kind.spec_schema.empty() ? "{}" : kind.spec_schema, nullptr, false)),
-        status_schema_(object_schema(kind, runtime::Place::primitive)["properties"]["status"]),
-        claim_schema_(object_schema(kind, runtime::Place::claim)),
+        status_schema_(object_schema(kind, core::Place::primitive)["properties"]["status"]),
+        claim_schema_(object_schema(kind, core::Place::claim)),
         dice_(seed) {}
 
   DecisionReport run(const std::string& given_spec) {
@@ -198,7 +198,7 @@ class Trial {
     if (const auto plan = ask(world); !plan) fail(world, plan.error().detail);
   }
 
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   json spec_schema_;  // only the kind's own fields
   json status_schema_;
   json claim_schema_;
@@ -208,7 +208,7 @@ class Trial {
 
 }  // namespace
 
-DecisionReport check_decisions(const runtime::KindDeclaration& kind, std::uint64_t seed, const std::string& spec) {
+DecisionReport check_decisions(const core::KindDeclaration& kind, std::uint64_t seed, const std::string& spec) {
   return Trial(kind, seed).run(spec);
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -21,7 +21,7 @@ struct DecisionReport {
 /// grants after its own result, a state and a status that come to rest, a status that fits its schema, and no value of
 /// the wrong type taken for a valid one. `spec` is a JSON object; if it is empty, specs are generated from the schema.
 /// The same seed gives the same worlds.
-[[nodiscard]] DecisionReport check_decisions(const runtime::KindDeclaration& kind, std::uint64_t seed,
+[[nodiscard]] DecisionReport check_decisions(const core::KindDeclaration& kind, std::uint64_t seed,
                                              const std::string& spec = {});
 
 }  // namespace konductor::kondctl::verify

@@ -1,9 +1,9 @@
 #include "kondctl/verify/schema.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "kube/time.hpp"
-#include "manifests/crd.hpp"
+#include "core/manifests/crd.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -157,10 +157,10 @@ std::int64_t Dice::from_to(std::int64_t lowest, std::int64_t highest) {
   return lowest + static_cast<std::int64_t>(below(static_cast<std::size_t>(highest - lowest) + 1));
 }
 
-json object_schema(const runtime::KindDeclaration& kind, runtime::Place place) {
-  const bool of_claim = place == runtime::Place::claim;
-  if (of_claim && kind.mode == runtime::Mode::observed) return {{"type", "object"}};
-  json crd = of_claim ? host::claim_crd(kind) : host::primitive_crd(kind);
+json object_schema(const core::KindDeclaration& kind, core::Place place) {
+  const bool of_claim = place == core::Place::claim;
+  if (of_claim && kind.mode == core::Mode::observed) return {{"type", "object"}};
+  json crd = of_claim ? core::claim_crd(kind) : core::primitive_crd(kind);
   json schema = std::move(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]);
   schema["properties"]["metadata"] = json::object();  // the API server knows these fields
   return schema;

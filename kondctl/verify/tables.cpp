@@ -2,8 +2,8 @@
 
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/verify/schema.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,9 +14,9 @@ namespace konductor::kondctl::verify {
 
 namespace {
 
+using core::Action;
+using core::ValueType;
 using nlohmann::json;
-using runtime::Action;
-using runtime::ValueType;
 
 /// One of a kind's two resources.
 struct Resource {
@@ -40,7 +40,7 @@ std::string schema_type(ValueType type) {
   return type == ValueType::boolean ? "boolean" : "string";
 }
 
-std::string why_not_flag(const runtime::FlagDeclaration& flag, const Resource& resource) {
+std::string why_not_flag(const core::FlagDeclaration& flag, const Resource& resource) {
   const json* field = schema_of(resource.schema, flag.path);
   const json* values = field == nullptr ? nullptr : kube::member(*field, "enum");
   if (flag.type != ValueType::boolean || values == nullptr || kube::text_at(*field, "type") != "string")
@@ -52,7 +52,7 @@ std::string why_not_flag(const runtime::FlagDeclaration& flag, const Resource& r
   return fmt::format("sets {} to its own name, but the schema wants one of {}", flag.path, values->dump());
 }
 
-std::string why_not_fixed(const runtime::FixedValue& fixed, const Resource& resource) {
+std::string why_not_fixed(const core::FixedValue& fixed, const Resource& resource) {
   const json* field = schema_of(resource.schema, fixed.path);
   if (field == nullptr) return resource.why_not(fixed.path, {});
   const json value = json::parse(fixed.json, nullptr, false);
@@ -61,7 +61,7 @@ std::string why_not_fixed(const runtime::FixedValue& fixed, const Resource& reso
 }
 
 // kubectl prints every value in a column of the type string.
-std::string type_for_column(const runtime::ColumnDeclaration& column) {
+std::string type_for_column(const core::ColumnDeclaration& column) {
   if (column.type == "string") return {};
   return column.type == "date" ? "string" : column.type;
 }
@@ -76,34 +76,34 @@ bool sets_nothing(Action action) {
 
 }  // namespace
 
-std::vector<std::string> faults_of_tables(const runtime::KindDeclaration& kind) {
-  const Resource primitive{kind.names.kind, object_schema(kind, runtime::Place::primitive)};
-  const Resource claim{kind.claim.kind, object_schema(kind, runtime::Place::claim)};
+std::vector<std::string> faults_of_tables(const core::KindDeclaration& kind) {
+  const Resource primitive{kind.names.kind, object_schema(kind, core::Place::primitive)};
+  const Resource claim{kind.claim.kind, object_schema(kind, core::Place::claim)};
   std::vector<std::string> faults;
   const auto note = [&faults](const std::string& what, const std::string& why) {
     if (!why.empty()) faults.push_back(what + " " + why);
   };
   if (is_reserved_word(kind.names.singular))
     note("the name " + kind.names.singular, "is a command of kondctl, so nobody can type the kind's commands");
-  for (const runtime::CommandDeclaration& command : kind.commands) {
+  for (const core::CommandDeclaration& command : kind.commands) {
     const bool of_primitive =
-        sets_primitive(command.action) || command.action == Action::reset || kind.mode == runtime::Mode::observed;
+        sets_primitive(command.action) || command.action == Action::reset || kind.mode == core::Mode::observed;
     const Resource& resource = of_primitive ? primitive : claim;
     const std::string no_effect = sets_nothing(command.action) ? "has no effect: this action sets no field" : "";
-    for (const runtime::FlagDeclaration& flag : command.flags) {
+    for (const core::FlagDeclaration& flag : command.flags) {
       note(fmt::format("the flag --{} of `{}`", flag.name, command.verb),
            no_effect.empty() ? why_not_flag(flag, resource) : no_effect);
     }
-    for (const runtime::FixedValue& fixed : command.fixed) {
+    for (const core::FixedValue& fixed : command.fixed) {
       note(fmt::format("a fixed value of `{}`", command.verb),
            no_effect.empty() ? why_not_fixed(fixed, resource) : no_effect);
     }
   }
-  for (const runtime::ColumnDeclaration& column : kind.columns) {
-    const Resource& resource = column.place == runtime::Place::claim ? claim : primitive;
+  for (const core::ColumnDeclaration& column : kind.columns) {
+    const Resource& resource = column.place == core::Place::claim ? claim : primitive;
     note("the column " + column.name, resource.why_not(column.json_path, type_for_column(column)));
   }
-  for (const runtime::FieldDeclaration& field : kind.claim_fields)
+  for (const core::FieldDeclaration& field : kind.claim_fields)
     note("a claim field", claim.why_not(field.path, schema_type(field.type)));
   return faults;
 }

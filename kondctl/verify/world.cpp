@@ -1,6 +1,6 @@
 #include "kondctl/verify/world.hpp"
 
-#include "kube/text.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,23 +12,23 @@ namespace konductor::kondctl::verify {
 
 namespace {
 
+using core::ClaimState;
+using core::VerdictKind;
 using nlohmann::json;
-using runtime::ClaimState;
-using runtime::VerdictKind;
 
 constexpr std::int64_t one_second = 1'000'000;
 constexpr std::int64_t world_created = 1'800'000'000 * one_second;  // in January 2027
 
-runtime::FieldValue some_field(const runtime::FieldDeclaration& field, const json& claim_schema, Dice& dice) {
+core::FieldValue some_field(const core::FieldDeclaration& field, const json& claim_schema, Dice& dice) {
   const json* schema = schema_of(claim_schema, field.path);
   json value;
   if (schema != nullptr) value = dice.percent(80) ? generate(*schema, dice, 0) : schema->value("default", json());
-  runtime::FieldValue made;
+  core::FieldValue made;
   made.type = field.type;
-  if (field.type == runtime::ValueType::string && value.is_string()) {
+  if (field.type == core::ValueType::string && value.is_string()) {
     made.present = true;
     made.text = value.get<std::string>();
-  } else if (field.type == runtime::ValueType::duration) {
+  } else if (field.type == core::ValueType::duration) {
     made.present = value.is_string();
     made.integer = made.present ? dice.from_to(1, 60) * one_second : 0;
   } else if (value.is_boolean() || value.is_number_integer()) {
@@ -45,12 +45,12 @@ std::string as_stored(const std::string& text) {
 
 }  // namespace
 
-World::World(const runtime::KindDeclaration& kind, std::string spec, std::uint32_t max_grants)
+World::World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants)
     : kind_(kind), spec_(std::move(spec)), max_grants_(max_grants), now_(world_created) {}
 
 void World::add_claims(std::size_t count, const json& schema, Dice& dice) {
-  if (kind_.mode == runtime::Mode::observed) return;
-  const bool granted = kind_.mode == runtime::Mode::granted;
+  if (kind_.mode == core::Mode::observed) return;
+  const bool granted = kind_.mode == core::Mode::granted;
   for (std::size_t i = 0; i < count; ++i) {
     Claim claim;
     claim.name = fmt::format("claim-{:05}", ++claims_made_);
@@ -82,8 +82,8 @@ void World::end_some(Dice& dice) {
   std::erase_if(claims_, [](const Claim& claim) { return claim.facts.state == ClaimState::ended; });
 }
 
-runtime::ClaimFacts World::facts_of(const Claim& claim) {
-  runtime::ClaimFacts facts = claim.facts;
+core::ClaimFacts World::facts_of(const Claim& claim) {
+  core::ClaimFacts facts = claim.facts;
   facts.uid = claim.name;
   facts.key = claim.key;
   facts.holder = claim.name;
@@ -95,14 +95,13 @@ runtime::ClaimFacts World::facts_of(const Claim& claim) {
   return facts;
 }
 
-Result<runtime::Plan> World::decide(const std::string& spec, const std::string& state) const {
-  std::vector<runtime::ClaimFacts> claims;
+Result<core::Plan> World::decide(const std::string& spec, const std::string& state) const {
+  std::vector<core::ClaimFacts> claims;
   claims.reserve(claims_.size());
   for (const Claim& claim : claims_) claims.push_back(facts_of(claim));
-  std::vector<runtime::ObservedObject> observed(needs_.size());
+  std::vector<core::ObservedObject> observed(needs_.size());
   for (std::size_t i = 0; i < needs_.size(); ++i) {
-    observed[i].state =
-        needs_[i].malformed.empty() ? runtime::ObservedState::absent : runtime::ObservedState::malformed;
+    observed[i].state = needs_[i].malformed.empty() ? core::ObservedState::absent : core::ObservedState::malformed;
     observed[i].need_id = needs_[i].id;
     observed[i].name = needs_[i].object_name;
     observed[i].message = needs_[i].malformed;
@@ -120,7 +119,7 @@ Result<runtime::Plan> World::decide(const std::string& spec, const std::string& 
                        .created = world_created});
 }
 
-void World::apply_verdict(const runtime::Verdict& verdict, Change& change) {
+void World::apply_verdict(const core::Verdict& verdict, Change& change) {
   Claim& claim = claims_[verdict.claim];
   switch (verdict.kind) {
     case VerdictKind::wait:
@@ -150,12 +149,12 @@ void World::apply_verdict(const runtime::Verdict& verdict, Change& change) {
   }
 }
 
-World::Change World::apply(const runtime::Plan& plan) {
+World::Change World::apply(const core::Plan& plan) {
   Change change;
   if (plan.state) change.state = std::exchange(state_, as_stored(*plan.state)) != as_stored(*plan.state);
   if (plan.status) change.status = std::exchange(status_, as_stored(*plan.status)) != as_stored(*plan.status);
   change.other = std::exchange(needs_, plan.needs) != plan.needs;
-  for (const runtime::Verdict& verdict : plan.verdicts) apply_verdict(verdict, change);
+  for (const core::Verdict& verdict : plan.verdicts) apply_verdict(verdict, change);
   const bool is_complete = change.grants < max_grants_;
   const auto has_ended = [is_complete](const Claim& claim) {
     const bool is_refused = is_complete && claim.facts.no_wait && claim.facts.state == ClaimState::waiting;

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
+#include "core/model/kind.hpp"
 #include "kondctl/verify/schema.hpp"
-#include "model/kind.hpp"
+#include "kube/values/error.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -27,7 +27,7 @@ class World {
   };
 
   /// `kind` must outlive this.
-  World(const runtime::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);
+  World(const core::KindDeclaration& kind, std::string spec, std::uint32_t max_grants);
 
   /// `schema` is that of a whole claim.
   void add_claims(std::size_t count, const nlohmann::json& schema, Dice& dice);
@@ -36,9 +36,9 @@ class World {
   void pass(std::int64_t microseconds) { now_ += microseconds; }
 
   /// Asks the plugin, and changes nothing.
-  [[nodiscard]] Result<runtime::Plan> decide() const { return decide(spec_, state_); }
-  [[nodiscard]] Result<runtime::Plan> decide(const std::string& spec, const std::string& state) const;
-  Change apply(const runtime::Plan& plan);
+  [[nodiscard]] Result<core::Plan> decide() const { return decide(spec_, state_); }
+  [[nodiscard]] Result<core::Plan> decide(const std::string& spec, const std::string& state) const;
+  Change apply(const core::Plan& plan);
 
   [[nodiscard]] const std::string& spec() const { return spec_; }
   [[nodiscard]] const std::string& state() const { return state_; }
@@ -48,20 +48,20 @@ class World {
 
  private:
   struct Claim {
-    runtime::ClaimFacts facts;  // without its views: facts_of() points them at the members below
+    core::ClaimFacts facts;  // without its views: facts_of() points them at the members below
     std::string name;
     std::string key;
     std::string participant;
     std::string outcome;
     std::string given;
     std::string reason;
-    std::vector<runtime::FieldValue> fields;
+    std::vector<core::FieldValue> fields;
   };
 
-  static runtime::ClaimFacts facts_of(const Claim& claim);
-  void apply_verdict(const runtime::Verdict& verdict, Change& change);
+  static core::ClaimFacts facts_of(const Claim& claim);
+  void apply_verdict(const core::Verdict& verdict, Change& change);
 
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   std::string spec_;
   std::string state_ = "{}";
   std::string status_;
@@ -70,7 +70,7 @@ class World {
   std::int64_t last_token_ = 0;
   std::size_t claims_made_ = 0;
   std::vector<Claim> claims_;  // by priority and age
-  std::vector<runtime::Need> needs_;
+  std::vector<core::Need> needs_;
 };
 
 }  // namespace konductor::kondctl::verify

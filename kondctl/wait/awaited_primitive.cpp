@@ -13,7 +13,7 @@ Result<void> AwaitedPrimitive::see(std::shared_ptr<const nlohmann::json> object,
   // This object is being deleted, and kondctl has not waited for it. It waits for the next one with this name, which
   // has not failed.
   const bool is_skipped = meta_.deleting && !is_bound();
-  if (is_skipped && has_failed()) verdict_.kind = runtime::WaitVerdict::Kind::waiting;
+  if (is_skipped && has_failed()) verdict_.kind = core::WaitVerdict::Kind::waiting;
   return {};
 }
 

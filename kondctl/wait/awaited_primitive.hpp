@@ -1,9 +1,9 @@
 #pragma once
 
-#include "base/error.hpp"
+#include "core/model/wait_verdict.hpp"
 #include "kondctl/wait/wait_machine.hpp"
-#include "kube/object_meta.hpp"
-#include "model/wait_verdict.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/object_meta.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -21,12 +21,12 @@ class AwaitedPrimitive {
   void forget() { object_.reset(); }
 
   [[nodiscard]] bool exists() const { return object_ != nullptr; }
-  [[nodiscard]] bool is_served() const { return exists() && verdict_.kind == runtime::WaitVerdict::Kind::served; }
-  [[nodiscard]] bool has_failed() const { return exists() && verdict_.kind == runtime::WaitVerdict::Kind::failed; }
+  [[nodiscard]] bool is_served() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::served; }
+  [[nodiscard]] bool has_failed() const { return exists() && verdict_.kind == core::WaitVerdict::Kind::failed; }
   // Call the functions below only while exists() is true.
   [[nodiscard]] const nlohmann::json& object() const { return *object_; }
   [[nodiscard]] const kube::ObjectMeta& meta() const { return meta_; }
-  [[nodiscard]] const runtime::WaitVerdict& verdict() const { return verdict_; }
+  [[nodiscard]] const core::WaitVerdict& verdict() const { return verdict_; }
 
   /// From now on only this object counts, and no later one with its name. Call this when kondctl waits for it or joins
   /// it.
@@ -39,7 +39,7 @@ class AwaitedPrimitive {
  private:
   std::shared_ptr<const nlohmann::json> object_;
   kube::ObjectMeta meta_;
-  runtime::WaitVerdict verdict_;
+  core::WaitVerdict verdict_;
   std::string uid_;  // of the object that counts; empty: any
 };
 

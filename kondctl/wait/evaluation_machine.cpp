@@ -1,11 +1,11 @@
 #include "kondctl/wait/evaluation_machine.hpp"
 
+#include "core/observe/pending_needs.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
 #include "kondctl/dialogue/dialogue_state.hpp"
 #include "kondctl/dialogue/outage.hpp"
 #include "kondctl/wait/namespace_check.hpp"
-#include "kube/time.hpp"
-#include "observe/pending_needs.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -18,28 +18,28 @@ namespace konductor::kondctl {
 
 namespace {
 
+using core::ObservedState;
 using nlohmann::json;
-using runtime::ObservedState;
 
 constexpr int most_decisions = 8;  // after one event
 constexpr Duration shortest_look = std::chrono::milliseconds{5};
 constexpr Duration longest_look = std::chrono::hours{24};
 constexpr Duration longest_namespace_check = std::chrono::seconds{5};  // after the wait is over
 
-json as_json(const runtime::PlanCondition& condition) {
-  const char* status = condition.status == runtime::ConditionStatus::true_    ? "True"
-                       : condition.status == runtime::ConditionStatus::false_ ? "False"
-                                                                              : "Unknown";
+json as_json(const core::PlanCondition& condition) {
+  const char* status = condition.status == core::ConditionStatus::true_    ? "True"
+                       : condition.status == core::ConditionStatus::false_ ? "False"
+                                                                           : "Unknown";
   return {{"type", condition.type}, {"status", status}, {"reason", condition.reason}, {"message", condition.message}};
 }
 
 /// Returns the exit code for an answer that waiting does not change. Returns nothing for other answers.
-std::optional<ExitCode> hopeless(const runtime::ObservedObject& answer, const std::vector<runtime::Need>& needs) {
+std::optional<ExitCode> hopeless(const core::ObservedObject& answer, const std::vector<core::Need>& needs) {
   if (answer.state == ObservedState::malformed) return ExitCode::usage;
   if (answer.state == ObservedState::forbidden) return ExitCode::refused;
   if (answer.state != ObservedState::not_installed) return std::nullopt;
   // A type that the user named with its group may be installed later. Without a group it is a typing mistake.
-  const auto need = std::ranges::find(needs, answer.need_id, &runtime::Need::id);
+  const auto need = std::ranges::find(needs, answer.need_id, &core::Need::id);
   const bool may_come =
       need != needs.end() && !need->kind.empty() && (!need->group.empty() || need->kind.find('.') != std::string::npos);
   return may_come ? std::nullopt : std::optional(ExitCode::failed);
@@ -47,8 +47,8 @@ std::optional<ExitCode> hopeless(const runtime::ObservedObject& answer, const st
 
 /// Only the user's own rights limit what the decision sees. Each object has a watch of its own, because a Role may
 /// allow no more than single names, or no more than `get`.
-runtime::ObservedView::Settings users_view(const runtime::KindDeclaration& kind) {
-  runtime::ObservedView::Settings settings;
+core::ObservedView::Settings users_view(const core::KindDeclaration& kind) {
+  core::ObservedView::Settings settings;
   settings.reach.cluster_types.reset();
   settings.reach.secrets = kind.min_host_minor >= 3;
   settings.singles = settings.watches;
@@ -60,8 +60,7 @@ runtime::ObservedView::Settings users_view(const runtime::KindDeclaration& kind)
 /// A primitive that exists in no cluster. Keeps the state and status that the operator would store.
 class UnstoredPrimitive {
  public:
-  UnstoredPrimitive(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec,
-                    runtime::WallTime created)
+  UnstoredPrimitive(const core::KindDeclaration& kind, const std::string& ns, const json& spec, kube::WallTime created)
       : kind_(kind),
         name_{ns, {}},
         created_(std::chrono::floor<std::chrono::seconds>(created)),
@@ -69,27 +68,25 @@ class UnstoredPrimitive {
         object_({{"metadata", {{"namespace", ns}}}, {"spec", spec}, {"status", json::object()}}) {}
 
   /// Runs the decision of the kind.
-  [[nodiscard]] Result<runtime::Plan> decide(std::span<const runtime::ObservedObject> observed,
-                                             runtime::WallTime now) const;
+  [[nodiscard]] Result<core::Plan> decide(std::span<const core::ObservedObject> observed, kube::WallTime now) const;
   /// Stores the result of a decision.
-  void store(const runtime::Plan& plan);
+  void store(const core::Plan& plan);
 
   [[nodiscard]] const kube::NamespacedName& name() const { return name_; }
   /// Returns the object as the API server would show it.
   [[nodiscard]] const json& object() const { return object_; }
-  [[nodiscard]] runtime::WaitVerdict verdict() const { return wait_verdict(object_, kind_.wait, std::nullopt); }
+  [[nodiscard]] core::WaitVerdict verdict() const { return wait_verdict(object_, kind_.wait, std::nullopt); }
 
  private:
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   kube::NamespacedName name_;  // only a namespace
-  runtime::WallTime created_;  // in whole seconds, as the API server stores it
+  kube::WallTime created_;     // in whole seconds, as the API server stores it
   std::string spec_;
   std::string state_ = "{}";
   json object_;
 };
 
-Result<runtime::Plan> UnstoredPrimitive::decide(std::span<const runtime::ObservedObject> observed,
-                                                runtime::WallTime now) const {
+Result<core::Plan> UnstoredPrimitive::decide(std::span<const core::ObservedObject> observed, kube::WallTime now) const {
   return kind_.decide({.ns = name_.ns,
                        .name = {},
                        .uid = {},
@@ -103,17 +100,17 @@ Result<runtime::Plan> UnstoredPrimitive::decide(std::span<const runtime::Observe
                        .created = created_.time_since_epoch().count()});
 }
 
-void UnstoredPrimitive::store(const runtime::Plan& plan) {
+void UnstoredPrimitive::store(const core::Plan& plan) {
   if (plan.state) state_ = *plan.state;
   json& status = object_["status"];
   if (plan.status) status.merge_patch(json::parse(*plan.status, nullptr, false));
   status["conditions"] = json::array();
-  for (const runtime::PlanCondition& condition : plan.conditions) status["conditions"].push_back(as_json(condition));
+  for (const core::PlanCondition& condition : plan.conditions) status["conditions"].push_back(as_json(condition));
 }
 
 class EvaluationMachine::Impl {
  public:
-  Impl(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec, const DialogueSettings& settings,
+  Impl(const core::KindDeclaration& kind, const std::string& ns, const json& spec, const DialogueSettings& settings,
        Now started)
       : state_(settings, started.mono),
         primitive_(kind, ns, spec, started.server),
@@ -121,11 +118,11 @@ class EvaluationMachine::Impl {
         progress_(settings, started.mono) {}
 
   EvaluationStep resume(const EvaluationEvent& event, Now now);
-  [[nodiscard]] const std::set<runtime::WatchTarget>& watch_targets() const { return targets_; }
+  [[nodiscard]] const std::set<core::WatchTarget>& watch_targets() const { return targets_; }
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const { return namespaces_.unchecked(); }
   [[nodiscard]] bool seeks_types() const { return view_.seeks_types(); }
   [[nodiscard]] const json& status() const { return primitive_.object()["status"]; }
-  [[nodiscard]] const std::map<runtime::WatchTarget, kube::MissingRight>& missing_rights() const {
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingRight>& missing_rights() const {
     return missing_rights_;
   }
 
@@ -138,9 +135,9 @@ class EvaluationMachine::Impl {
   void on(const Signalled& event);
 
   void decide();
-  runtime::PendingNeeds::Next ask_for(const std::vector<runtime::Need>& needs);
-  void carry_out(const runtime::Plan& plan);
-  void judge(const std::vector<runtime::Need>& needs);
+  core::PendingNeeds::Next ask_for(const std::vector<core::Need>& needs);
+  void carry_out(const core::Plan& plan);
+  void judge(const std::vector<core::Need>& needs);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
@@ -149,19 +146,19 @@ class EvaluationMachine::Impl {
 
   DialogueState<EvaluationStep, DialogueSettings> state_;
   UnstoredPrimitive primitive_;
-  runtime::ObservedView view_;
-  runtime::PendingNeeds needs_;        // says whether to wait for objects that the decision asked for
+  core::ObservedView view_;
+  core::PendingNeeds needs_;           // says whether to wait for objects that the decision asked for
   bool changed_ = true;                // something has changed that the decision looks at
   std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
   std::string refusal_;                // why the API server last refused a watch
-  std::map<runtime::WatchTarget, kube::MissingRight> missing_rights_;
+  std::map<core::WatchTarget, kube::MissingRight> missing_rights_;
   bool polls_ = false;            // the user was told that a watch is forbidden
   std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
   Outage outage_;                 // lasts from a failure of any watch to the next good event
   Progress progress_;
   NamespaceCheck namespaces_;
-  std::set<runtime::WatchTarget> targets_;  // of `view_` and `namespaces_`
-  std::optional<MonoTime> end_at_;          // set once the wait is over: until then `namespaces_` may still answer
+  std::set<core::WatchTarget> targets_;  // of `view_` and `namespaces_`
+  std::optional<MonoTime> end_at_;       // set once the wait is over: until then `namespaces_` may still answer
   WaitOutcome outcome_;
   bool finished_ = false;
 };
@@ -187,7 +184,7 @@ EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now
 
 void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   if (namespaces_.on_event(event.target, event.event)) return;
-  if (event.event.kind != runtime::ViewEvent::Kind::failed) {
+  if (event.event.kind != kube::ViewEvent::Kind::failed) {
     outage_.end();
     missing_rights_.erase(event.target);
     if (!event.event.message.empty() && !std::exchange(polls_, true))
@@ -214,11 +211,11 @@ void EvaluationMachine::Impl::on(const Signalled& event) {
 // ---- the decision
 
 void EvaluationMachine::Impl::decide() {
-  using Next = runtime::PendingNeeds::Next;
+  using Next = core::PendingNeeds::Next;
   for (int turn = 0; turn < most_decisions; ++turn) {
     changed_ = false;
     decide_at_.reset();
-    const std::vector<runtime::ObservedObject> observed = view_.shown_to(primitive_.name());
+    const std::vector<core::ObservedObject> observed = view_.shown_to(primitive_.name());
     const auto plan = primitive_.decide(observed, state_.now.server);
     if (!plan) {
       return finish(plan.error().code == Errc::invalid ? ExitCode::usage : ExitCode::failed, plan.error().detail);
@@ -234,18 +231,18 @@ void EvaluationMachine::Impl::decide() {
 }
 
 /// Watches the objects that a decision asks for. Returns what happens to the decision until they are known.
-runtime::PendingNeeds::Next EvaluationMachine::Impl::ask_for(const std::vector<runtime::Need>& needs) {
+core::PendingNeeds::Next EvaluationMachine::Impl::ask_for(const std::vector<core::Need>& needs) {
   const bool asked = view_.want(primitive_.name(), needs);
   const auto next = needs_.after_decision(asked, view_.is_unanswered(primitive_.name()), state_.now.mono);
-  if (next == runtime::PendingNeeds::Next::carry_out) return next;
-  changed_ = next == runtime::PendingNeeds::Next::decide_again;
+  if (next == core::PendingNeeds::Next::carry_out) return next;
+  changed_ = next == core::PendingNeeds::Next::decide_again;
   decide_at_ = needs_.until();
   return next;
 }
 
-void EvaluationMachine::Impl::carry_out(const runtime::Plan& plan) {
+void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
   primitive_.store(plan);
-  for (const runtime::PlanEvent& event : plan.events)
+  for (const core::PlanEvent& event : plan.events)
     if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message);
   if (plan.look_again_at) {
     const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
@@ -254,20 +251,20 @@ void EvaluationMachine::Impl::carry_out(const runtime::Plan& plan) {
   judge(plan.needs);
 }
 
-void EvaluationMachine::Impl::judge(const std::vector<runtime::Need>& needs) {
-  const runtime::WaitVerdict verdict = primitive_.verdict();
+void EvaluationMachine::Impl::judge(const std::vector<core::Need>& needs) {
+  const core::WaitVerdict verdict = primitive_.verdict();
   outcome_.phase = status().value("phase", "");
   outcome_.words = verdict.words;
-  outcome_.served = verdict.kind == runtime::WaitVerdict::Kind::served;
+  outcome_.served = verdict.kind == core::WaitVerdict::Kind::served;
   namespaces_.look_up();
   if (outcome_.served) {
     end_at_ = earlier(state_.settings.deadline, state_.now.mono + longest_namespace_check);
     return progress_.nothing();
   }
-  if (verdict.kind == runtime::WaitVerdict::Kind::failed) {
+  if (verdict.kind == core::WaitVerdict::Kind::failed) {
     return finish(ExitCode::not_met, outcome_.phase + (verdict.words.empty() ? "" : ": " + verdict.words));
   }
-  for (const runtime::ObservedObject& object : view_.shown_to(primitive_.name())) {
+  for (const core::ObservedObject& object : view_.shown_to(primitive_.name())) {
     if (const auto code = hopeless(object, needs)) {
       return finish(*code, object.message.empty() ? refusal_ : object.message);
     }
@@ -315,7 +312,7 @@ void EvaluationMachine::Impl::finish(ExitCode code, std::string message) {
 
 // ---- the outside
 
-EvaluationMachine::EvaluationMachine(const runtime::KindDeclaration& kind, const std::string& ns, const json& spec,
+EvaluationMachine::EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const json& spec,
                                      const DialogueSettings& settings, Now started)
     : impl_(std::make_unique<Impl>(kind, ns, spec, settings, started)) {}
 EvaluationMachine::~EvaluationMachine() = default;
@@ -326,7 +323,7 @@ EvaluationStep EvaluationMachine::resume(const EvaluationEvent& event, Now now) 
   return impl_->resume(event, now);
 }
 
-const std::set<runtime::WatchTarget>& EvaluationMachine::watch_targets() const {
+const std::set<core::WatchTarget>& EvaluationMachine::watch_targets() const {
   return impl_->watch_targets();
 }
 
@@ -342,7 +339,7 @@ const json& EvaluationMachine::status() const {
   return impl_->status();
 }
 
-const std::map<runtime::WatchTarget, kube::MissingRight>& EvaluationMachine::missing_rights() const {
+const std::map<core::WatchTarget, kube::MissingRight>& EvaluationMachine::missing_rights() const {
   return impl_->missing_rights();
 }
 

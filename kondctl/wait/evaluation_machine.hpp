@@ -1,13 +1,13 @@
 #pragma once
 
-#include "client/view_event.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "core/observe/observed_view.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
 #include "kondctl/dialogue/progress.hpp"
 #include "kondctl/wait/wait_machine.hpp"
-#include "kube/missing_right.hpp"
-#include "model/kind.hpp"
-#include "model/wait_verdict.hpp"
-#include "observe/observed_view.hpp"
+#include "kube/client/view_event.hpp"
+#include "kube/values/missing_right.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -23,12 +23,12 @@ namespace konductor::kondctl {
 
 /// An event from the watch of one of watch_targets().
 struct ObjectObserved {
-  runtime::WatchTarget target;
-  runtime::ViewEvent event;
+  core::WatchTarget target;
+  kube::ViewEvent event;
 };
 /// The types that the API server serves, or why they are not known. The machine needs them while seeks_types().
 struct TypesListed {
-  Result<runtime::ObservedView::Types> types;
+  Result<core::ObservedView::Types> types;
 };
 using EvaluationEvent = std::variant<Woken, ObjectObserved, TypesListed, Signalled>;
 
@@ -44,7 +44,7 @@ struct EvaluationStep {
 class EvaluationMachine {
  public:
   /// `kind` must outlive the machine.
-  EvaluationMachine(const runtime::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
+  EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
                     const DialogueSettings& settings, Now started);
   ~EvaluationMachine();
   EvaluationMachine(EvaluationMachine&&) noexcept;
@@ -52,14 +52,14 @@ class EvaluationMachine {
 
   [[nodiscard]] EvaluationStep resume(const EvaluationEvent& event, Now now);
   /// Returns what the driver has to watch, as of the last resume().
-  [[nodiscard]] const std::set<runtime::WatchTarget>& watch_targets() const;
+  [[nodiscard]] const std::set<core::WatchTarget>& watch_targets() const;
   [[nodiscard]] bool seeks_types() const;
   /// Returns the namespaces in which it has seen no object, and of which it could not learn whether they exist.
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const;
   /// Returns the status that the operator would write.
   [[nodiscard]] const nlohmann::json& status() const;
   /// Returns the rights that the API server missed, for each watch that it refuses now.
-  [[nodiscard]] const std::map<runtime::WatchTarget, kube::MissingRight>& missing_rights() const;
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingRight>& missing_rights() const;
 
  private:
   class Impl;

@@ -21,7 +21,7 @@ ExistingClaim judge_participant(const nlohmann::json& object, const ClaimSnapsho
                                 const kube::ObjectMeta& primitive) {
   using Use = ExistingClaim::Use;
   if (!wish.join->is_elsewhere() && !is_of(view.claim, primitive)) return {Use::unclear, {}, {}};
-  if (runtime::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
+  if (core::is_terminal(view.claim.status.phase)) return {Use::replace, {}, {}};
   const std::string differs = difference_of_joining(object, *wish.join);
   if (differs.empty()) return {Use::adopt, {}, {}};
   return {Use::refuse, ExitCode::failed,
@@ -42,7 +42,7 @@ JoinedClaim::Next JoinedClaim::on_look(const Result<nlohmann::json>& answer, con
     look_at_.reset();
     return wish.wait ? Next{} : End{};
   }
-  if (runtime::is_terminal(view->claim.status.phase)) return End{ExitCode::refused, why_refused(wish, *view)};
+  if (core::is_terminal(view->claim.status.phase)) return End{ExitCode::refused, why_refused(wish, *view)};
   if (!wish.wait && is_certain(*view, wish, served)) return End{};
   std::string why = why_unresolved(*answer);
   if (!wish.wait && !why.empty()) {

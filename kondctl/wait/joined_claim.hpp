@@ -1,10 +1,10 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/establishing.hpp"
 #include "kondctl/wait/wait_machine.hpp"
-#include "kube/object_meta.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/object_meta.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

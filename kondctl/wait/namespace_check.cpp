@@ -6,14 +6,14 @@ namespace konductor::kondctl {
 namespace {
 
 /// Has the edition 0, which no watch of an ObservedView has.
-runtime::WatchTarget watch_of_namespace(const std::string& ns) {
+core::WatchTarget watch_of_namespace(const std::string& ns) {
   return {{"", "v1", "namespaces"}, {}, ns, {}};
 }
 
 }  // namespace
 
-bool NamespaceCheck::on_event(const runtime::WatchTarget& target, const runtime::ViewEvent& event) {
-  using Kind = runtime::ViewEvent::Kind;
+bool NamespaceCheck::on_event(const core::WatchTarget& target, const kube::ViewEvent& event) {
+  using Kind = kube::ViewEvent::Kind;
   const bool is_own = target == watch_of_namespace(target.object_name);
   const std::string& ns = is_own ? target.object_name : target.ns;
   if (ns.empty()) return false;
@@ -38,8 +38,8 @@ void NamespaceCheck::give_up() {
     if (state == State::asked) state = State::unchecked;
 }
 
-std::set<runtime::WatchTarget> NamespaceCheck::targets() const {
-  std::set<runtime::WatchTarget> all;
+std::set<core::WatchTarget> NamespaceCheck::targets() const {
+  std::set<core::WatchTarget> all;
   for (const auto& [ns, state] : namespaces_)
     if (state == State::asked) all.insert(watch_of_namespace(ns));
   return all;

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "client/view_event.hpp"
-#include "observe/watch_target.hpp"
+#include "core/observe/watch_target.hpp"
+#include "kube/client/view_event.hpp"
 
 #include <map>
 #include <set>
@@ -15,14 +15,14 @@ namespace konductor::kondctl {
 class NamespaceCheck {
  public:
   /// Takes an event of any watch. Returns true if it is of one of targets().
-  bool on_event(const runtime::WatchTarget& target, const runtime::ViewEvent& event);
+  bool on_event(const core::WatchTarget& target, const kube::ViewEvent& event);
   /// Begins to look up the namespaces that have been empty so far.
   void look_up();
   /// Stops waiting for answers.
   void give_up();
 
   /// Returns the watches that have to run until they answer.
-  [[nodiscard]] std::set<runtime::WatchTarget> targets() const;
+  [[nodiscard]] std::set<core::WatchTarget> targets() const;
   /// Returns a message for each namespace that does not exist, once.
   [[nodiscard]] std::vector<std::string> take_missing();
   /// Returns the namespaces that kondctl could not look up.

@@ -6,7 +6,7 @@
 #include "kondctl/dialogue/deadlines.hpp"
 #include "kondctl/wait/joined_claim.hpp"
 #include "kondctl/wait/wait_words.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -99,7 +99,7 @@ void RemoteJoinMachine::on_look(const Result<json>& answer) {
 
 /// Ends the machine if the claim counts or was refused. Otherwise plans the next look at it.
 void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& unresolved) {
-  if (runtime::is_terminal(view.claim.status.phase)) {
+  if (core::is_terminal(view.claim.status.phase)) {
     const ClaimOutcome refused = decided_against(*wish_.join, view);
     outcome_.joined.reset();
     return finish(refused.code, refused.message);
@@ -120,12 +120,12 @@ void RemoteJoinMachine::await(const ClaimSnapshot& view) {
   if (!turn_.runs()) version_ = view.claim.metadata.resource_version;
   if (!turn_.is_allowed()) turn_.plan_look(state_.now.mono);
   if (view.claim.status.served.empty()) return;
-  const runtime::WaitDeclaration& wait = wish_.kind->wait;
+  const core::WaitDeclaration& wait = wish_.kind->wait;
   outcome_.served = view.claim.status.served == "True";
   outcome_.phase = outcome_.served ? wait.open_phase : wait.failed_phase;
   outcome_.words = view.verdict;
   if (outcome_.served) return finish(ExitCode::done, {});
-  finish(wish_.failure, why_failed(wish_, {runtime::WaitVerdict::Kind::failed, view.verdict}) + what_stays_now());
+  finish(wish_.failure, why_failed(wish_, {core::WaitVerdict::Kind::failed, view.verdict}) + what_stays_now());
 }
 
 /// Watches the claim. Looks at it after a watch has ended, or again and again if watches are forbidden.
@@ -159,7 +159,7 @@ void RemoteJoinMachine::give_up() {
 kube::Request RemoteJoinMachine::compose_request(Ask ask) {
   const ClaimWish& claim = *wish_.join;
   if (ask != Ask::create) return establishing_.request_for(ask, claim);
-  const runtime::WallTime requested_at = establishing_.stamp(state_.now.server);
+  const kube::WallTime requested_at = establishing_.stamp(state_.now.server);
   return kube::strict(
       kube::create(wish_.kind->claim_resource(), claim.claim.ns, compose_joining(claim, {}, requested_at)));
 }

@@ -12,8 +12,8 @@
 #include "kondctl/wait/joined_claim.hpp"
 #include "kondctl/wait/primitive_watch.hpp"
 #include "kondctl/wait/wait_words.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -208,7 +208,7 @@ void WaitMachine::Impl::judge() {
   if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
   primitive_.bind();
   const json& object = primitive_.object();
-  if (!runtime::has_status(object)) {
+  if (!core::has_status(object)) {
     if (!silence_.since) silence_.since = state_.now.mono;
     return;
   }
@@ -227,7 +227,7 @@ void WaitMachine::Impl::join() {
   const bool over_for_others = !failed_phase.empty() && outcome_.phase == failed_phase;
   if (over_for_others) return judge();
   if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
-  const runtime::Claim* unclear = establishing_.unclear();
+  const core::Claim* unclear = establishing_.unclear();
   // This look at the primitive came after the unclear claim. So it shows whether that claim belongs to the primitive.
   const Ask next =
       unclear == nullptr ? Establishing::first(*wish_.join) : establishing_.resolve(is_of(*unclear, primitive_.meta()));
@@ -262,7 +262,7 @@ void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
 }
 
 void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
-  if (runtime::is_terminal(view.claim.status.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
+  if (core::is_terminal(view.claim.status.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
   if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return finish(ExitCode::done, {});
   joined_.begin(state_.now.mono);
@@ -337,7 +337,7 @@ kube::Request WaitMachine::Impl::compose_request(Ask ask) {
   const ClaimWish& claim = *wish_.join;
   if (ask == Ask::create) {
     primitive_.bind();
-    const runtime::WallTime requested_at = establishing_.stamp(state_.now.server);
+    const kube::WallTime requested_at = establishing_.stamp(state_.now.server);
     return kube::strict(
         kube::create(claims, claim.claim.ns, compose_joining(claim, primitive_.meta().uid, requested_at)));
   }
@@ -353,7 +353,7 @@ std::string WaitMachine::Impl::why_not_yet() const {
     if (!primitive_.exists() && absence_.lasts()) return "it " + absence_.state();
     if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.answerer;
     if (!wish_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
-    if (!runtime::has_status(primitive_.object())) return "no operator has answered yet";
+    if (!core::has_status(primitive_.object())) return "no operator has answered yet";
     const std::string not_ready = why_not_ready(primitive_.object());
     return not_ready.empty() ? primitive_.verdict().words : "it is not ready: " + not_ready;
   }();

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "core/model/wait_verdict.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
-#include "model/wait_verdict.hpp"
 
 #include <memory>
 #include <optional>
@@ -13,9 +13,9 @@ namespace konductor::kondctl {
 
 /// The primitive that a WaitMachine waits for, and the claim that it creates before.
 struct WaitWish {
-  const runtime::KindDeclaration* kind = nullptr;  // must outlive the wish
+  const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
-  runtime::Round round;
+  core::Round round;
   std::string round_flag;                // the flag that names a round: "--round"
   std::optional<ClaimWish> join;         // create this claim first; it stays
   bool wait = true;                      // false: only create the claim

@@ -1,6 +1,6 @@
 #include "kondctl/wait/wait_words.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -18,7 +18,7 @@ std::string while_waiting(const WaitWish& wish) {
          subject_of(wish);
 }
 
-WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive, const runtime::WaitVerdict& verdict) {
+WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive, const core::WaitVerdict& verdict) {
   const std::string not_ready = why_not_ready(primitive);
   if (!not_ready.empty() && !has_former_phase(primitive, wish.kind->wait))
     return {not_ready, subject_of(wish) + " is not ready: " + not_ready + "; waiting"};
@@ -27,7 +27,7 @@ WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive, co
 }
 
 std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive) {
-  const runtime::WaitDeclaration& wait = wish.kind->wait;
+  const core::WaitDeclaration& wait = wish.kind->wait;
   const bool rounds = has_rounds(primitive, wait);
   if (rounds == wish.round.has_value()) return {};
   if (rounds) {
@@ -39,11 +39,11 @@ std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive)
          wish.round_flag;
 }
 
-std::string why_failed(const WaitWish& wish, const runtime::WaitVerdict& verdict) {
+std::string why_failed(const WaitWish& wish, const core::WaitVerdict& verdict) {
   return subject_of(wish) + " is " + wish.kind->wait.failed_phase +
          (verdict.words.empty() ? "" : ": " + verdict.words) +
-         (wish.kind->mode == runtime::Mode::observed ? "; it stays so until its spec is changed"
-                                                     : "; this is final: create a new one to try again");
+         (wish.kind->mode == core::Mode::observed ? "; it stays so until its spec is changed"
+                                                  : "; this is final: create a new one to try again");
 }
 
 std::vector<std::string> doubts_about(const WaitWish& wish, const nlohmann::json& primitive) {

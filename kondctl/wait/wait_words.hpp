@@ -19,11 +19,11 @@ struct WhyWaiting {
   std::string words;
 };
 [[nodiscard]] WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive,
-                                     const runtime::WaitVerdict& verdict);
+                                     const core::WaitVerdict& verdict);
 /// Returns an error if the user named a round and the primitive has none, or the other way round. Otherwise it is
 /// empty.
 [[nodiscard]] std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive);
-[[nodiscard]] std::string why_failed(const WaitWish& wish, const runtime::WaitVerdict& verdict);
+[[nodiscard]] std::string why_failed(const WaitWish& wish, const core::WaitVerdict& verdict);
 /// Returns a warning for each condition which says that the primitive may have opened too early.
 [[nodiscard]] std::vector<std::string> doubts_about(const WaitWish& wish, const nlohmann::json& primitive);
 /// Returns the message for a claim that was denied.

@@ -13,7 +13,7 @@ constexpr Sign has_condition(std::string_view type, std::string_view status = "T
   return {Sign::Is::condition, type, status};
 }
 
-/// The types of core/jobs/workload_types.yaml. A test holds both tables together. known_kinds.cpp judges Jobs.
+/// The types of jobs/workloads/workload_types.yaml. A test holds both tables together. known_kinds.cpp judges Jobs.
 std::vector<TypeRow> run_rows() {
   using enum Sign::Is;
   return {{.group = "jobset.x-k8s.io",

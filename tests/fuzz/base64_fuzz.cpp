@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "kube/base64.hpp"
+#include "kube/values/base64.hpp"
 
 #include <algorithm>
 #include <string>

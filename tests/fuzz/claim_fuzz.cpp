@@ -1,13 +1,13 @@
+#include "core/model/claim.hpp"
+#include "core/model/ledger.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/tables/claim_tables.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
-#include "model/claim.hpp"
-#include "model/ledger.hpp"
-#include "policies/binding.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+#include "operator/policies/binding.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -24,50 +24,49 @@ using nlohmann::json;
 const kube::WallTime noon{std::chrono::hours{500'000}};
 
 /// The kind of a third party: with claim fields of each type.
-runtime::KindDeclaration kind_with_fields() {
-  runtime::KindDeclaration kind = fuzz::semaphore_kind();
-  kind.claim_fields = {{"spec.mode", runtime::ValueType::string},
-                       {"spec.size", runtime::ValueType::integer},
-                       {"spec.loud", runtime::ValueType::boolean},
-                       {"spec.pause", runtime::ValueType::duration}};
+core::KindDeclaration kind_with_fields() {
+  core::KindDeclaration kind = fuzz::semaphore_kind();
+  kind.claim_fields = {{"spec.mode", core::ValueType::string},
+                       {"spec.size", core::ValueType::integer},
+                       {"spec.loud", core::ValueType::boolean},
+                       {"spec.pause", core::ValueType::duration}};
   return kind;
 }
 
-void check_fields(const json& object, const runtime::KindDeclaration& kind, const runtime::Claim& claim) {
+void check_fields(const json& object, const core::KindDeclaration& kind, const core::Claim& claim) {
   expect(claim.spec.fields.size() == kind.claim_fields.size(), "each declared field has a value");
   for (std::size_t i = 0; i < claim.spec.fields.size(); ++i) {
     const auto& field = claim.spec.fields[i];
     if (!field.present) continue;
     const json* found = kube::find_path(object, kind.claim_fields[i].path);
     expect(found != nullptr, "what is absent is not present");
-    if (field.type == runtime::ValueType::string) expect(*found == field.text, "text is as it is written");
-    if (field.type == runtime::ValueType::integer) expect(*found == field.integer, "an integer is as it is written");
-    if (field.type == runtime::ValueType::boolean)
-      expect(*found == (field.integer == 1), "a boolean is as it is written");
-    if (field.type == runtime::ValueType::duration) expect(field.integer >= 0, "no duration is negative");
+    if (field.type == core::ValueType::string) expect(*found == field.text, "text is as it is written");
+    if (field.type == core::ValueType::integer) expect(*found == field.integer, "an integer is as it is written");
+    if (field.type == core::ValueType::boolean) expect(*found == (field.integer == 1), "a boolean is as it is written");
+    if (field.type == core::ValueType::duration) expect(field.integer >= 0, "no duration is negative");
   }
 }
 
-void check_claim(const runtime::Claim& claim) {
+void check_claim(const core::Claim& claim) {
   expect(!claim.metadata.name.name.empty() && !claim.spec.primitive.name.empty(), "a claim has a name and a primitive");
   expect(claim.spec.asked_at >= claim.metadata.created && claim.spec.asked_at - claim.metadata.created < 1'000'000,
          "a claim can't move out of its own second");
   expect(claim.spec.ttl >= 0 && claim.status.granted_ttl >= 0 && claim.status.grace.value_or(0) >= 0,
          "no time is negative");
-  expect(runtime::holds(claim.status.phase) || claim.status.held_units == 0, "who does not hold, holds no units");
-  expect(!(runtime::holds(claim.status.phase) && runtime::is_terminal(claim.status.phase)), "who holds is not over");
-  expect(!runtime::served_before(claim, claim), "a claim is not before itself");
-  static_cast<void>(runtime::belongs_to(claim, "u", claim.metadata.created));
+  expect(core::holds(claim.status.phase) || claim.status.held_units == 0, "who does not hold, holds no units");
+  expect(!(core::holds(claim.status.phase) && core::is_terminal(claim.status.phase)), "who holds is not over");
+  expect(!core::served_before(claim, claim), "a claim is not before itself");
+  static_cast<void>(engine::belongs_to(claim, "u", claim.metadata.created));
 }
 
 }  // namespace
 
 /// A claim as the server sends it: what the operator, and what kondctl makes of it.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static const runtime::KindDeclaration kind = kind_with_fields();
+  static const core::KindDeclaration kind = kind_with_fields();
   const json object = json::parse(fuzz::text_of(data, size), nullptr, false);
   if (object.is_discarded()) return 0;
-  const auto claim = runtime::parse_claim(object, kind);
+  const auto claim = core::parse_claim(object, kind);
   const auto view = kondctl::view_of_claim(object, kind);
   expect(claim.has_value() == view.has_value(), "operator and client take the same claims");
   if (!claim) {
@@ -85,7 +84,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   wish.wait = claim->spec.wait;
   static_cast<void>(kondctl::difference(object, wish));
   const json composed = kondctl::compose_claim(wish, noon);
-  const auto again = runtime::parse_claim(composed, kind);
+  const auto again = core::parse_claim(composed, kind);
   expect(again && again->spec.primitive.name == claim->spec.primitive.name && again->spec.wait == wish.wait,
          "a claim that is asked for is one");
 

@@ -3,8 +3,8 @@
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/completion.hpp"
-#include "kube/resource.hpp"
-#include "kube/text.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -42,7 +42,7 @@ bool in_range(const nlohmann::json& value, std::int64_t minimum, std::int64_t ma
 }
 
 // A declared flag, of the Permit or of the Semaphore itself.
-void check(const runtime::FixedValue& field, bool of_primitive) {
+void check(const core::FixedValue& field, bool of_primitive) {
   const auto value = nlohmann::json::parse(field.json, nullptr, false);
   if (field.path == "spec.permits") {
     expect(of_primitive ? in_range(value, 0, 1'000'000) : in_range(value, 1, 2147483647), "permits are in their range");
@@ -60,7 +60,7 @@ void check(const Invocation& invocation) {
   if (invocation.purpose != Invocation::Purpose::action) return;
   expect(invocation.kind == &fuzz::semaphore_kind(), "an action is of a kind");
   expect(kondctl::has_action(invocation.action), "an action has code");
-  if (invocation.action != runtime::Action::list) {
+  if (invocation.action != core::Action::list) {
     expect(kube::why_not_dns_label(invocation.name).empty(), "a name is a label");
   }
   expect(invocation.global.ns.empty() || kube::why_not_dns_label(invocation.global.ns).empty(), "a namespace too");
@@ -69,7 +69,7 @@ void check(const Invocation& invocation) {
   expect(!claim.timeout || (*claim.timeout >= 1ms && *claim.timeout <= 8760h), "a timeout is in its range");
   expect(!claim.priority || (*claim.priority >= -1'000'000 && *claim.priority <= 1'000'000), "a priority too");
   expect(!claim.holder || (!claim.holder->empty() && claim.holder->size() <= 253), "a holder has a length");
-  const bool writes = invocation.action == runtime::Action::create || invocation.action == runtime::Action::set;
+  const bool writes = invocation.action == core::Action::create || invocation.action == core::Action::set;
   for (const auto& field : invocation.fields) check(field, writes);
   expect(!writes || !invocation.fields.empty(), "what is written says something");
 }
@@ -89,9 +89,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::vector<std::string> args = size == 0 ? std::vector<std::string>{} : fuzz::split(fuzz::text_of(data, size));
   // The kernel passes no NUL.
   for (std::string& arg : args) std::erase(arg, '\0');
-  const std::vector<runtime::KindDeclaration> none;
-  static const std::vector<runtime::KindDeclaration>* const kinds =
-      new std::vector<runtime::KindDeclaration>{fuzz::semaphore_kind()};
+  const std::vector<core::KindDeclaration> none;
+  static const std::vector<core::KindDeclaration>* const kinds =
+      new std::vector<core::KindDeclaration>{fuzz::semaphore_kind()};
   static_cast<void>(kondctl::first_look(args));
   static_cast<void>(kondctl::parse_command_line(args, none));
   static const auto* const commands = new kondctl::CommandDescription{kondctl::CommandTree(*kinds).describe()};

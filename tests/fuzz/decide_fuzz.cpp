@@ -1,6 +1,6 @@
+#include "core/model/plan.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "model/plan.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,17 +15,17 @@ using namespace konductor;
 using fuzz::expect;
 
 /// A claim as a line: "STATE UNITS PRIORITY CREATED", with STATE w, W (does not wait), g or r.
-runtime::ClaimFacts claim_of(const std::string& line) {
+core::ClaimFacts claim_of(const std::string& line) {
   std::vector<std::string> words = fuzz::split(line, ' ');
   words.resize(4);
   const auto number = [&](std::size_t i) {
     return static_cast<std::int64_t>(std::strtoll(words[i].c_str(), nullptr, 10));
   };
-  runtime::ClaimFacts claim;
+  core::ClaimFacts claim;
   claim.key = "team-a/worker";
   const char state = words[0].empty() ? 'w' : words[0].front();
-  if (state == 'g') claim.state = runtime::ClaimState::granted;
-  if (state == 'r') claim.state = runtime::ClaimState::revoking;
+  if (state == 'g') claim.state = core::ClaimState::granted;
+  if (state == 'r') claim.state = core::ClaimState::revoking;
   claim.no_wait = state == 'W';
   claim.units = number(1);
   claim.priority = number(2);
@@ -33,12 +33,12 @@ runtime::ClaimFacts claim_of(const std::string& line) {
   return claim;
 }
 
-bool holds(const runtime::ClaimFacts& claim) {
-  return claim.state == runtime::ClaimState::granted || claim.state == runtime::ClaimState::revoking;
+bool holds(const core::ClaimFacts& claim) {
+  return claim.state == core::ClaimState::granted || claim.state == core::ClaimState::revoking;
 }
 
 /// In units as the plugin counts them, bounded so that this sum itself cannot overflow.
-std::int64_t units_of(const runtime::ClaimFacts& claim) {
+std::int64_t units_of(const core::ClaimFacts& claim) {
   return std::clamp<std::int64_t>(claim.units, 1, 10'000'000);
 }
 
@@ -47,12 +47,12 @@ std::int64_t units_of(const runtime::ClaimFacts& claim) {
 /// The spec of a semaphore, and its claims: through the ABI as the operator calls it.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzz::Lines lines(fuzz::text_of(data, size));
-  runtime::Observation observation;
+  core::Observation observation;
   observation.spec = lines.next();
   observation.state = "{}";
   observation.now = 1'700'000'000'000'000;
   observation.max_grants = 3;
-  std::vector<runtime::ClaimFacts> claims;
+  std::vector<core::ClaimFacts> claims;
   while (!lines.done() && claims.size() < 64) claims.push_back(claim_of(std::string(lines.next())));
   observation.claims = claims;
 
@@ -67,7 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& claim : claims) held += holds(claim) ? units_of(claim) : 0;
   std::int64_t granted = 0;
   for (const auto& verdict : plan->verdicts) {
-    if (verdict.kind == runtime::VerdictKind::grant) granted += units_of(claims[verdict.claim]);
+    if (verdict.kind == core::VerdictKind::grant) granted += units_of(claims[verdict.claim]);
   }
   expect(spec.is_object(), "what is understood is an object");
   const std::int64_t limit = spec["permits"].get<std::int64_t>();

@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
 #include "kondctl/commands/flag_value.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <konductor/duration.hpp>
 
@@ -22,9 +22,9 @@ void check_flags(std::string_view text) {
   const auto bounded = kondctl::parse_duration_flag("ttl", text, {1'000'000, 60'000'000});
   expect(!bounded || (bounded->count() >= 1'000'000 && bounded->count() <= 60'000'000), "and so is a duration");
   if (!bounded) fuzz::expect_sentence(bounded.error());
-  for (const auto type : {runtime::ValueType::string, runtime::ValueType::integer, runtime::ValueType::boolean,
-                          runtime::ValueType::duration}) {
-    runtime::FlagDeclaration flag;
+  for (const auto type :
+       {core::ValueType::string, core::ValueType::integer, core::ValueType::boolean, core::ValueType::duration}) {
+    core::FlagDeclaration flag;
     flag.name = "mode";
     flag.type = type;
     const auto value = kondctl::parse_declared_flag(flag, text);

@@ -1,6 +1,6 @@
-#include "client/elector.hpp"
 #include "fuzz/fuzz.hpp"
-#include "kube/text.hpp"
+#include "kube/client/elector.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -13,7 +13,7 @@ namespace {
 
 using namespace konductor;
 using fuzz::expect;
-using runtime::Elector;
+using kube::Elector;
 
 Elector::Event event_of(std::string_view line) {
   const std::string rest(line.empty() ? line : line.substr(1));
@@ -33,7 +33,7 @@ Elector::Event event_of(std::string_view line) {
 /// What a server says of the Lease: whoever wrote it, only a record that names us makes us lead.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   Elector elector({.ns = "konductor", .name = "l", .identity = "me"});
-  runtime::Now now{};
+  kube::Now now{};
   const auto resume = [&](const Elector::Event& event) {
     const bool led = elector.leading();
     const auto action = elector.resume(event, now);

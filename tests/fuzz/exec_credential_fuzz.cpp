@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kubeconfig/exec_credential.hpp"
+#include "kube/config/exec_credential.hpp"
 
 #include <nlohmann/json.hpp>
 

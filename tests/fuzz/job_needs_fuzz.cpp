@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
-#include "jobs/own_primitive.hpp"
-#include "jobs/terms.hpp"
-#include "jobs/typed_text.hpp"
+#include "jobs/claims/own_primitive.hpp"
+#include "jobs/claims/terms.hpp"
+#include "jobs/workloads/typed_text.hpp"
 
 #include <string>
 

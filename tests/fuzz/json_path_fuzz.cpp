@@ -1,6 +1,6 @@
 #include "fuzz.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/json_path.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/json_path.hpp"
 #include "sentence.hpp"
 
 #include <nlohmann/json.hpp>

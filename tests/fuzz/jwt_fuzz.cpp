@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
-#include "kube/base64.hpp"
-#include "kube/time.hpp"
-#include "kubeconfig/jwt.hpp"
+#include "kube/config/jwt.hpp"
+#include "kube/values/base64.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <string>

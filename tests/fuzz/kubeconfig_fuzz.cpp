@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kubeconfig/kubeconfig.hpp"
+#include "kube/config/kubeconfig.hpp"
 
 #include <nlohmann/json.hpp>
 

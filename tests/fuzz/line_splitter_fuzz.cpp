@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "kube/line_splitter.hpp"
+#include "kube/values/line_splitter.hpp"
 
 #include <algorithm>
 #include <string>

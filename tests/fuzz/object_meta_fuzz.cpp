@@ -1,9 +1,9 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/object_meta.hpp"
-#include "kube/resource.hpp"
-#include "kube/resource_version.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/resource_version.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
-#include "kube/json_text.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_text.hpp"
+#include "kube/values/text.hpp"
 
 #include <konductor/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kubeconfig/proxy.hpp"
+#include "kube/config/proxy.hpp"
 
 #include <string>
 #include <string_view>

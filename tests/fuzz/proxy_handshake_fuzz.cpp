@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kubeconfig/proxy_handshake.hpp"
+#include "kube/config/proxy_handshake.hpp"
 
 #include <optional>
 #include <string>

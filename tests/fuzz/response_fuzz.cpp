@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kube/response.hpp"
+#include "kube/values/response.hpp"
 
 #include <nlohmann/json.hpp>
 

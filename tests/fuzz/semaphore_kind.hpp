@@ -1,10 +1,10 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 namespace konductor::fuzz {
 
 /// As the plugin `semaphore`, which is linked in, declares it: what the programs work with.
-const runtime::KindDeclaration& semaphore_kind();
+const core::KindDeclaration& semaphore_kind();
 
 }  // namespace konductor::fuzz

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "base/error.hpp"
 #include "fuzz.hpp"
-#include "kube/text.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/text.hpp"
 
 #include <cstddef>
 

@@ -1,6 +1,6 @@
+#include "core/manifests/crd.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "manifests/crd.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,20 +10,20 @@ using namespace konductor;
 /// be lost.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto& kind = fuzz::semaphore_kind();
-  static const nlohmann::json good = host::primitive_crd(kind);
+  static const nlohmann::json good = core::primitive_crd(kind);
   const auto input = nlohmann::json::parse(fuzz::text_of(data, size), nullptr, false);
   if (input.is_discarded()) return 0;
   nlohmann::json served = good;
   served.merge_patch(input);
   const auto ledger =
       nlohmann::json::json_pointer("/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/ledger");
-  const std::string why = host::why_not_served(served, kind, runtime::Place::primitive);
+  const std::string why = core::why_not_served(served, kind, core::Place::primitive);
   fuzz::expect(why.size() < 2000, "what is wrong is said in a bounded sentence");
   const bool kept = served.is_object() && served.contains(ledger);
   fuzz::expect(kept || !why.empty() || served.dump().find("preserve-unknown-fields") != std::string::npos,
                "a CRD that loses the ledger is not served");
-  static_cast<void>(host::why_not_served(input, kind, runtime::Place::claim));
-  static_cast<void>(host::what_is_newer(served, kind, runtime::Place::primitive));
-  static_cast<void>(host::what_is_newer(input, kind, runtime::Place::claim));
+  static_cast<void>(core::why_not_served(input, kind, core::Place::claim));
+  static_cast<void>(core::what_is_newer(served, kind, core::Place::primitive));
+  static_cast<void>(core::what_is_newer(input, kind, core::Place::claim));
   return 0;
 }

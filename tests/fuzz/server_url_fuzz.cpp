@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kubeconfig/server_url.hpp"
+#include "kube/config/server_url.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,8 +1,8 @@
+#include "core/loader/sink.hpp"
 #include "fuzz/fuzz.hpp"
-#include "host/sink.hpp"
-#include "kube/json_text.hpp"
-#include "kube/text.hpp"
-#include "kube/words.hpp"
+#include "kube/values/json_text.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/words.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -22,7 +22,7 @@ konductor_str str(const std::string& text) {
 }
 
 /// A call as a line: a letter that names it, then its arguments, separated by '|'.
-void call(host::Sink& sink, std::string_view line) {
+void call(core::Sink& sink, std::string_view line) {
   std::vector<std::string> words = fuzz::split(line.empty() ? line : line.substr(1), '|');
   words.resize(8);
   const auto number = [&](std::size_t i) {
@@ -68,7 +68,7 @@ void check_words(const std::string& text, std::size_t longest) {
   expect(text.size() <= longest && kube::is_text(text), "text is UTF-8 and bounded");
 }
 
-void check_plan(const runtime::Plan& plan, const runtime::Observation& observation) {
+void check_plan(const core::Plan& plan, const core::Observation& observation) {
   std::set<std::size_t> judged;
   std::size_t grants = 0;
   for (const auto& verdict : plan.verdicts) {
@@ -76,10 +76,8 @@ void check_plan(const runtime::Plan& plan, const runtime::Observation& observati
     expect(verdict.reason.empty() || kube::is_reason_word(verdict.reason), "a reason is a word");
     expect(verdict.grace >= 0, "a grace is not negative");
     check_words(verdict.message, 1024);
-    const bool grant =
-        verdict.kind == runtime::VerdictKind::grant || verdict.kind == runtime::VerdictKind::grant_consume;
-    expect(!grant || observation.claims[verdict.claim].state == runtime::ClaimState::waiting,
-           "only who waits is granted");
+    const bool grant = verdict.kind == core::VerdictKind::grant || verdict.kind == core::VerdictKind::grant_consume;
+    expect(!grant || observation.claims[verdict.claim].state == core::ClaimState::waiting, "only who waits is granted");
     grants += grant ? 1 : 0;
   }
   expect(grants <= observation.max_grants, "no more grants than the round has");
@@ -99,16 +97,16 @@ void check_plan(const runtime::Plan& plan, const runtime::Observation& observati
 
 /// What a plugin says in one decide.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  std::vector<runtime::ClaimFacts> claims(4);
-  claims[0].state = runtime::ClaimState::granted;
-  claims[3].state = runtime::ClaimState::revoking;
+  std::vector<core::ClaimFacts> claims(4);
+  claims[0].state = core::ClaimState::granted;
+  claims[3].state = core::ClaimState::revoking;
   for (auto& claim : claims) claim.key = "team-a/worker";
-  runtime::Observation observation;
+  core::Observation observation;
   observation.claims = claims;
   observation.max_grants = 1;
   observation.now = 1'700'000'000'000'000;
-  for (const auto mode : {runtime::Mode::granted, runtime::Mode::counted}) {
-    host::Sink sink(mode);
+  for (const auto mode : {core::Mode::granted, core::Mode::counted}) {
+    core::Sink sink(mode);
     sink.begin(observation);
     for (const std::string& line : fuzz::split(fuzz::text_of(data, size))) call(sink, line);
     // A breach ends up in conditions and in the log.

@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "kondctl/tables/table.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -16,7 +16,7 @@ using nlohmann::json;
 /// A printer column's path, a type, and the object: what kondctl prints of a server's answer.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzz::Lines lines(fuzz::text_of(data, size));
-  runtime::ColumnDeclaration column;
+  core::ColumnDeclaration column;
   column.json_path = lines.next();
   column.type = lines.next();
   const kube::WallTime noon{std::chrono::hours{500'000}};

@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
-#include "kube/request.hpp"
-#include "kube/text.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
 #include "kondctl/tables/table.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <chrono>
 #include <string>

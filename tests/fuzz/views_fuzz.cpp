@@ -1,14 +1,14 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
-#include "jobs/workload_table.hpp"
-#include "kondctl/graph/build.hpp"
-#include "kondctl/graph/lookup.hpp"
-#include "kondctl/views/site.hpp"
-#include "kondctl/views/top_frame.hpp"
-#include "kondctl/views/waiting_list.hpp"
-#include "kondctl/views/why_answer.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/text.hpp"
+#include "jobs/workloads/workload_table.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/graph/lookup.hpp"
+#include "kondctl/why/views/site.hpp"
+#include "kondctl/why/views/top_frame.hpp"
+#include "kondctl/why/views/waiting_list.hpp"
+#include "kondctl/why/views/why_answer.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,7 +20,7 @@ namespace {
 using namespace konductor;
 using namespace konductor::kondctl;
 using fuzz::expect;
-using Event = runtime::ViewEvent::Kind;
+using Event = kube::ViewEvent::Kind;
 
 const kube::WallTime now{std::chrono::hours{500'000}};
 

@@ -1,5 +1,5 @@
 #include "fuzz.hpp"
-#include "kube/warning.hpp"
+#include "kube/values/warning.hpp"
 
 #include <cstddef>
 #include <string>

@@ -1,7 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/watch_event.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/watch_event.hpp"
 
 #include <nlohmann/json.hpp>
 

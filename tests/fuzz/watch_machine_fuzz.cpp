@@ -1,8 +1,8 @@
-#include "client/watch_machine.hpp"
 #include "fuzz/fuzz.hpp"
-#include "kube/json_fields.hpp"
-#include "kube/resource_version.hpp"
-#include "kube/text.hpp"
+#include "kube/client/watch_machine.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource_version.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,7 +15,7 @@ namespace {
 
 using namespace konductor;
 using fuzz::expect;
-using Machine = runtime::WatchMachine;
+using Machine = kube::WatchMachine;
 
 Machine::Event event_of(std::string_view line) {
   const std::string rest(line.empty() ? line : line.substr(1));
@@ -40,8 +40,8 @@ class Consumer {
  public:
   explicit Consumer(bool by_page) : by_page_(by_page) {}
 
-  void take(const runtime::ViewEvent& event) {
-    using Kind = runtime::ViewEvent::Kind;
+  void take(const kube::ViewEvent& event) {
+    using Kind = kube::ViewEvent::Kind;
     if (event.kind == Kind::begin) {
       expect(!listing_ || by_page_, "a list begins once");
       listing_ = true;
@@ -75,18 +75,18 @@ class Consumer {
 };
 
 void play(std::string_view lines, bool by_page) {
-  runtime::WatchSettings settings{
+  kube::WatchSettings settings{
       .resource = {"example.com", "v1", "widgets"}, .ns = {}, .field_selector = {}, .label_selector = {}};
   settings.by_page = by_page;
   Machine machine(settings);
   Consumer consumer(by_page);
-  runtime::MonoTime now{};
+  kube::MonoTime now{};
   const auto resume = [&](const Machine::Event& event) {
     const auto step = machine.resume(event, now, 0.5);
     for (const auto& delta : step.deltas) consumer.take(delta);
     expect(by_page || !consumer.listing(), "a list is told as a whole");
     if (const auto* wait = std::get_if<Machine::Wait>(&step.action)) {
-      expect(wait->duration > runtime::Duration{} && wait->duration <= std::chrono::hours{1}, "a pause is one");
+      expect(wait->duration > kube::Duration{} && wait->duration <= std::chrono::hours{1}, "a pause is one");
     }
     now += std::chrono::seconds{1};
   };

@@ -1,7 +1,7 @@
+#include "core/loader/sink.hpp"
+#include "core/loader/wire_input.hpp"
+#include "core/loader/wire_output.hpp"
 #include "fuzz/fuzz.hpp"
-#include "host/sink.hpp"
-#include "host/wire_input.hpp"
-#include "host/wire_output.hpp"
 
 #include <string>
 #include <string_view>
@@ -13,34 +13,34 @@ using fuzz::expect;
 /// The bytes between a host and a plugin's process, whose memory the plugin may have damaged.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes = fuzz::text_of(data, size);
-  host::InputReader inputs;
-  host::WireReader from(bytes);
+  core::InputReader inputs;
+  core::WireReader from(bytes);
   if (const auto* input = inputs.read(from)) {
-    host::WireWriter first;
-    host::write_input(first, *input);
-    host::WireReader again(first.bytes());
+    core::WireWriter first;
+    core::write_input(first, *input);
+    core::WireReader again(first.bytes());
     const auto* same = inputs.read(again);
     expect(same != nullptr, "an input that was written can be read");
-    host::WireWriter second;
-    host::write_input(second, *same);
+    core::WireWriter second;
+    core::write_input(second, *same);
     expect(first.bytes() == second.bytes(), "an input stays the same");
   }
 
-  const std::vector<runtime::ClaimFacts> claims(3);
-  runtime::Observation observation;
+  const std::vector<core::ClaimFacts> claims(3);
+  core::Observation observation;
   observation.claims = claims;
   observation.max_grants = 1;
-  host::Sink direct(runtime::Mode::granted);
+  core::Sink direct(core::Mode::granted);
   direct.begin(observation);
-  const auto returned = host::replay(bytes, direct.c_sink());
+  const auto returned = core::replay(bytes, direct.c_sink());
   if (!returned) return 0;
 
-  host::Recorder recorder;
+  core::Recorder recorder;
   recorder.begin(claims.size());
-  host::replay(bytes, recorder.c_sink());
-  host::Sink replayed(runtime::Mode::granted);
+  core::replay(bytes, recorder.c_sink());
+  core::Sink replayed(core::Mode::granted);
   replayed.begin(observation);
-  expect(host::replay(recorder.finish(*returned), replayed.c_sink()).has_value(), "a record can be replayed");
+  expect(core::replay(recorder.finish(*returned), replayed.c_sink()).has_value(), "a record can be replayed");
   expect(direct.breach().empty() == replayed.breach().empty(), "a record hides no breach, and adds none");
   return 0;
 }

@@ -1,6 +1,6 @@
 #include "fuzz/fuzz.hpp"
-#include "jobs/workload_table.hpp"
-#include "kube/text.hpp"
+#include "jobs/workloads/workload_table.hpp"
+#include "kube/values/text.hpp"
 
 #include <string>
 #include <vector>

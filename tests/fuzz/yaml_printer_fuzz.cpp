@@ -1,6 +1,6 @@
+#include "core/manifests/yaml_printer.hpp"
 #include "fuzz/fuzz.hpp"
-#include "kubeconfig/yaml_json.hpp"
-#include "manifests/yaml_printer.hpp"
+#include "kube/config/yaml_json.hpp"
 
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
@@ -38,7 +38,7 @@ bool is_ordinary(const json& value, int depth = 0) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const json value = json::parse(fuzz::text_of(data, size), nullptr, false);
   if (value.is_discarded()) return 0;
-  const std::string yaml = host::to_yaml(value);
+  const std::string yaml = core::to_yaml(value);
   expect(yaml.ends_with('\n'), "YAML ends with a line end");
   if (!is_ordinary(value)) return 0;
   try {

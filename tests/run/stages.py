@@ -14,7 +14,7 @@ COMPILERS = os.environ.get("JOBS") or subprocess.check_output([ROOT / "packaging
 IS_ROOT = os.geteuid() == 0
 NOTHING_MATCHES = 5  # the exit code of a runner that has no test of that name
 # What the tests on real servers run.
-PROGRAMS = ["plugin-api/all", "core/all", "plugins/all", "kondctl/all", "tests/plugins/all", "sim_differential_script"]
+PROGRAMS = ["plugin-api/all", "operator/all", "plugins/all", "kondctl/all", "tests/plugins/all", "sim_differential_script"]
 
 CTEST = re.compile(r"\d+% tests passed, (\d+) tests failed out of (\d+)")
 PLAIN = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)

@@ -1,7 +1,7 @@
 # The model of the API server knows only kube; the worlds run what the binaries link.
 add_library(konductor_sim_model STATIC api_model.cpp api_namespaces.cpp api_watch.cpp selector.cpp status_body.cpp target.cpp)
 target_include_directories(konductor_sim_model PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(konductor_sim_model PUBLIC konductor::kube nlohmann_json::nlohmann_json PRIVATE konductor_warnings)
+target_link_libraries(konductor_sim_model PUBLIC konductor::kube_values nlohmann_json::nlohmann_json PRIVATE konductor_warnings)
 
 konductor_test(NAME sim_api_model LABEL sim SOURCES api_model_test.cpp LINK konductor_sim_model)
 
@@ -35,11 +35,11 @@ add_library(konductor_sim_world STATIC
   oracle.cpp oracle_order.cpp oracle_users.cpp rate_promises.cpp round_oracle.cpp
   rounds.cpp scenario.cpp shrink.cpp sim_client.cpp sim_command.cpp sim_dialogue.cpp sim_elector.cpp sim_operator.cpp sim_tenure.cpp sim_watch.cpp simulation.cpp workers.cpp
   world.cpp)
-target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::engine
-  konductor::http konductor::manifests PRIVATE konductor_warnings)
+target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::operator_engine
+  konductor::kube_http konductor::core_manifests PRIVATE konductor_warnings)
 
 add_library(konductor_sim_kinds STATIC counting_kinds.cpp kinds.cpp lagging_leader.cpp stage.cpp stale_leader.cpp)
-target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::host konductor::plugin_api
+target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::core_loader konductor::plugin_api
   ${simulated_plugins} PRIVATE konductor_warnings)
 
 add_library(konductor_sim_soak STATIC soak.cpp)
@@ -52,7 +52,7 @@ konductor_test(NAME sim_stories LABEL sim SOURCES first_claims_test.cpp binding_
   lagging_leader_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
   ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp LINK konductor_sim_kinds)
 konductor_test(NAME sim_jobs LABEL sim SOURCES jobs_away_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
-  LINK konductor_sim_model konductor::engine konductor::jobs)
+  LINK konductor_sim_model konductor::operator_engine konductor::jobs_controller)
 # Nothing here that includes all of the JSON library: what it brings along unoptimised would be linked in place of ours.
 konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_soak)
 konductor_test(NAME sim_rounds LABEL worlds SOURCES gathering_test.cpp rounds_test.cpp LINK konductor_sim_kinds)
@@ -62,14 +62,16 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
 endif()
 
 # A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
-foreach(target konductor_base konductor_kube konductor_kubeconfig konductor_client konductor_model konductor_observe konductor_claims
-    konductor_primitives konductor_policies konductor_engine konductor_manifests konductor_host konductor_jobs konductor_kondctl_claim konductor_order
+foreach(target konductor_kube_values konductor_kube_config konductor_kube_client
+    konductor_core_model konductor_core_observe konductor_core_decision
+    konductor_operator_claims konductor_operator_primitives konductor_operator_policies konductor_operator_engine konductor_core_manifests konductor_core_loader
+    konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller konductor_kondctl_claim konductor_order
     ${simulated_plugins}
     konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_soak sim_soak)
   target_compile_options(${target} PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
 endforeach()
 foreach(target konductor_sim_model konductor_sim_world konductor_sim_kinds)
-  target_precompile_headers(${target} REUSE_FROM konductor_kube)
+  target_precompile_headers(${target} REUSE_FROM konductor_kube_values)
   konductor_compile_at_once(${target})
 endforeach()
 # Other files use their names for something else.

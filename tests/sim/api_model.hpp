@@ -1,8 +1,8 @@
 #pragma once
 
-#include "kube/request.hpp"
-#include "kube/response.hpp"
-#include "kube/time.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/response.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/selector.hpp"
 #include "tests/sim/status_body.hpp"
 #include "tests/sim/target.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/api_model.hpp"
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct Attendee {
 /// Who came to the one primitive of a world, and when, by the claims as they were written.
 class Attendance {
  public:
-  explicit Attendance(const runtime::KindDeclaration& kind) : kind_(kind) {}
+  explicit Attendance(const core::KindDeclaration& kind) : kind_(kind) {}
 
   /// The claim of this name will be this participant's.
   void expect(const std::string& claim, const std::string& truth) { truth_[claim] = truth; }
@@ -48,7 +48,7 @@ class Attendance {
  private:
   std::string on_claim(const Commit& commit);
 
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   std::map<std::string, std::string> truth_;  // by name of the claim
   std::vector<Attendee> all_;
   std::set<std::string> gone_pods_;  // UIDs

@@ -1,7 +1,7 @@
 #include "tests/sim/control_plane.hpp"
 
-#include "kube/json_fields.hpp"
-#include "manifests/claim_policies.hpp"
+#include "core/manifests/claim_policies.hpp"
+#include "kube/values/json_fields.hpp"
 #include "tests/sim/oracle.hpp"
 
 #include <nlohmann/json.hpp>
@@ -15,8 +15,8 @@ namespace {
 
 /// Returns whether the shipped admission policy keeps this claim from the garbage collector. Nothing here evaluates
 /// CEL: this reads only the phases that the policy names. Tests on a real server check its other conditions.
-bool is_kept_from_collector(const nlohmann::json& claim, const runtime::KindDeclaration& kind) {
-  const auto documents = host::held_claims_policy(std::span(&kind, 1));
+bool is_kept_from_collector(const nlohmann::json& claim, const core::KindDeclaration& kind) {
+  const auto documents = core::held_claims_policy(std::span(&kind, 1));
   return !documents.empty() &&
          documents.front().at("spec").at("matchConditions").dump().find("'" + phase_of(claim) + "'") !=
              std::string::npos;
@@ -30,7 +30,7 @@ bool is_owned_by(const nlohmann::json& claim, const std::string& uid) {
 
 }  // namespace
 
-ControlPlane::ControlPlane(World& world, const Clients& clients, const runtime::KindDeclaration& kind)
+ControlPlane::ControlPlane(World& world, const Clients& clients, const core::KindDeclaration& kind)
     : world_(world), clients_(clients), kind_(kind) {}
 
 void ControlPlane::restart_server(Rng& rng) {

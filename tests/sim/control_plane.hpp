@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 #include "tests/sim/rng.hpp"
 #include "tests/sim/sim_client.hpp"
 #include "tests/sim/world.hpp"
@@ -19,7 +19,7 @@ class ControlPlane {
   using Clients = std::vector<std::unique_ptr<SimClient>>;
 
   /// All arguments must outlive this object.
-  ControlPlane(World& world, const Clients& clients, const runtime::KindDeclaration& kind);
+  ControlPlane(World& world, const Clients& clients, const core::KindDeclaration& kind);
 
   /// All watches of clients end. The next API server forbids every request for some seconds.
   void restart_server(Rng& rng);
@@ -31,7 +31,7 @@ class ControlPlane {
 
   World& world_;
   const Clients& clients_;
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
 };
 
 }  // namespace konductor::sim

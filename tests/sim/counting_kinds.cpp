@@ -1,5 +1,5 @@
 // The kinds that count participants, and their worlds.
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/kinds.hpp"
 
 #include <nlohmann/json.hpp>

@@ -24,7 +24,7 @@ inline constexpr Faults rough_weather{.request_lost = 20,
 /// The operators of one world, of which one is elected.
 class Crew {
  public:
-  Crew(World& world, const runtime::KindDeclaration& kind) : world_(world), kind_(kind) {}
+  Crew(World& world, const core::KindDeclaration& kind) : world_(world), kind_(kind) {}
 
   void start(int count);
   void on_commit(const Commit& commit);
@@ -39,7 +39,7 @@ class Crew {
   void start_again(SimOperator& one, Duration later);
 
   World& world_;
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   std::vector<std::unique_ptr<SimOperator>> operators_;
   std::uint64_t crashes_ = 0;
 };

@@ -1,4 +1,4 @@
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/simulation_impl.hpp"
 
 #include <nlohmann/json.hpp>

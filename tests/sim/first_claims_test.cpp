@@ -18,21 +18,21 @@
 namespace konductor::sim {
 namespace {
 
+using engine::Outgoing;
 using nlohmann::json;
-using runtime::Outgoing;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using test::KindBench;
 
-runtime::KindDeclaration semaphores(bool sees_first) {
+core::KindDeclaration semaphores(bool sees_first) {
   auto kind = semaphore_kind().declaration;
   EXPECT_TRUE(kind.sees_first);
   kind.sees_first = sees_first;
   return kind;
 }
 
-runtime::KindSettings two_at_first() {
-  runtime::KindSettings settings;
+engine::KindSettings two_at_first() {
+  engine::KindSettings settings;
   settings.first_claims = 2;
   return settings;
 }

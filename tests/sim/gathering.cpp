@@ -1,6 +1,6 @@
 #include "tests/sim/gathering.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 

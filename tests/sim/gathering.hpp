@@ -18,7 +18,7 @@ namespace konductor::sim {
 
 /// A kind that counts participants.
 struct CountingKind {
-  runtime::KindDeclaration declaration;
+  core::KindDeclaration declaration;
   std::function<nlohmann::json(std::int64_t expected)> spec;
   std::optional<WallTime> deadline = {};  // who came until then was in time
   std::optional<Duration> patience = {};  // or so long after the first

@@ -43,11 +43,11 @@ TEST(Gathering, keeps_all_promises) {
   EXPECT_GT(crashes, worlds);
 }
 
-using Decide = std::function<Result<runtime::Plan>(const runtime::Observation&)>;
+using Decide = std::function<Result<core::Plan>(const core::Observation&)>;
 
 /// The same, called off at that time unless it has begun. Only who came until then counts.
-Result<runtime::Plan> decide_until(std::int64_t until, const Decide& decide, const runtime::Observation& seen) {
-  std::vector<runtime::ClaimFacts> claims;
+Result<core::Plan> decide_until(std::int64_t until, const Decide& decide, const core::Observation& seen) {
+  std::vector<core::ClaimFacts> claims;
   std::ranges::copy_if(seen.claims, std::back_inserter(claims), [&](const auto& one) { return one.created <= until; });
   auto in_time = seen;
   in_time.claims = claims;
@@ -65,7 +65,7 @@ CountingKind hurried_meeting() {
   CountingKind kind = meeting_kind();
   const WallTime deadline{std::chrono::seconds{1'700'000'030}};
   kind.deadline = deadline;
-  kind.declaration.decide = [decide = kind.declaration.decide, deadline](const runtime::Observation& seen) {
+  kind.declaration.decide = [decide = kind.declaration.decide, deadline](const core::Observation& seen) {
     return decide_until(deadline.time_since_epoch().count(), decide, seen);
   };
   return kind;
@@ -76,9 +76,9 @@ CountingKind impatient_meeting() {
   CountingKind kind = meeting_kind();
   kind.patience = std::chrono::seconds{12};
   kind.declaration.decide = [decide = kind.declaration.decide,
-                             patience = *kind.patience](const runtime::Observation& seen) {
+                             patience = *kind.patience](const core::Observation& seen) {
     if (seen.claims.empty()) return decide(seen);
-    const auto first = std::ranges::min_element(seen.claims, {}, &runtime::ClaimFacts::created)->created;
+    const auto first = std::ranges::min_element(seen.claims, {}, &core::ClaimFacts::created)->created;
     return decide_until(first + Duration{patience}.count(), decide, seen);
   };
   return kind;
@@ -104,8 +104,8 @@ INSTANTIATE_TEST_SUITE_P(Each, GatheringInTime, testing::Values(hurried_meeting,
 /// As if each claim were one of its own: a retry then counts twice.
 TEST(Gathering, notices_a_host_that_counts_a_retry_twice) {
   CountingKind kind = meeting_kind();
-  kind.declaration.decide = [decide = kind.declaration.decide](const runtime::Observation& seen) {
-    std::vector<runtime::ClaimFacts> claims(seen.claims.begin(), seen.claims.end());
+  kind.declaration.decide = [decide = kind.declaration.decide](const core::Observation& seen) {
+    std::vector<core::ClaimFacts> claims(seen.claims.begin(), seen.claims.end());
     for (auto& claim : claims) claim.participant = claim.uid;
     auto other = seen;
     other.claims = claims;
@@ -119,7 +119,7 @@ TEST(Gathering, notices_a_host_that_counts_a_retry_twice) {
 /// As if nothing were latched: whoever leaves closes it again.
 TEST(Gathering, notices_a_kind_that_forgets_that_it_was_open) {
   CountingKind kind = meeting_kind();
-  kind.declaration.decide = [decide = kind.declaration.decide](const runtime::Observation& seen) {
+  kind.declaration.decide = [decide = kind.declaration.decide](const core::Observation& seen) {
     auto other = seen;
     other.state = "{}";
     return decide(other);

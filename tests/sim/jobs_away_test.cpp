@@ -1,5 +1,5 @@
-#include "engine/kind_machine.hpp"
-#include "jobs/job_machine.hpp"
+#include "jobs/controller/job_machine.hpp"
+#include "operator/engine/kind_machine.hpp"
 #include "tests/sim/api_model.hpp"
 #include "tests/support/objects.hpp"
 
@@ -19,9 +19,9 @@
 namespace konductor::sim {
 namespace {
 
+using kube::Duration;
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::Duration;
-using runtime::ViewEvent;
 using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
@@ -37,7 +37,7 @@ const kube::Resource pods{"", "v1", "pods"};
 /// and team-b.
 class Cluster {
  public:
-  explicit Cluster(std::int64_t limit, unsigned seed = 0, const runtime::KindDeclaration& kind = test::widgets())
+  explicit Cluster(std::int64_t limit, unsigned seed = 0, const core::KindDeclaration& kind = test::widgets())
       : random_(seed * 2654435761U + 1), kind_(kind), operator_(kind, {}) {
     api_.serve({.resource = namespaces, .kind = "Namespace", .namespaced = false, .selectable = {}, .rules = {}});
     api_.serve({.resource = widgets, .kind = "Widget", .status_subresource = true, .selectable = {}, .rules = {}});
@@ -158,7 +158,7 @@ class Cluster {
            {{"apiVersion", "batch/v1"}, {"kind", "Job"}, {"metadata", metadata}, {"spec", {{"suspend", true}}}}, ns);
   }
   /// The program looks at widgets only if they grant nothing.
-  [[nodiscard]] bool watches_widgets() const { return kind_.mode != runtime::Mode::granted; }
+  [[nodiscard]] bool watches_widgets() const { return kind_.mode != core::Mode::granted; }
   void tell_time() { api_.set_time(now_.server, now_.mono.time_since_epoch()); }
 
   /// Passes on what the watches show.
@@ -230,13 +230,13 @@ class Cluster {
   std::map<std::string, std::vector<std::string>> widgets_;  // that each Job needs
   unsigned random_;
   unsigned one_of_ = 0;
-  runtime::Now now_{runtime::MonoTime{50s}, runtime::WallTime{3000s}};
-  const runtime::KindDeclaration kind_;
+  kube::Now now_{kube::MonoTime{50s}, kube::WallTime{3000s}};
+  const core::KindDeclaration kind_;
   ApiModel api_;
-  runtime::KindMachine operator_;
+  engine::KindMachine operator_;
   std::unique_ptr<jobs::JobMachine> program_;
   std::vector<Commit> commits_;
-  std::map<kube::NamespacedName, runtime::MonoTime> ends_;  // when the Pods that run will end, by Job
+  std::map<kube::NamespacedName, kube::MonoTime> ends_;  // when the Pods that run will end, by Job
   std::vector<std::string> started_;
 };
 
@@ -345,7 +345,7 @@ TEST(JobsProgram, does_not_let_a_job_with_two_needs_starve_behind_jobs_with_one)
 }
 
 /// Widgets that open when so many Jobs wait as their limit says.
-runtime::KindDeclaration opening_widgets() {
+core::KindDeclaration opening_widgets() {
   auto kind = test::counting_widgets();
   kind.wait.open_phase = "Open";
   kind.wait.failed_phase = "Failed";

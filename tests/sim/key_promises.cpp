@@ -20,7 +20,7 @@ class KeyPromises final : public Promises {
     if (!commit.before || !commit.after || phase_of(*commit.before) == phase_of(*commit.after)) return;
     const Json& claim = *commit.after;
     const bool is_asked_back = phase_of(claim) == "Revoking";
-    if (!is_asked_back && (phase_of(claim) != "Denied" || reason_of(claim) != runtime::superseded)) return;
+    if (!is_asked_back && (phase_of(claim) != "Denied" || reason_of(claim) != core::superseded)) return;
     if (when_busy_ == "Queue" || (is_asked_back && when_busy_ != "Replace"))
       oracle_.violated(commit, "is superseded although whenBusy is " + when_busy_);
     if (std::ranges::none_of(claims_, [&](const ObjectPtr& other) { return may_supersede(*other, claim); }))

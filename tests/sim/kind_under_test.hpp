@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/api_model.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -30,7 +30,7 @@ struct Holding {
 
 /// A kind, and what its users were promised: stated here a second time, without a look at its decide.
 struct KindUnderTest {
-  runtime::KindDeclaration declaration;
+  core::KindDeclaration declaration;
   /// Says what is wrong where these hold at once under this spec, or nothing.
   std::function<std::string(const nlohmann::json& spec, const std::vector<Holding>& held)> too_much;
   /// Of kinds whose grants are used up: what is wrong with so many units since the primitive was made.

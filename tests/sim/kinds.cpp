@@ -1,6 +1,6 @@
 #include "tests/sim/kinds.hpp"
 
-#include "host/declarations.hpp"
+#include "core/loader/declarations.hpp"
 #include "tests/sim/oracle.hpp"
 #include "tests/sim/promises.hpp"
 
@@ -106,9 +106,9 @@ KindUnderTest plain_kind(const konductor_plugin& plugin) {
 
 }  // namespace
 
-runtime::KindDeclaration declared(const konductor_plugin& plugin) {
+core::KindDeclaration declared(const konductor_plugin& plugin) {
   // A clock that stands still: how long decide takes is not simulated.
-  auto declaration = host::declare_plugin(plugin, [] { return runtime::MonoTime{}; });
+  auto declaration = core::declare_plugin(plugin, [] { return kube::MonoTime{}; });
   if (!declaration) {
     std::fprintf(stderr, "%s\n", declaration.error().detail.c_str());
     std::abort();
@@ -176,7 +176,7 @@ KindUnderTest keyed_semaphore_kind(const std::string& when_busy) {
   kind.never_fits = [in_all = kind.never_fits, per_key](const Json& spec, const Json& claim) {
     return in_all(spec, claim) || claim.at("spec").value("permits", std::int64_t{1}) > per_key;
   };
-  if (kind.newest_wins) kind.denies_as = runtime::superseded;
+  if (kind.newest_wins) kind.denies_as = core::superseded;
   kind.promises = [when_busy](const World&, Oracle& oracle) { return key_promises(oracle, when_busy); };
   kind.primitive_spec = [per_key, when_busy](std::int64_t limit) {
     return Json{{"permits", limit}, {"perKey", {{"permits", per_key}, {"whenBusy", when_busy}}}};
@@ -208,7 +208,7 @@ KindUnderTest once_kind() {
   };
   kind.exclusive = true;
   kind.line_of = key_of;  // claims whose key is done do not wait for their turn
-  kind.denies_as = runtime::done_already;
+  kind.denies_as = core::done_already;
   kind.promises = once_promises;
   kind.claim_spec = [](std::int64_t, std::uint64_t choice) {
     return Json{{"key", "release-" + std::to_string(choice % 3)}};

@@ -14,7 +14,7 @@
 namespace konductor::sim {
 
 /// Returns the plugin's first kind, as the host declares it. Aborts if the host refuses the plugin.
-runtime::KindDeclaration declared(const konductor_plugin& plugin);
+core::KindDeclaration declared(const konductor_plugin& plugin);
 
 /// The kinds that simulation runs, each through the vtable of its plugin.
 KindUnderTest semaphore_kind();

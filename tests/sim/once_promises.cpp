@@ -1,4 +1,4 @@
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 #include "tests/sim/promises.hpp"
 
 #include <nlohmann/json.hpp>
@@ -40,7 +40,7 @@ class OncePromises final : public Promises {
     if (commit.after && !is_terminal_phase(phase_of(object))) return;
     claim.ended = commit.revision;
     if (!commit.after) return on_deleted(commit, claim);
-    if (reason_of(object) == runtime::done_already) check_done_already(commit, claim);
+    if (reason_of(object) == core::done_already) check_done_already(commit, claim);
     if ((phase_of(object) == "Finished") != (claim.reported != never))
       oracle_.violated(commit, "only a holder with an outcome ends as Finished, and it ends in no other way");
     if (claim.succeeded && is_owed(claim)) oracle_.violated(commit, "ends before its success is stored");

@@ -1,7 +1,7 @@
 #include "tests/sim/oracle.hpp"
 
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -287,7 +287,7 @@ void Oracle::check_denial(const Commit& commit) {
   const std::string reason = reason_of(*commit.after);
   if (commit.before->at("spec").value("wait", true) && reason != kind_.denies_as && !was_shut_out(*commit.before))
     violated(commit, "a claim that may wait is denied");
-  const bool not_now = reason == runtime::not_now;
+  const bool not_now = reason == core::not_now;
   const kube::NamespacedName primitive = primitive_of(*commit.before);
   const History& history = histories_[primitive];
   const std::string uid = uid_of(*commit.before);

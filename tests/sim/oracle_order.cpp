@@ -1,6 +1,6 @@
 // The order in which waiting claims are served.
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/oracle.hpp"
 
 #include <nlohmann/json.hpp>

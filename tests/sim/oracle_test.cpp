@@ -1,8 +1,8 @@
 #include "tests/sim/oracle.hpp"
 
-#include "kube/request.hpp"
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/liveness.hpp"
 #include "tests/sim/world.hpp"
 
@@ -332,7 +332,7 @@ TEST_F(OracleOnARoom, sees_a_waiter_denied_that_may_wait) {
 }
 
 TEST_F(OracleOnARoom, sees_one_that_is_sent_away_where_nobody_else_was) {
-  const Json away = {{"phase", "Denied"}, {"conditions", {{{"type", "Granted"}, {"reason", runtime::not_now}}}}};
+  const Json away = {{"phase", "Denied"}, {"conditions", {{{"type", "Granted"}, {"reason", core::not_now}}}}};
   const auto asks = [this](const std::string& name) {
     api.handle(kube::merge_patch(kind.declaration.claim_resource(), {"ns", name}, {{"spec", {{"wait", false}}}}));
   };

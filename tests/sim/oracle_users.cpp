@@ -1,5 +1,5 @@
 // Who uses a primitive, also from other namespaces.
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 #include "tests/sim/oracle.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "http/server_clock.hpp"
+#include "kube/http/server_clock.hpp"
 #include "tests/sim/world.hpp"
 
 #include <functional>
@@ -14,8 +14,8 @@ class SimClock {
   SimClock(World& world, Duration mono_offset, Duration wall_offset)
       : world_(world), mono_offset_(mono_offset), wall_offset_(wall_offset) {}
 
-  /// As io::KubeClient gives it: the API server's time by the Date of its answers, before the first one our own.
-  runtime::Now now() { return {mono(), server_.now(mono(), wall())}; }
+  /// As kube::KubeClient gives it: the API server's time by the Date of its answers, before the first one our own.
+  kube::Now now() { return {mono(), server_.now(mono(), wall())}; }
   [[nodiscard]] MonoTime mono() const { return world_.mono(mono_offset_); }
   [[nodiscard]] WallTime wall() const {
     return WallTime{Duration{1'700'000'000'350'000} + world_.elapsed() + wall_offset_};
@@ -29,7 +29,7 @@ class SimClock {
   World& world_;
   Duration mono_offset_;
   Duration wall_offset_;
-  io::ServerClock server_;
+  kube::ServerClock server_;
 };
 
 /// What a simulated process gives to a driver that runs in it.

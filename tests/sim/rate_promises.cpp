@@ -1,5 +1,5 @@
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/promises.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "tests/sim/round_oracle.hpp"
 
-#include "kube/json_fields.hpp"
-#include "model/wait_verdict.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -195,11 +195,11 @@ bool RoundOracle::is_over(std::int64_t round) const {
 void RoundOracle::check_waiters(std::int64_t last) {
   for (std::int64_t round = 1; round <= last; ++round) {
     if (!rules_.reusable && round > 1) return;
-    const auto asked = rules_.reusable ? runtime::Round(round) : runtime::Round();
-    const auto verdict = runtime::wait_verdict(*primitive_, kind_.declaration.wait, asked).kind;
-    const auto answer = verdict == runtime::WaitVerdict::Kind::served   ? Answer::served
-                        : verdict == runtime::WaitVerdict::Kind::failed ? Answer::failed
-                                                                        : Answer::none;
+    const auto asked = rules_.reusable ? core::Round(round) : core::Round();
+    const auto verdict = core::wait_verdict(*primitive_, kind_.declaration.wait, asked).kind;
+    const auto answer = verdict == core::WaitVerdict::Kind::served   ? Answer::served
+                        : verdict == core::WaitVerdict::Kind::failed ? Answer::failed
+                                                                     : Answer::none;
     auto& given = answers_[round];
     const auto who = "who waits for round " + std::to_string(round);
     if (given != Answer::none && given != answer) violated(who + " has another answer than who asked before");

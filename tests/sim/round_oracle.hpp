@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kube/time.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/api_model.hpp"
 #include "tests/sim/attendance.hpp"
 
@@ -32,7 +32,7 @@ struct RoundRules {
 /// A kind that counts participants in rounds, and what its users were promised: stated here a second time, without a
 /// look at its decide.
 struct RoundsKind {
-  runtime::KindDeclaration declaration;
+  core::KindDeclaration declaration;
   std::function<RoundRules(const nlohmann::json& spec)> rules;
   std::function<nlohmann::json(const RoundRules& rules)> spec;
 };

@@ -1,7 +1,7 @@
 #include "tests/sim/round_oracle.hpp"
 
-#include "kube/request.hpp"
-#include "kube/time.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/world.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 #include "tests/sim/rounds.hpp"
 
-#include "model/wait_verdict.hpp"
+#include "core/model/wait_verdict.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,7 +11,7 @@ namespace konductor::sim {
 namespace {
 
 using Json = nlohmann::json;
-using runtime::WaitVerdict;
+using core::WaitVerdict;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -101,7 +101,7 @@ void Rounds::arrive(int participant, std::optional<std::int64_t> round) {
 /// To the next round, once this one has opened. Who was restarted begins with the first.
 void Rounds::go_on(int participant, std::int64_t round) {
   if (!turbulent_ || !primitive()) return;
-  const auto verdict = runtime::wait_verdict(*primitive(), kind_.declaration.wait, round).kind;
+  const auto verdict = core::wait_verdict(*primitive(), kind_.declaration.wait, round).kind;
   if (verdict == WaitVerdict::Kind::failed) return;
   if (verdict == WaitVerdict::Kind::waiting) {
     return world_.after(milliseconds{300}, [this, participant, round, life = life_] {

@@ -2,7 +2,7 @@
 
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/claim_name.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/oracle.hpp"
 
 #include <nlohmann/json.hpp>
@@ -86,7 +86,7 @@ kondctl::ClaimWish SimClient::wish() const {
   wish.holder = actor_;
   if (plan_.ttl != Duration{0}) wish.ttl = plan_.ttl;
   if (plan_.priority != 0) wish.priority = plan_.priority;
-  if (plan_.with_pod) wish.lifetime = runtime::ClaimLifetime::pod;
+  if (plan_.with_pod) wish.lifetime = core::ClaimLifetime::pod;
   wish.wait = plan_.wait;
   const Json fields = kind_.claim_spec(plan_.units, choice_);
   for (const auto& [field, value] : fields.items()) wish.fields.push_back({"spec." + field, value.dump()});

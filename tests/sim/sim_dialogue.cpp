@@ -34,8 +34,8 @@ SimDialogue::SimDialogue(World& world, Start start, Resume resume)
       claim_(std::move(start.claim)),
       resume_(std::move(resume)) {}
 
-runtime::Now SimDialogue::now() {
-  runtime::Now read = clock_.now();
+kube::Now SimDialogue::now() {
+  kube::Now read = clock_.now();
   if (std::chrono::abs(clock_.wall() - read.server) <= seconds{2}) read.server = clock_.wall();
   return read;
 }

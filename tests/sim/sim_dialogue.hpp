@@ -1,8 +1,8 @@
 #pragma once
 
-#include "client/transient_refusals.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
-#include "kube/resource.hpp"
+#include "kube/client/transient_refusals.hpp"
+#include "kube/values/resource.hpp"
 #include "tests/sim/process.hpp"
 
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace konductor::sim {
 class SimDialogue {
  public:
   /// What happened, and what to do next; false when it is over. Must not destroy the dialogue.
-  using Resume = std::function<bool(const kondctl::DialogueEvent&, runtime::Now, kondctl::DialogueStep&)>;
+  using Resume = std::function<bool(const kondctl::DialogueEvent&, kube::Now, kondctl::DialogueStep&)>;
 
   struct Start {
     std::string actor;
@@ -58,7 +58,7 @@ class SimDialogue {
   /// Runs `what` then, unless the process is gone.
   void later(Duration delay, std::function<void()> what);
   /// As kondctl takes it: its own clock where that agrees with the server's.
-  [[nodiscard]] runtime::Now now();
+  [[nodiscard]] kube::Now now();
 
   World& world_;
   std::string actor_;
@@ -67,7 +67,7 @@ class SimDialogue {
   kube::NamespacedName claim_;
   Resume resume_;
   Watch watch_;
-  runtime::TransientRefusals refusals_;
+  kube::TransientRefusals refusals_;
   std::set<std::string> allowed_;
   std::optional<MonoTime> waking_;
   bool over_ = false;

@@ -6,7 +6,7 @@
 
 namespace konductor::sim {
 
-using runtime::Elector;
+using kube::Elector;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 

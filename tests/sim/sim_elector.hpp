@@ -1,6 +1,6 @@
 #pragma once
 
-#include "client/elector.hpp"
+#include "kube/client/elector.hpp"
 #include "tests/sim/process.hpp"
 
 #include <cstdint>
@@ -27,13 +27,13 @@ class SimElector {
  private:
   struct Life {};
 
-  void tell(const runtime::Elector::Event& event);
+  void tell(const kube::Elector::Event& event);
   /// As an event of the process, unless the elector has wanted something else since.
-  void tell_in_turn(std::uint64_t ticket, const runtime::Elector::Event& event);
+  void tell_in_turn(std::uint64_t ticket, const kube::Elector::Event& event);
 
   World& world_;
   Process process_;
-  runtime::Elector elector_;
+  kube::Elector elector_;
   std::function<void()> done_;
   std::uint64_t ticket_ = 0;  // counts up with each action
   std::shared_ptr<Life> life_ = std::make_shared<Life>();

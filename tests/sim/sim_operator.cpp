@@ -4,11 +4,11 @@
 
 namespace konductor::sim {
 
-using runtime::KindMachine;
+using engine::KindMachine;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-SimOperator::SimOperator(World& world, int number, runtime::KindDeclaration kind, OnExecute on_execute)
+SimOperator::SimOperator(World& world, int number, core::KindDeclaration kind, OnExecute on_execute)
     : world_(world),
       name_("operator-" + std::to_string(number)),
       kind_(std::move(kind)),
@@ -21,9 +21,9 @@ Process SimOperator::process() {
 }
 
 void SimOperator::watch(kube::Resource resource, const std::string& selector,
-                        void (KindMachine::*sink)(const runtime::ViewEvent&, runtime::Now)) {
+                        void (KindMachine::*sink)(const kube::ViewEvent&, kube::Now)) {
   const bool claims = resource == kind_.claim_resource();
-  runtime::WatchSettings settings;
+  kube::WatchSettings settings;
   settings.metadata_only = resource.plural == "pods" || resource == namespaces;
   settings.with_labels = resource == namespaces;
   settings.by_page = claims || resource.plural == "pods";
@@ -33,8 +33,8 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
   settings.timeout_s = 20;
   settings.idle_timeout = seconds{25};
   settings.retry_most = seconds{5};
-  auto feed = [this, sink, claims, listing = false](const runtime::ViewEvent& event) mutable {
-    using Kind = runtime::ViewEvent::Kind;
+  auto feed = [this, sink, claims, listing = false](const kube::ViewEvent& event) mutable {
+    using Kind = kube::ViewEvent::Kind;
     listing = event.kind == Kind::begin || (listing && event.kind == Kind::apply);
     if (claims && !event.resource_version.empty() && event.kind != Kind::failed) {
       // Objects of a list that is not complete yet say nothing about what else is there.
@@ -49,7 +49,7 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
 
 void SimOperator::start() {
   if (elector_) crash();  // it was shutting down still
-  runtime::KindSettings settings;
+  engine::KindSettings settings;
   settings.identity = name_;
   settings.default_ttl = seconds{30};
   settings.keep_terminal = seconds{60};
@@ -148,7 +148,7 @@ void SimOperator::deliver(std::function<void()> what) {
   pump();
 }
 
-void SimOperator::send(const runtime::Outgoing& outgoing) {
+void SimOperator::send(const engine::Outgoing& outgoing) {
   const std::uint64_t id = outgoing.id;
   if (on_send) on_send(*this, outgoing.request);
   Knowledge knowledge{claims_seen_, {}, clock_->now().server, steps_};
@@ -174,7 +174,7 @@ void SimOperator::pump() {
     machine_->lead(may, clock_->now());
   }
   ++steps_;
-  for (const runtime::Outgoing& outgoing : machine_->work(clock_->now())) send(outgoing);
+  for (const engine::Outgoing& outgoing : machine_->work(clock_->now())) send(outgoing);
   for (KindMachine::LogLine& line : machine_->take_log()) {
     log_.push_back(kube::to_rfc3339_micro(world_.wall()) + " " + name_ + " " + line.text);
   }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "engine/kind_machine.hpp"
+#include "operator/engine/kind_machine.hpp"
 #include "tests/sim/process.hpp"
 #include "tests/sim/sim_elector.hpp"
 #include "tests/sim/sim_watch.hpp"
@@ -30,7 +30,7 @@ class SimOperator {
   /// Told before the server executes a request of this operator.
   using OnExecute = std::function<void(const Knowledge&)>;
 
-  SimOperator(World& world, int number, runtime::KindDeclaration kind, OnExecute on_execute);
+  SimOperator(World& world, int number, core::KindDeclaration kind, OnExecute on_execute);
 
   void start();
   /// Loses all memory; requests on their way are still executed.
@@ -73,16 +73,16 @@ class SimOperator {
   /// Runs `what` on the process as soon as it runs; forgotten where it crashed meanwhile.
   void deliver(std::function<void()> what);
   void pump();
-  void send(const runtime::Outgoing& outgoing);
+  void send(const engine::Outgoing& outgoing);
   void watch(kube::Resource resource, const std::string& selector,
-             void (runtime::KindMachine::*sink)(const runtime::ViewEvent&, runtime::Now));
+             void (engine::KindMachine::*sink)(const kube::ViewEvent&, kube::Now));
 
   World& world_;
   std::string name_;
-  runtime::KindDeclaration kind_;
+  core::KindDeclaration kind_;
   OnExecute on_execute_;
   std::unique_ptr<SimClock> clock_;
-  std::unique_ptr<runtime::KindMachine> machine_;
+  std::unique_ptr<engine::KindMachine> machine_;
   std::unique_ptr<SimElector> elector_;
   std::vector<std::unique_ptr<SimWatch>> watches_;
   std::deque<std::function<void()>> held_back_;

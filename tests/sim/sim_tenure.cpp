@@ -8,7 +8,7 @@ namespace konductor::sim {
 
 using kondctl::DialogueEvent;
 using kondctl::DialogueStep;
-using runtime::Now;
+using kube::Now;
 
 namespace {
 

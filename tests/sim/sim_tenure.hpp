@@ -41,9 +41,9 @@ class SimTenure {
   [[nodiscard]] const std::set<std::string>& allowed() const { return dialogue_.allowed(); }
 
  private:
-  bool resume(const kondctl::DialogueEvent& event, runtime::Now now, kondctl::DialogueStep& step);
-  bool acquire(const kondctl::DialogueEvent& event, runtime::Now now, kondctl::DialogueStep& step);
-  bool hold(const kondctl::DialogueEvent& event, runtime::Now now, kondctl::DialogueStep& step);
+  bool resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
+  bool acquire(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
+  bool hold(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
 
   kondctl::ClaimWish wish_;
   kondctl::DialogueSettings settings_;

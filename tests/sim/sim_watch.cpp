@@ -10,7 +10,7 @@ namespace konductor::sim {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-using Machine = runtime::WatchMachine;
+using Machine = kube::WatchMachine;
 
 namespace {
 
@@ -22,7 +22,7 @@ Error broken() {
 
 }  // namespace
 
-SimWatch::SimWatch(World& world, Process process, runtime::WatchSettings settings, Sink sink)
+SimWatch::SimWatch(World& world, Process process, kube::WatchSettings settings, Sink sink)
     : world_(world),
       process_(std::move(process)),
       resource_(settings.resource),
@@ -50,7 +50,7 @@ void SimWatch::tell_later(Duration delay, Machine::Event event) {
 void SimWatch::tell(const Machine::Event& event) {
   const double jitter = static_cast<double>(world_.rng().between(0, 999)) / 1000;
   const Machine::Step step = machine_.resume(event, process_.clock->mono(), jitter);
-  for (const runtime::ViewEvent& delta : step.deltas) sink_(delta);
+  for (const kube::ViewEvent& delta : step.deltas) sink_(delta);
   act(step.action);
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "client/watch_machine.hpp"
-#include "kube/line_splitter.hpp"
+#include "kube/client/watch_machine.hpp"
+#include "kube/values/line_splitter.hpp"
 #include "tests/sim/process.hpp"
 
 #include <cstdint>
@@ -17,10 +17,10 @@ namespace konductor::sim {
 /// streams die without a word. Must not outlive the world and its process.
 class SimWatch {
  public:
-  using Sink = std::function<void(const runtime::ViewEvent&)>;
-  using Machine = runtime::WatchMachine;
+  using Sink = std::function<void(const kube::ViewEvent&)>;
+  using Machine = kube::WatchMachine;
 
-  SimWatch(World& world, Process process, runtime::WatchSettings settings, Sink sink);
+  SimWatch(World& world, Process process, kube::WatchSettings settings, Sink sink);
 
   void start();
   /// The world calls it after each write to the model.

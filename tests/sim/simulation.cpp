@@ -134,7 +134,7 @@ void Simulation::executing(const SimOperator::Knowledge& knowledge) {
 }
 
 ClientPlan Simulation::draw_plan(int number, Rng& rng) {
-  const runtime::KindDeclaration& declared = kind_.declaration;
+  const core::KindDeclaration& declared = kind_.declaration;
   ClientPlan plan;
   plan.number = number;
   plan.primitive = primitive_name;

@@ -1,4 +1,4 @@
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/kinds.hpp"
 #include "tests/sim/soak.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kube/resource.hpp"
-#include "kube/response.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/response.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "kube/request.hpp"
-#include "kube/resource.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/resource.hpp"
 
 #include <map>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "tests/sim/workers.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,7 +35,7 @@ Json owner(const Json& object, const std::string& api_version, const std::string
 
 }  // namespace
 
-Workers::Workers(World& world, const runtime::KindDeclaration& kind, std::string ns)
+Workers::Workers(World& world, const core::KindDeclaration& kind, std::string ns)
     : world_(world), kind_(kind), ns_(std::move(ns)) {
   world_.api().serve({.resource = jobs, .kind = "Job", .status_subresource = true, .selectable = {}, .rules = {}});
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 #include "tests/sim/world.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -14,7 +14,7 @@ namespace konductor::sim {
 /// of its own, or named by itself.
 class Workers {
  public:
-  Workers(World& world, const runtime::KindDeclaration& kind, std::string ns);
+  Workers(World& world, const core::KindDeclaration& kind, std::string ns);
 
   /// The Jobs of so many.
   void hire(int participants);
@@ -30,7 +30,7 @@ class Workers {
 
  private:
   World& world_;
-  const runtime::KindDeclaration& kind_;
+  const core::KindDeclaration& kind_;
   std::string ns_;
   std::map<std::string, std::string> job_uid_;  // by name
 };

@@ -1,6 +1,6 @@
 #include "tests/sim/world.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 #include "tests/sim/sim_elector.hpp"
 
 #include <nlohmann/json.hpp>
@@ -55,7 +55,7 @@ World::World(std::uint64_t seed) : rng_(seed) {
   api_.set_time(wall(), now_);
 }
 
-void World::serve(const runtime::KindDeclaration& kind, std::vector<UpdateRule> rules) {
+void World::serve(const core::KindDeclaration& kind, std::vector<UpdateRule> rules) {
   if (!kind.participant_field.empty()) rules.emplace_back(participant_stays);
   api_.serve({.resource = kind.primitive_resource(),
               .kind = kind.names.kind,

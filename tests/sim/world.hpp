@@ -1,10 +1,10 @@
 #pragma once
 
-#include "base/error.hpp"
-#include "client/clock.hpp"
-#include "kube/request.hpp"
-#include "kube/response.hpp"
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/response.hpp"
 #include "tests/sim/api_model.hpp"
 #include "tests/sim/rng.hpp"
 
@@ -19,9 +19,9 @@
 
 namespace konductor::sim {
 
-using runtime::Duration;
-using runtime::MonoTime;
-using runtime::WallTime;
+using kube::Duration;
+using kube::MonoTime;
+using kube::WallTime;
 
 /// How often things go wrong, in a thousand requests, and how slow they are.
 struct Faults {
@@ -55,7 +55,7 @@ class World {
 
   /// The API server has a kind's two resources, Pods, Events and locks. `rules` are of its claims, besides
   /// that who one stands for cannot change.
-  void serve(const runtime::KindDeclaration& kind, std::vector<UpdateRule> rules);
+  void serve(const core::KindDeclaration& kind, std::vector<UpdateRule> rules);
 
   [[nodiscard]] ApiModel& api() { return api_; }
   [[nodiscard]] const ApiModel& api() const { return api_; }

@@ -11,9 +11,9 @@
 
 namespace konductor::test {
 
+using engine::Outgoing;
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::Outgoing;
-using runtime::ViewEvent;
 
 namespace {
 
@@ -29,7 +29,7 @@ Outgoing the_one_of(std::vector<Outgoing> sent) {
 
 }  // namespace
 
-KindBench::KindBench(runtime::KindDeclaration kind, runtime::KindSettings settings)
+KindBench::KindBench(core::KindDeclaration kind, engine::KindSettings settings)
     : machine(std::move(kind), std::move(settings)) {}
 
 void KindBench::start(const Start& start) {
@@ -81,7 +81,7 @@ void KindBench::labels(const std::string& ns, const json& all) {
   machine.on_namespace(event_about(apply, object), now);
 }
 
-void KindBench::observed(const runtime::WatchTarget& target, const std::vector<json>& objects) {
+void KindBench::observed(const core::WatchTarget& target, const std::vector<json>& objects) {
   machine.on_observed(target, mark(begin), now);
   for (const auto& object : objects) machine.on_observed(target, event_about(apply, object), now);
   machine.on_observed(target, mark(synced, 1000), now);
@@ -131,7 +131,7 @@ std::vector<Outgoing> KindBench::work() {
                        written["message"].get<std::string>());
       answer(out, written);
     }
-    if (machine.wake_at() != runtime::MonoTime::min()) return sent;
+    if (machine.wake_at() != kube::MonoTime::min()) return sent;
   }
   ADD_FAILURE() << "it wants to go on at once, for ever";
   return sent;
@@ -141,11 +141,11 @@ Outgoing KindBench::only() {
   return the_one_of(work());
 }
 
-Outgoing KindBench::only_within(runtime::Duration most) {
+Outgoing KindBench::only_within(kube::Duration most) {
   return the_one_of(work_within(most));
 }
 
-Outgoing KindBench::only_after(runtime::Duration time) {
+Outgoing KindBench::only_after(kube::Duration time) {
   constexpr auto instant = std::chrono::milliseconds{1};
   EXPECT_THAT(about(work_within(time - instant)), testing::IsEmpty()) << "too early";
   return only_within(instant);
@@ -164,12 +164,12 @@ KindBench::Granted KindBench::grant(const json& widget, const json& ticket, std:
   return after;
 }
 
-void KindBench::pass(runtime::Duration time) {
+void KindBench::pass(kube::Duration time) {
   now.mono += time;
   now.server += time;
 }
 
-std::vector<Outgoing> KindBench::work_within(runtime::Duration most) {
+std::vector<Outgoing> KindBench::work_within(kube::Duration most) {
   const auto end = now.mono + most;
   constexpr int most_wakes = 1000;  // more would be a machine that spins
   for (int i = 0; i < most_wakes; ++i) {
@@ -180,13 +180,13 @@ std::vector<Outgoing> KindBench::work_within(runtime::Duration most) {
       pass(end - now.mono);
       return work();
     }
-    pass(std::max(*wake - now.mono, runtime::Duration{0}));
+    pass(std::max(*wake - now.mono, kube::Duration{0}));
   }
   ADD_FAILURE() << "it wants to be woken for ever and does nothing";
   return {};
 }
 
-KindBench held_by(const json& a, const std::vector<std::string>& pods, const runtime::KindDeclaration& kind) {
+KindBench held_by(const json& a, const std::vector<std::string>& pods, const core::KindDeclaration& kind) {
   KindBench bench(kind);
   bench.start({.widgets = {settled_widget({"a"})}, .tickets = {a}, .pods = pods});
   return bench;

@@ -1,7 +1,7 @@
 #include "tests/support/objects.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/time.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -29,52 +29,52 @@ json metadata(const std::string& name, const std::string& uid, std::uint64_t rv,
   return meta;
 }
 
-Result<runtime::Plan> decide_widgets(const runtime::Observation& seen) {
+Result<core::Plan> decide_widgets(const core::Observation& seen) {
   const auto spec = json::parse(seen.spec, nullptr, false);
   const auto limit = spec.value("limit", std::int64_t{0});
   if (limit == -99) return Error{Errc::plugin_incompatible, "took too long", 0};
   if (limit < 0) return Error{Errc::invalid, "spec.limit must not be negative", 0};
   std::int64_t used = 0;
   for (const auto& claim : seen.claims)
-    if (claim.state != runtime::ClaimState::waiting) used += claim.units;
-  runtime::Plan plan;
+    if (claim.state != core::ClaimState::waiting) used += claim.units;
+  core::Plan plan;
   std::int64_t waiting = 0;
   std::uint32_t grants = 0;
   for (std::size_t i = 0; i < seen.claims.size(); ++i) {
     const auto& claim = seen.claims[i];
-    if (claim.state != runtime::ClaimState::waiting) continue;
+    if (claim.state != core::ClaimState::waiting) continue;
     const bool fits = waiting == 0 && grants < seen.max_grants && used + claim.units <= limit;
     if (!fits) {
       ++waiting;
-      const char* reason = claim.units > limit ? runtime::exceeds_limit : "LimitReached";
-      plan.verdicts.push_back({i, runtime::VerdictKind::wait, reason, "all are in use", 0});
+      const char* reason = claim.units > limit ? core::exceeds_limit : "LimitReached";
+      plan.verdicts.push_back({i, core::VerdictKind::wait, reason, "all are in use", 0});
       continue;
     }
     ++grants;
     used += claim.units;
-    plan.verdicts.push_back({i, runtime::VerdictKind::grant, {}, {}, 0});
+    plan.verdicts.push_back({i, core::VerdictKind::grant, {}, {}, 0});
   }
   plan.status = json{{"inUse", used}, {"waiting", waiting}}.dump();
-  plan.conditions.push_back({"Ready", runtime::ConditionStatus::true_, "Serving", "serves"});
+  plan.conditions.push_back({"Ready", core::ConditionStatus::true_, "Serving", "serves"});
   return plan;
 }
 
-Result<runtime::Plan> count_persons(const runtime::Observation& seen) {
+Result<core::Plan> count_persons(const core::Observation& seen) {
   const auto spec = json::parse(seen.spec, nullptr, false);
   const auto state = json::parse(seen.state, nullptr, false);
   auto deadline = spec.value("deadline", std::numeric_limits<std::int64_t>::max());
   for (const auto& claim : seen.claims) {
-    if (spec.contains("patience") && claim.state == runtime::ClaimState::waiting)
+    if (spec.contains("patience") && claim.state == core::ClaimState::waiting)
       deadline = std::min(deadline, claim.created + spec["patience"].get<std::int64_t>());
   }
   auto phase = state.value("phase", std::string("Waiting"));
-  runtime::Plan plan;
+  core::Plan plan;
   std::set<std::string_view> persons;
   for (std::size_t i = 0; i < seen.claims.size(); ++i) {
     const auto& claim = seen.claims[i];
-    if (claim.state != runtime::ClaimState::waiting) continue;
+    if (claim.state != core::ClaimState::waiting) continue;
     if (claim.units == 13) {
-      plan.verdicts.push_back({i, runtime::VerdictKind::deny, "Unlucky", "thirteen is no number of units", 0});
+      plan.verdicts.push_back({i, core::VerdictKind::deny, "Unlucky", "thirteen is no number of units", 0});
     } else if (claim.created <= deadline) {
       persons.insert(claim.participant);
     }
@@ -83,30 +83,29 @@ Result<runtime::Plan> count_persons(const runtime::Observation& seen) {
   if (phase == "Waiting" && arrived >= spec.value("limit", std::int64_t{0})) phase = "Open";
   if (phase == "Waiting" && seen.now >= deadline) phase = "Failed";
   for (std::size_t i = 0; i < seen.claims.size() && phase == "Open"; ++i)
-    if (seen.claims[i].units == 9) plan.verdicts.push_back({i, runtime::VerdictKind::discard, {}, {}, 0});
+    if (seen.claims[i].units == 9) plan.verdicts.push_back({i, core::VerdictKind::discard, {}, {}, 0});
   if (phase != "Waiting") plan.state = json{{"phase", phase}}.dump();
   if (phase == "Waiting" && deadline != std::numeric_limits<std::int64_t>::max()) plan.look_again_at = deadline;
   plan.status = json{{"phase", phase}, {"arrived", arrived}}.dump();
-  plan.conditions.push_back({"Open",
-                             phase == "Open" ? runtime::ConditionStatus::true_ : runtime::ConditionStatus::false_,
+  plan.conditions.push_back({"Open", phase == "Open" ? core::ConditionStatus::true_ : core::ConditionStatus::false_,
                              phase, std::to_string(arrived) + " have arrived"});
-  plan.conditions.push_back({"Ready", runtime::ConditionStatus::true_, "Counting", "counts"});
+  plan.conditions.push_back({"Ready", core::ConditionStatus::true_, "Counting", "counts"});
   return plan;
 }
 
 }  // namespace
 
-runtime::KindDeclaration counting_widgets() {
+core::KindDeclaration counting_widgets() {
   auto kind = widgets();
-  kind.mode = runtime::Mode::counted;
-  kind.claim_lifetime = runtime::Lifetime::with_primitive;
+  kind.mode = core::Mode::counted;
+  kind.claim_lifetime = core::Lifetime::with_primitive;
   kind.participant_field = "person";
   kind.decide = count_persons;
   return kind;
 }
 
-runtime::KindDeclaration widgets() {
-  runtime::KindDeclaration kind;
+core::KindDeclaration widgets() {
+  core::KindDeclaration kind;
   kind.plugin_name = "widget";
   kind.names = {"Widget", "widgets", "widget", {}};
   kind.claim = {"Ticket", "tickets", "ticket", {}};

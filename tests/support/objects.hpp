@@ -1,6 +1,6 @@
 #pragma once
 
-#include "model/kind.hpp"
+#include "core/model/kind.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,12 +14,12 @@ namespace konductor::test {
 
 /// Strict order: the first ticket that does not fit stops those behind it. A negative limit is an error; a limit of -99
 /// breaks the plugin's contract.
-runtime::KindDeclaration widgets();
+core::KindDeclaration widgets();
 
 /// The same words for a kind that counts: a widget opens, for good, when so many persons have tickets as its limit
 /// says; with a `deadline` (microseconds) in its spec it fails then, for good, and with a `patience` that long after
 /// the first ticket. Tickets of 13 units are denied; those of 9 are discarded once it is open.
-runtime::KindDeclaration counting_widgets();
+core::KindDeclaration counting_widgets();
 
 struct Widget {
   std::string name = "w";

@@ -7,7 +7,7 @@
 
 namespace konductor::test {
 
-using runtime::ViewEvent;
+using kube::ViewEvent;
 
 ViewEvent event_about(ViewEvent::Kind kind, const nlohmann::json& object) {
   return {.kind = kind,

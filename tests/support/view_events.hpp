@@ -1,6 +1,6 @@
 #pragma once
 
-#include "client/view_event.hpp"
+#include "kube/client/view_event.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -9,9 +9,9 @@
 namespace konductor::test {
 
 /// Returns `apply` or `remove` of an object, as a watch gives it.
-runtime::ViewEvent event_about(runtime::ViewEvent::Kind kind, const nlohmann::json& object);
+kube::ViewEvent event_about(kube::ViewEvent::Kind kind, const nlohmann::json& object);
 
 /// Returns an event about the list or the watch itself. With `rv` 0 it has no version.
-runtime::ViewEvent mark(runtime::ViewEvent::Kind kind, std::uint64_t rv = 0);
+kube::ViewEvent mark(kube::ViewEvent::Kind kind, std::uint64_t rv = 0);
 
 }  // namespace konductor::test

@@ -1,7 +1,7 @@
 add_executable(machine_bench machine_bench.cpp ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp)
 target_include_directories(machine_bench PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(machine_bench PRIVATE
-  konductor::host konductor::engine konductor::http nlohmann_json::nlohmann_json konductor_warnings)
+  konductor::core_loader konductor::operator_engine konductor::kube_http nlohmann_json::nlohmann_json konductor_warnings)
 
 if(KONDUCTOR_BUILD_TESTS)
   # Times nothing: it fails if the engine no longer does what the bench expects.

@@ -8,9 +8,9 @@
 ///   claim_bytes    of memory, for each claim
 ///
 ///   machine_bench PLUGIN_DIR [HOLDERS WAITING]
-#include "engine/kind_machine.hpp"
-#include "host/plugin_registry.hpp"
-#include "os/clock.hpp"
+#include "core/loader/plugin_registry.hpp"
+#include "kube/os/clock.hpp"
+#include "operator/engine/kind_machine.hpp"
 #include "tests/support/view_events.hpp"
 
 #include <nlohmann/json.hpp>
@@ -28,8 +28,8 @@
 namespace {
 
 using namespace konductor;
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::ViewEvent;
 using test::event_about;
 
 struct Scene {
@@ -48,7 +48,7 @@ double median(std::vector<double> times) {
 /// A machine on a table: the server's part is played by hand, and is not timed.
 class Table {
  public:
-  Table(runtime::KindDeclaration kind, const Scene& scene) : machine_(std::move(kind), {}) {
+  Table(core::KindDeclaration kind, const Scene& scene) : machine_(std::move(kind), {}) {
     primitive_ = meta("q", 100);
     primitive_["spec"] = {{"permits", scene.holders}};
     primitive_["status"] = {{"ledger", {{"lastToken", 100000}, {"seen", "101"}, {"pending", json::array()}}}};
@@ -85,7 +85,7 @@ class Table {
     gone["metadata"]["resourceVersion"] = std::to_string(++rv_);
     const auto leaves = event_about(ViewEvent::Kind::remove, gone);
     Times times;
-    std::vector<runtime::Outgoing> sent;
+    std::vector<engine::Outgoing> sent;
     times.to_record = timed([&] {
       machine_.on_claim(leaves, now_);
       sent = machine_.work(now_);
@@ -115,9 +115,9 @@ class Table {
   /// Microseconds of processor time.
   template <class Work>
   double timed(Work work) {
-    const auto began = io::thread_now();
+    const auto began = kube::thread_now();
     work();
-    const auto took = static_cast<double>((io::thread_now() - began).count());
+    const auto took = static_cast<double>((kube::thread_now() - began).count());
     spent_us_ += took;
     return took;
   }
@@ -173,7 +173,7 @@ class Table {
 
   ViewEvent mark(ViewEvent::Kind kind) { return test::mark(kind, ++rv_); }
 
-  void pass(runtime::Duration time) {
+  void pass(kube::Duration time) {
     now_.server += time;
     now_.mono += time;
   }
@@ -191,7 +191,7 @@ class Table {
   }
 
   /// The server: applies the merge patch, at a new resourceVersion.
-  Result<kube::Response> answer_to(const runtime::Outgoing& out) {
+  Result<kube::Response> answer_to(const engine::Outgoing& out) {
     if (out.request.target.find("/events") != std::string::npos) return kube::Response{201, "{}", 0, {}};
     auto patch = json::parse(out.request.body, nullptr, false);
     patch["metadata"].erase("resourceVersion");
@@ -201,13 +201,13 @@ class Table {
     return kube::Response{200, object.dump(), 0, {}};
   }
 
-  void take_answer(const runtime::Outgoing& out) {
+  void take_answer(const engine::Outgoing& out) {
     const auto answer = answer_to(out);
     timed([&] { machine_.on_answer(out.id, answer, now_); });
   }
 
-  std::vector<runtime::Outgoing> work() {
-    std::vector<runtime::Outgoing> sent;
+  std::vector<engine::Outgoing> work() {
+    std::vector<engine::Outgoing> sent;
     timed([&] { sent = machine_.work(now_); });
     return sent;
   }
@@ -224,16 +224,16 @@ class Table {
     }
   }
 
-  runtime::KindMachine machine_;
+  engine::KindMachine machine_;
   json primitive_;
   std::map<std::string, json> written_;
   std::uint64_t rv_ = 200;
   double spent_us_ = 0;
   /// Made up: only the machine's own work takes real time.
-  runtime::Now now_{runtime::MonoTime{std::chrono::hours{1}}, runtime::WallTime{std::chrono::hours{24 * 365 * 57}}};
+  kube::Now now_{kube::MonoTime{std::chrono::hours{1}}, kube::WallTime{std::chrono::hours{24 * 365 * 57}}};
 };
 
-void measure(const runtime::KindDeclaration& kind, const Scene& scene) {
+void measure(const core::KindDeclaration& kind, const Scene& scene) {
   Table table(kind, scene);
   std::vector<double> record;
   std::vector<double> tell;
@@ -253,8 +253,8 @@ void measure(const runtime::KindDeclaration& kind, const Scene& scene) {
 }
 
 int run(const char* folder, const std::vector<Scene>& chosen) {
-  const std::vector<host::PluginDirectory> folders{{folder}};
-  const auto registry = host::load_plugins(folders, io::thread_now);
+  const std::vector<core::PluginDirectory> folders{{folder}};
+  const auto registry = core::load_plugins(folders, kube::thread_now);
   if (registry) {
     for (const auto& kind : registry->kinds()) {
       if (kind.names.singular != "semaphore") continue;

@@ -27,7 +27,7 @@ def test_serves_its_files_only_on_loopback_with_the_secret_and_for_reading(world
         assert re.fullmatch(r"http://127\.0\.0\.1:\d+/[0-9a-f]{32}/", served.url)
         assert listeners_on(served.address.port) == ["0100007F"]
 
-        folder = ROOT / "kondctl/dashboard"
+        folder = ROOT / "kondctl/why/dashboard"
         for name, file in {"": folder / "index.html", **{one.name: one for one in folder.iterdir() if one.suffix in TYPES}}.items():
             response = served.request(name)
             assert (response.status, response.headers.get_content_type(), response.body) == (200, TYPES[file.suffix], file.read_bytes()), name

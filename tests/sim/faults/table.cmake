@@ -8,11 +8,11 @@ konductor_fault(NAME seen_dropped SOURCE core/model/ledger.cpp BOUND 40 FINDS ${
   MEANS "who takes over does not know how new its view must be, and gives places away again")
 konductor_fault(NAME forgotten_before_published SOURCE core/model/ledger.cpp BOUND 5 FINDS "never published"
   MEANS "a grant is lost when the operator stops between recording and publishing it")
-konductor_fault(NAME binding_left_out SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME binding_left_out SOURCE operator/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "after a semaphore was re-created, an operator that woke up late publishes a grant of the earlier one")
-konductor_fault(NAME bound_uid_not_compared SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME bound_uid_not_compared SOURCE operator/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "the same, for claims that were bound to the earlier one")
-konductor_fault(NAME creation_time_trusted SOURCE core/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
+konductor_fault(NAME creation_time_trusted SOURCE operator/policies/binding.cpp BOUND 5 FINDS "${over_granted}|never recorded"
   MEANS "the same, where the clock of the API server was set back meanwhile")
 konductor_fault(NAME token_restarts SOURCE core/model/ledger.cpp BOUND 10 FINDS "does not grow"
   MEANS "fencing tokens start again with a re-created semaphore, so that what they protect lets an old holder in")
@@ -25,16 +25,16 @@ konductor_fault(NAME publish_without_cas SOURCE core/model/claim_writes.cpp BOUN
 konductor_fault(NAME end_without_cas SOURCE core/model/claim_writes.cpp BOUND 20
   FINDS "after the last sign|freed while its holder believes"
   MEANS "a renewal that came first does not save its holder")
-konductor_fault(NAME published_before_recorded SOURCE core/policies/granted_policy.cpp BOUND 5
+konductor_fault(NAME published_before_recorded SOURCE operator/policies/granted_policy.cpp BOUND 5
   FINDS "${over_granted}|never recorded"
   MEANS "a workload runs on a grant that no other operator knows of")
-konductor_fault(NAME denied_while_recorded SOURCE core/claims/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"
+konductor_fault(NAME denied_while_recorded SOURCE core/decision/decision.cpp WORLD aging BOUND 30 FINDS "at one stroke|that may wait"
   MEANS "kondctl without --wait says that nothing is available, although a place was given to it")
 konductor_fault(NAME sent_away_from_the_last_place SOURCE plugins/semaphore/decide.cpp BOUND 60 FINDS "nobody else was there"
   MEANS "kondctl without --wait says that nothing is available, although the last place is free")
-konductor_fault(NAME units_ignored SOURCE core/claims/decision.cpp BOUND 20 FINDS ${over_granted}
+konductor_fault(NAME units_ignored SOURCE core/decision/decision.cpp BOUND 20 FINDS ${over_granted}
   MEANS "a recorded claim for three permits counts as one until it is published")
-konductor_fault(NAME pending_not_counted SOURCE core/claims/decision.cpp BOUND 5 FINDS "${over_granted}|does not grow"
+konductor_fault(NAME pending_not_counted SOURCE core/decision/decision.cpp BOUND 5 FINDS "${over_granted}|does not grow"
   MEANS "what is recorded and not published yet is given away again")
 konductor_fault(NAME priority_inversion SOURCE core/model/claim.cpp BOUND 5 FINDS "is served before|comes first"
   MEANS "the least urgent is served first")
@@ -46,18 +46,18 @@ konductor_fault(NAME expiry_from_creation SOURCE core/model/upkeep.cpp BOUND 10 
   MEANS "who waited long holds for a short time only, whatever its TTL")
 konductor_fault(NAME dead_pod_holds SOURCE core/model/upkeep.cpp WORLD aging BOUND 30 FINDS "Pod is gone, and it holds still"
   MEANS "the place of a Pod that has finished is free only when its TTL is over")
-konductor_fault(NAME expiry_by_wall_clock SOURCE core/engine/claim_keeper.cpp BOUND 10
+konductor_fault(NAME expiry_by_wall_clock SOURCE operator/engine/claim_keeper.cpp BOUND 10
   FINDS "after the last sign|holder believes|longer than its TTL, and it holds still"
   MEANS "a holder whose machine's clock is behind loses its place, and one that is silent keeps it")
-konductor_fault(NAME cold_start_expires SOURCE core/engine/kind_machine.cpp BOUND 10
+konductor_fault(NAME cold_start_expires SOURCE operator/engine/kind_machine.cpp BOUND 10
   FINDS "after the last sign|holder believes" MEANS "each restart of the operator takes the place of who holds")
-konductor_fault(NAME silent_pod_holder_freed SOURCE core/engine/claim_keeper.cpp WORLD lasting BOUND 10
+konductor_fault(NAME silent_pod_holder_freed SOURCE operator/engine/claim_keeper.cpp WORLD lasting BOUND 10
   FINDS "after the last sign|holder believes"
   MEANS "a Pod that works for longer than a TTL loses the place that it was given until its end")
-konductor_fault(NAME release_on_event_only SOURCE core/claims/pod_tracker.cpp WORLD lasting BOUND 150
+konductor_fault(NAME release_on_event_only SOURCE operator/claims/pod_tracker.cpp WORLD lasting BOUND 150
   FINDS "Pod is gone, and it holds still|at rest"
   MEANS "the place of a Pod that died while no operator watched is never given back, or late")
-konductor_fault(NAME lease_taken_early SOURCE core/client/elector.cpp BOUND 10
+konductor_fault(NAME lease_taken_early SOURCE kube/client/elector.cpp BOUND 10
   FINDS "acts as the leader that it was elected" MEANS "two operators lead at the same time, and undo each other's work")
 konductor_fault(NAME measured_from_answer SOURCE kondctl/acquire/grant_wait.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
@@ -80,31 +80,31 @@ konductor_fault(NAME renewed_while_asked_back SOURCE kondctl/acquire/hold_machin
   MEANS "a holder takes the answer that shows it asked back for a renewal, and works on after its deadline")
 
 # Of claims of several namespaces that use one primitive.
-konductor_fault(NAME deleted_namespace_is_free SOURCE core/policies/namespace_keeper.cpp WORLD namespaces BOUND 20
+konductor_fault(NAME deleted_namespace_is_free SOURCE operator/policies/namespace_keeper.cpp WORLD namespaces BOUND 20
   FINDS ${over_granted} MEANS "while a namespace is being deleted, the next holder starts beside its Pods, which still work")
-konductor_fault(NAME deleted_namespace_forgotten SOURCE core/policies/namespace_keeper.cpp WORLD namespaces BOUND 100
+konductor_fault(NAME deleted_namespace_forgotten SOURCE operator/policies/namespace_keeper.cpp WORLD namespaces BOUND 100
   FINDS ${over_granted} MEANS "the same, if another operator takes over before these Pods have ended")
-konductor_fault(NAME deleted_namespace_asked_early SOURCE core/policies/namespace_keeper.cpp WORLD lagging BOUND 5
+konductor_fault(NAME deleted_namespace_asked_early SOURCE operator/policies/namespace_keeper.cpp WORLD lagging BOUND 5
   FINDS ${over_granted} MEANS "a new leader takes a claim that it has not seen yet for released, and its place for free")
 konductor_fault(NAME every_namespace_allowed SOURCE core/model/allowed_namespaces.cpp WORLD namespaces BOUND 20
   FINDS "namespace that is not allowed" MEANS "a semaphore for a few namespaces serves all others, too")
 
 # Of outcomes, values of grants, grants that are used up, and keys.
-konductor_fault(NAME finished_before_stored SOURCE core/policies/granted_policy.cpp WORLD once BOUND 100
+konductor_fault(NAME finished_before_stored SOURCE operator/policies/granted_policy.cpp WORLD once BOUND 100
   FINDS "before its success is stored|without a recorded success"
   MEANS "a migration runs again if the operator stops just after it has succeeded")
-konductor_fault(NAME done_without_asking SOURCE core/policies/granted_policy.cpp WORLD once BOUND 300
+konductor_fault(NAME done_without_asking SOURCE operator/policies/granted_policy.cpp WORLD once BOUND 300
   FINDS "without a recorded success|before its success is stored"
   MEANS "just after a reset, kondctl once run exits with 0 and runs nothing")
-konductor_fault(NAME reported_holder_expires SOURCE core/engine/claim_keeper.cpp WORLD once BOUND 100
+konductor_fault(NAME reported_holder_expires SOURCE operator/engine/claim_keeper.cpp WORLD once BOUND 100
   FINDS "ends in no other way" MEANS "a success is lost if its Pod ends before the operator has recorded it")
 konductor_fault(NAME unknown_item_is_free SOURCE plugins/pool/decide.cpp WORLD pool BOUND 40 FINDS "has two holders"
   MEANS "while a namespace is being deleted, the item of one of its Pods is given to another")
 konductor_fault(NAME collector_takes_held_claim SOURCE core/manifests/claim_policies.cpp WORLD kubernetes BOUND 100
   FINDS ${over_granted} MEANS "when a Pod is deleted in the foreground, the next holder starts while that Pod still works")
-konductor_fault(NAME starting_server_believed SOURCE core/client/transient_refusals.cpp WORLD kubernetes BOUND 20
+konductor_fault(NAME starting_server_believed SOURCE kube/client/transient_refusals.cpp WORLD kubernetes BOUND 20
   FINDS "for a right that it has" MEANS "a restart of the API server ends waits as forbidden")
-konductor_fault(NAME quota_conflict_is_final SOURCE core/client/transient_refusals.cpp WORLD kubernetes BOUND 10
+konductor_fault(NAME quota_conflict_is_final SOURCE kube/client/transient_refusals.cpp WORLD kubernetes BOUND 10
   FINDS "for a quota.s conflict" MEANS "in a namespace with a ResourceQuota, some of many calls fail")
 konductor_fault(NAME withdrawal_cut_short SOURCE kondctl/acquire/claim_machine.cpp WORLD kubernetes BOUND 20
   FINDS "in haste" MEANS "after a timeout on a slow server, the claim is granted to nobody and blocks all for a TTL")
@@ -126,14 +126,14 @@ set(early "it opens when|it counts")
 
 konductor_fault(NAME retry_counts_twice SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200 FINDS ${early}
   MEANS "a pod that is tried again opens the barrier in place of one that has not come")
-konductor_fault(NAME counted_unknown SOURCE core/claims/decision.cpp WORLD rounds BOUND 200 FINDS ${early}
+konductor_fault(NAME counted_unknown SOURCE core/decision/decision.cpp WORLD rounds BOUND 200 FINDS ${early}
   MEANS "who comes is counted before it is written down who that is, and by another name after it")
 konductor_fault(NAME latch_left_out SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200
   FINDS "is open no longer|fails no longer|a round that opened did not"
   MEANS "a barrier that was open closes again when somebody's arrival is deleted")
-konductor_fault(NAME deadline_without_list SOURCE core/policies/counted_policy.cpp WORLD rounds BOUND 200
+konductor_fault(NAME deadline_without_list SOURCE operator/policies/counted_policy.cpp WORLD rounds BOUND 200
   FINDS "it fails although" MEANS "who came in time is late where the operator's watch is behind")
-konductor_fault(NAME time_runs_on SOURCE core/policies/participant_finder.cpp WORLD rounds BOUND 200
+konductor_fault(NAME time_runs_on SOURCE operator/policies/participant_finder.cpp WORLD rounds BOUND 200
   FINDS "it fails although" MEANS "who came in time is late where the operator had no time to find out who that is")
 konductor_fault(NAME deadline_from_sight SOURCE plugins/barrier/decide.cpp WORLD rounds BOUND 200
   FINDS "its deadline is (not|too early)"

@@ -17,6 +17,10 @@ konductor_test(NAME unit_jobs
     several_needs_test.cpp
     workload_table_test.cpp
     workloads_test.cpp
-  LINK
-    konductor::jobs
-    nlohmann_json::nlohmann_json)
+  LINK konductor::jobs_controller nlohmann_json::nlohmann_json)
+
+konductor_test(NAME unit_jobs_program
+  SOURCES
+    watch_advice_test.cpp
+    job_manifests_test.cpp
+  LINK konductor::jobs_program konductor::jobs_manifests konductor::core_loader nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp)

@@ -1,6 +1,6 @@
 // Jobs with kinds whose grants carry a value, are consumed, or end with an outcome.
-#include "jobs/job_writes.hpp"
-#include "jobs/next_step.hpp"
+#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/next_step.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -14,22 +14,21 @@ namespace {
 
 const Annotations has_started = {{jobs::started_annotation, "t1"}};
 
-runtime::KindDeclaration reporting_widgets() {
+core::KindDeclaration reporting_widgets() {
   auto kind = widgets();
   kind.holders_report = true;
   return kind;
 }
 
-runtime::KindDeclaration tagged_widgets() {
+core::KindDeclaration tagged_widgets() {
   auto kind = widgets();
   kind.identity_field = "tag";
   kind.claim_spec_schema = R"({"properties": {"tag": {}, "side": {}}})";
-  kind.claim_fields = {{"spec.tag", runtime::ValueType::string}, {"spec.side", runtime::ValueType::string, {"Left"}}};
+  kind.claim_fields = {{"spec.tag", core::ValueType::string}, {"spec.side", core::ValueType::string, {"Left"}}};
   return kind;
 }
 
-jobs::Step::Kind step_with(const runtime::KindDeclaration& kind, const nlohmann::json& ticket,
-                           kube::WallTime now = {}) {
+jobs::Step::Kind step_with(const core::KindDeclaration& kind, const nlohmann::json& ticket, kube::WallTime now = {}) {
   const auto job = *jobs::parse_job(JobObject{}.object());
   const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
   return jobs::next_step(&job, claims, jobs::needs_of(job, {&kind, 1}), {.now = now}).kind;

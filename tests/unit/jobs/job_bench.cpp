@@ -9,8 +9,8 @@
 namespace konductor::test {
 namespace {
 
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::ViewEvent;
 
 json texts(const Annotations& pairs) {
   auto object = json::object();
@@ -63,7 +63,7 @@ json KeptTicket::object() const {
   return made;
 }
 
-JobBench::JobBench(std::vector<runtime::KindDeclaration> kinds, std::span<const jobs::WorkloadType> types)
+JobBench::JobBench(std::vector<core::KindDeclaration> kinds, std::span<const jobs::WorkloadType> types)
     : machine(std::move(kinds), {}, types) {}
 
 void JobBench::start(const std::vector<json>& jobs, const std::vector<json>& tickets) {
@@ -166,7 +166,7 @@ jobs::Outgoing JobBench::only() {
   return sent.size() == 1 ? std::move(sent.front()) : jobs::Outgoing{};
 }
 
-void JobBench::pass(runtime::Duration time) {
+void JobBench::pass(kube::Duration time) {
   now.mono += time;
   now.server += time;
 }

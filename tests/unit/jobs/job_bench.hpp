@@ -1,7 +1,7 @@
 #pragma once
 
-#include "jobs/job_machine.hpp"
-#include "kube/time.hpp"
+#include "jobs/controller/job_machine.hpp"
+#include "kube/values/time.hpp"
 #include "tests/support/objects.hpp"
 
 #include <nlohmann/json.hpp>
@@ -51,7 +51,7 @@ struct KeptTicket {
 /// A JobMachine on a table: a test plays watches, server and clock by hand.
 class JobBench {
  public:
-  explicit JobBench(std::vector<runtime::KindDeclaration> kinds = {widgets()},
+  explicit JobBench(std::vector<core::KindDeclaration> kinds = {widgets()},
                     std::span<const jobs::WorkloadType> types = jobs::workload_types());
 
   /// Lists everything and makes it the leader. The cluster has no other type than Jobs.
@@ -78,11 +78,11 @@ class JobBench {
   std::vector<jobs::Outgoing> work();
   /// The one request that it sends now; a failure and an empty one where it sends none or more.
   jobs::Outgoing only();
-  void pass(runtime::Duration time);
+  void pass(kube::Duration time);
 
   jobs::JobMachine machine;
   std::vector<std::string> events;  // "Warning Reason: message"
-  runtime::Now now{runtime::MonoTime{std::chrono::seconds{50}}, runtime::WallTime{std::chrono::seconds{3000}}};
+  kube::Now now{kube::MonoTime{std::chrono::seconds{50}}, kube::WallTime{std::chrono::seconds{3000}}};
   std::vector<std::string> notes;  // the values that the waiting_annotation got
 
  private:

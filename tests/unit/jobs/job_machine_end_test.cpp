@@ -1,4 +1,4 @@
-#include "jobs/job_machine.hpp"
+#include "jobs/controller/job_machine.hpp"
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -116,7 +116,7 @@ TEST(JobMachineEnd, finds_claims_of_jobs_that_were_deleted_while_it_was_away) {
 }
 
 TEST(JobMachineEnd, asks_again_about_a_job_that_a_newer_list_lacks) {
-  using Kind = runtime::ViewEvent::Kind;
+  using Kind = kube::ViewEvent::Kind;
   for (const bool is_between_pages : {false, true}) {
     JobBench bench;
     bench.start({}, {KeptTicket{.phase = "Granted"}.object()});

@@ -1,4 +1,4 @@
-#include "jobs/job_machine.hpp"
+#include "jobs/controller/job_machine.hpp"
 
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -165,8 +165,8 @@ TEST(JobMachine, starts_jobs_although_it_may_not_list_the_objects_of_another_kin
   doors.names = {"Door", "doors", "door", {}};
   doors.claim = {"Key", "keys", "key", {}};
   JobBench bench({widgets(), doors});
-  runtime::ViewEvent refused;
-  refused.kind = runtime::ViewEvent::Kind::failed;
+  kube::ViewEvent refused;
+  refused.kind = kube::ViewEvent::Kind::failed;
   refused.code = Errc::forbidden;
   refused.message = "list keys: you may not";
   bench.machine.on_claim(1, refused);
@@ -174,8 +174,8 @@ TEST(JobMachine, starts_jobs_although_it_may_not_list_the_objects_of_another_kin
                JobObject{.name = "other", .uid = "j2", .labels = {{"sync.konductor.io/door", "d"}}}.object()});
   EXPECT_THAT(all_about(bench.work()), ElementsAre("POST tickets"));
   EXPECT_THAT(bench.events, ElementsAre("Normal Waiting: konductor jobs cannot serve it: list keys: you may not"));
-  runtime::ViewEvent listed;
-  listed.kind = runtime::ViewEvent::Kind::synced;
+  kube::ViewEvent listed;
+  listed.kind = kube::ViewEvent::Kind::synced;
   bench.machine.on_claim(1, listed);
   EXPECT_THAT(all_about(bench.work()), ElementsAre("POST keys"));
 }
@@ -326,8 +326,8 @@ TEST(JobMachine, starts_a_job_when_its_round_has_opened_even_if_a_later_one_wait
                .served_round_field = "lastLap"};
   JobBench bench({kind});
   bench.widget(Widget{.status = {{"phase", "Waiting"}, {"lastLap", 2}}}.object());
-  runtime::ViewEvent listed;
-  listed.kind = runtime::ViewEvent::Kind::synced;
+  kube::ViewEvent listed;
+  listed.kind = kube::ViewEvent::Kind::synced;
   bench.machine.on_primitive(0, listed);
   bench.start({JobObject{.annotations = {{"sync.konductor.io/lap", "3"}}}.object()});
   const auto asks = bench.only();
@@ -346,13 +346,13 @@ TEST(JobMachine, starts_a_job_when_its_round_has_opened_even_if_a_later_one_wait
 
 TEST(JobMachine, starts_jobs_when_a_primitive_opens_that_grants_nothing) {
   auto kind = widgets();
-  kind.mode = runtime::Mode::observed;
+  kind.mode = core::Mode::observed;
   kind.wait.open_phase = "Open";
   kind.wait.follows_spec = true;
   JobBench bench({kind});
   bench.widget(Widget{.status = {{"phase", "Waiting"}}}.object());
-  runtime::ViewEvent listed;
-  listed.kind = runtime::ViewEvent::Kind::synced;
+  kube::ViewEvent listed;
+  listed.kind = kube::ViewEvent::Kind::synced;
   bench.machine.on_primitive(0, listed);
   bench.start({JobObject{}.object()});
   EXPECT_THAT(bench.work(), IsEmpty());

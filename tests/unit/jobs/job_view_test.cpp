@@ -1,4 +1,4 @@
-#include "jobs/job_view.hpp"
+#include "jobs/controller/job_view.hpp"
 
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
@@ -12,7 +12,7 @@ namespace konductor::test {
 namespace {
 
 using nlohmann::json;
-using Kind = runtime::ViewEvent::Kind;
+using Kind = kube::ViewEvent::Kind;
 
 /// The watches have shown a Job and its claim. Both are older than the next list, which has the version 400.
 class JobViewList : public testing::Test {

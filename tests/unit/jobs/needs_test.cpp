@@ -1,4 +1,4 @@
-#include "jobs/needs.hpp"
+#include "jobs/claims/needs.hpp"
 
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -13,16 +13,16 @@ using testing::HasSubstr;
 const std::string widget_label = "sync.konductor.io/widget";
 const std::string units_annotation = "sync.konductor.io/units";
 
-runtime::KindDeclaration doors() {
+core::KindDeclaration doors() {
   auto kind = widgets();
   kind.names = {"Door", "doors", "door", {}};
   kind.claim = {};
-  kind.mode = runtime::Mode::observed;
+  kind.mode = core::Mode::observed;
   kind.units_field = {};
   return kind;
 }
 
-jobs::Needs needs(const JobObject& job, const std::vector<runtime::KindDeclaration>& kinds) {
+jobs::Needs needs(const JobObject& job, const std::vector<core::KindDeclaration>& kinds) {
   return jobs::needs_of(*jobs::parse_job(job.object()), kinds);
 }
 

@@ -1,4 +1,4 @@
-#include "jobs/next_step.hpp"
+#include "jobs/controller/next_step.hpp"
 
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -14,7 +14,7 @@ const Annotations started_with_t1 = {{"sync.konductor.io/started", "t1"}};
 
 /// The step in words, such as "remove t1".
 std::string step_of(const std::optional<JobObject>& object, const std::vector<KeptTicket>& tickets,
-                    const std::vector<runtime::KindDeclaration>& kinds) {
+                    const std::vector<core::KindDeclaration>& kinds) {
   std::optional<jobs::Job> job;
   jobs::Needs needs;
   if (object) job = *jobs::parse_job(object->object());
@@ -142,7 +142,7 @@ TEST(NextStep, waits_until_a_primitive_that_grants_nothing_is_open) {
   EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, Kind::rest);
   need.is_open = true;
   EXPECT_EQ(jobs::next_step(&job, claims, {.all = {need}}).kind, Kind::start);
-  kind.mode = runtime::Mode::observed;
+  kind.mode = core::Mode::observed;
   EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::start);
 }
 

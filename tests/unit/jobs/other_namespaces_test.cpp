@@ -13,9 +13,9 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-runtime::KindDeclaration widgets_without_claims() {
+core::KindDeclaration widgets_without_claims() {
   auto kind = widgets();
-  kind.mode = runtime::Mode::observed;
+  kind.mode = core::Mode::observed;
   kind.wait.open_phase = "Open";
   return kind;
 }
@@ -71,8 +71,8 @@ TEST(OtherNamespaces, are_not_looked_at_before_the_labels_of_the_own_one_are_kno
   bench.start({job_for_team_a()});
   EXPECT_THAT(bench.work(), IsEmpty());
   EXPECT_THAT(bench.events, IsEmpty()) << "nobody can say yet that the widget is not available";
-  runtime::ViewEvent refused;
-  refused.kind = runtime::ViewEvent::Kind::failed;
+  kube::ViewEvent refused;
+  refused.kind = kube::ViewEvent::Kind::failed;
   refused.code = Errc::forbidden;
   refused.message = "list namespaces: you may not";
   bench.machine.on_namespace(refused);

@@ -1,7 +1,7 @@
 // Jobs that have a primitive of their own, here a widget that is made from the annotation "behind".
-#include "jobs/own_primitive.hpp"
+#include "jobs/claims/own_primitive.hpp"
 
-#include "jobs/typed_text.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -19,9 +19,9 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using namespace std::chrono_literals;
 
-runtime::KindDeclaration made_widgets() {
+core::KindDeclaration made_widgets() {
   auto kind = widgets();
-  kind.mode = runtime::Mode::observed;
+  kind.mode = core::Mode::observed;
   kind.wait.open_phase = "Open";
   kind.wait.failed_phase = "Failed";
   kind.since_field = "from";

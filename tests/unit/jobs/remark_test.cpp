@@ -1,4 +1,4 @@
-#include "jobs/remark.hpp"
+#include "jobs/controller/remark.hpp"
 
 #include "tests/unit/jobs/job_bench.hpp"
 

@@ -1,5 +1,5 @@
-#include "jobs/job_writes.hpp"
-#include "jobs/next_step.hpp"
+#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/next_step.hpp"
 #include "tests/support/objects.hpp"
 
 #include <gtest/gtest.h>
@@ -14,10 +14,10 @@
 namespace konductor::test {
 namespace {
 
+using core::Phase;
 using jobs::Job;
 using jobs::KeptClaim;
 using jobs::Step;
-using runtime::Phase;
 
 /// A Job that waits for widgets a and b, and replicas that all lead. Each decides on any earlier states of the Job and
 /// of each claim. The server executes only writes on the present state. Between a look at the claims and the write
@@ -140,7 +140,7 @@ class Replicas {
     });
   }
 
-  const std::vector<runtime::KindDeclaration> kinds_ = {widgets()};
+  const std::vector<core::KindDeclaration> kinds_ = {widgets()};
   std::vector<Job> jobs_ = {new_job()};
   std::array<States, 2> claims_ = {States(1), States(1)};
   std::vector<Write> writes_;

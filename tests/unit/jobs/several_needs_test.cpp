@@ -1,5 +1,5 @@
-#include "jobs/lines.hpp"
-#include "jobs/next_step.hpp"
+#include "jobs/claims/lines.hpp"
+#include "jobs/controller/next_step.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
 #include <gtest/gtest.h>
@@ -52,7 +52,7 @@ TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
 TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
   auto door = widgets();
   door.names = {"Door", "doors", "door", {}};
-  door.mode = runtime::Mode::observed;
+  door.mode = core::Mode::observed;
   const std::vector kinds = {widgets(), door};
   const auto job = *jobs::parse_job(
       JobObject{.labels = {{"sync.konductor.io/widget", "w"}, {"sync.konductor.io/door", "d"}}}.object());

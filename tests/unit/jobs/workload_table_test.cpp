@@ -1,4 +1,4 @@
-#include "jobs/workload_table.hpp"
+#include "jobs/workloads/workload_table.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

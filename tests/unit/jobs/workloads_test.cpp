@@ -1,6 +1,6 @@
-#include "jobs/job_writes.hpp"
-#include "jobs/remains.hpp"
-#include "jobs/workload_rows.hpp"
+#include "jobs/controller/job_writes.hpp"
+#include "jobs/controller/remains.hpp"
+#include "jobs/workloads/workload_rows.hpp"
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -56,7 +56,7 @@ struct Workload {
   json& labels() { return object["metadata"]["labels"]; }
   json& annotations() { return object["metadata"]["annotations"]; }
 
-  std::vector<runtime::KindDeclaration> kinds = {widgets()};
+  std::vector<core::KindDeclaration> kinds = {widgets()};
   const jobs::WorkloadType* type;
   json object;
   std::vector<jobs::KeptClaim> claims;
@@ -141,7 +141,7 @@ TEST(Workloads, a_copy_of_a_started_parent_waits_and_gets_a_label_of_its_own) {
 TEST(Workloads, a_deleted_parent_keeps_its_place_while_a_nested_run_or_its_pod_goes_on) {
   JobBench bench({widgets()}, jobs::built_in_types());
   for (std::size_t type = 2; type < jobs::built_in_types().size(); ++type)
-    bench.machine.on_job(mark(runtime::ViewEvent::Kind::failed), type);
+    bench.machine.on_job(mark(kube::ViewEvent::Kind::failed), type);
   bench.start({}, {granted_for(built_in("pipelinerun"))});
   bench.refuse(bench.only(), 404, "NotFound");
   EXPECT_THAT(bench.work(), IsEmpty());
@@ -225,7 +225,7 @@ TEST(Workloads, a_success_is_reported_after_the_object_is_held_again) {
   workflow.object["status"]["phase"] = "Succeeded";
   workflow.write(jobs::hold_job(workflow.job()));
   const auto job = workflow.job();
-  EXPECT_STREQ(jobs::next_step(&job, workflow.claims, {}).outcome, runtime::work_succeeded);
+  EXPECT_STREQ(jobs::next_step(&job, workflow.claims, {}).outcome, core::work_succeeded);
 }
 
 TEST(Workloads, are_refused_if_their_place_could_not_be_counted_or_freed) {
@@ -273,7 +273,7 @@ TEST(QueuedJob, says_when_it_does_not_wait_as_its_author_believes) {
 /// Shows the machine a claim of a Workflow while no type but Job is served. Returns what it asks then.
 std::vector<jobs::Outgoing> restart_without_the_type(JobBench& bench) {
   for (std::size_t type = 2; type < bench.machine.view().types().size(); ++type)
-    bench.machine.on_job(mark(runtime::ViewEvent::Kind::failed), type);
+    bench.machine.on_job(mark(kube::ViewEvent::Kind::failed), type);
   bench.start({}, {granted_for(built_in("workflow"))});
   for (const auto& question : bench.work())
     bench.machine.on_answer(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},

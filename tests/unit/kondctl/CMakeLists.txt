@@ -60,9 +60,14 @@ konductor_test(NAME unit_kondctl_plugins
 
 konductor_test(NAME unit_kondctl_views
   SOURCES
-    deadlock_test.cpp
-    graph_world.cpp
-    live_views_test.cpp
-    run_with_test.cpp
-    why_test.cpp
+    why/deadlock_test.cpp
+    why/graph_world.cpp
+    why/live_views_test.cpp
+    why/run_with_test.cpp
+    why/why_test.cpp
   LINK konductor::kondctl_views nlohmann_json::nlohmann_json)
+
+konductor_test(NAME unit_io_process LABEL unit_io
+  SOURCES
+    os/command_group_test.cpp
+  LINK konductor::kondctl_os)

@@ -15,7 +15,7 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using runtime::ClaimLifetime;
+using core::ClaimLifetime;
 using testing::Contains;
 using testing::Each;
 using testing::ElementsAre;
@@ -169,7 +169,7 @@ TEST(ReleaseCommand, says_where_the_claim_is_and_where_its_primitive) {
   without.commands.clear();
   struct Case {
     kube::NamespacedName primitive;
-    const runtime::KindDeclaration& kind;
+    const core::KindDeclaration& kind;
     std::string command;
   };
   for (const Case& one : {Case{{"team", "q"}, kind, "kondctl widget giveback q -n team --claim q-1"},

@@ -15,7 +15,7 @@ namespace {
 
 /// Returns the identity and the fields that `widget take q` with these flags asks for, or the error.
 std::string asked_with(std::vector<std::string> args) {
-  using runtime::ValueType;
+  using core::ValueType;
   auto kind = widget_kind();
   kind.identity_field = "tag";
   kind.claim_spec_schema =

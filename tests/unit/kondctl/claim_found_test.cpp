@@ -1,6 +1,6 @@
 // A claim of this name is there already: of an earlier life, of another container, or one that is over.
 #include "claim_world.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -73,7 +73,7 @@ TEST(ClaimMachine, uses_a_consumed_grant_only_while_it_is_fresh_whatever_the_dat
     ClaimWorld world(false);
     world.wish.kind = &kind;
     world.settings.deadline = world.start + seconds{100};
-    const runtime::WallTime began = epoch - seconds{one.date_ahead};  // on the operator's clock
+    const kube::WallTime began = epoch - seconds{one.date_ahead};  // on the operator's clock
     world.on_created = [&](ClaimWorld& at) {
       const json waits = {{"type", "Granted"}, {"status", "False"}, {"lastTransitionTime", kube::to_rfc3339(began)}};
       at.set_status({{"phase", "Pending"}, {"conditions", json::array({waits})}});

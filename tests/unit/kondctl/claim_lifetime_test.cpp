@@ -10,7 +10,7 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using runtime::ClaimLifetime;
+using core::ClaimLifetime;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -89,7 +89,7 @@ std::string said(ClaimLifetime got, ClaimLifetime asked, ClaimLifetime of_primit
   grant.ttl = std::chrono::seconds{5};
   grant.lifetime = got;
   grant.of_primitive = of_primitive;
-  return about_end(widget_kind(), "q", grant, asked, runtime::WallTime{std::chrono::seconds{1'700'000'000}});
+  return about_end(widget_kind(), "q", grant, asked, kube::WallTime{std::chrono::seconds{1'700'000'000}});
 }
 
 TEST(LifetimeWords, say_when_a_claim_ends_and_what_to_use_instead) {

@@ -7,7 +7,7 @@
 namespace konductor::kondctl::test {
 
 /// A claim on the primitive x of namespace `team`.
-inline ClaimSnapshot claim(const std::string& name, const std::string& holder, runtime::Phase phase,
+inline ClaimSnapshot claim(const std::string& name, const std::string& holder, core::Phase phase,
                            const std::string& ns = "team") {
   ClaimSnapshot view;
   view.claim.metadata.name = {ns, name};

@@ -35,7 +35,7 @@ const json widget = {{"metadata",
                        {"creationTimestamp", "2024-01-15T10:00:00Z"}}},
                      {"spec", {{"size", 1}}}};
 
-ShownClaims waiting(const runtime::KindDeclaration& kind) {
+ShownClaims waiting(const core::KindDeclaration& kind) {
   return sorted_claims({ticket("a", 3), ticket("b", 2), ticket("c", 1), ticket("d", 0)}, kind, {"team", "q"});
 }
 
@@ -46,13 +46,13 @@ std::vector<std::string> names(const ShownClaims& claims) {
 }
 
 /// Speaks of the claims by these indexes, in this order.
-runtime::KindDeclaration speaking_of(std::vector<std::size_t> order) {
+core::KindDeclaration speaking_of(std::vector<std::size_t> order) {
   auto kind = widget_kind();
-  kind.decide = [order](const runtime::Observation& seen) -> Result<runtime::Plan> {
-    runtime::Plan plan;
+  kind.decide = [order](const core::Observation& seen) -> Result<core::Plan> {
+    core::Plan plan;
     for (const std::size_t index : order) {
       if (index >= seen.claims.size()) return Error{Errc::invalid, "no such claim", 0};
-      const auto verdict = plan.verdicts.empty() ? runtime::VerdictKind::grant : runtime::VerdictKind::wait;
+      const auto verdict = plan.verdicts.empty() ? core::VerdictKind::grant : core::VerdictKind::wait;
       plan.verdicts.push_back({index, verdict, {}, {}, 0});
     }
     return plan;
@@ -91,10 +91,10 @@ TEST(ClaimOrder, shows_the_plugin_who_holds_and_what_time_it_is) {
   auto kind = widget_kind();
   std::size_t holding = 0;
   std::int64_t time = 0;
-  kind.decide = [&](const runtime::Observation& seen) -> Result<runtime::Plan> {
-    for (const auto& claim : seen.claims) holding += claim.state == runtime::ClaimState::granted ? 1 : 0;
+  kind.decide = [&](const core::Observation& seen) -> Result<core::Plan> {
+    for (const auto& claim : seen.claims) holding += claim.state == core::ClaimState::granted ? 1 : 0;
     time = seen.now;
-    return runtime::Plan{};
+    return core::Plan{};
   };
   auto held = ticket("held", 9);
   held["status"] = {{"phase", "Granted"}, {"token", 4}, {"units", 1}};

@@ -93,7 +93,7 @@ class ClaimOwner : public testing::Test {
   /// Returns how the claim was established, such as "created q-1".
   std::string establish(Server& server) {
     const auto judge = [](const json&, const ClaimSnapshot& view) {
-      const bool over = runtime::is_terminal(view.claim.status.phase);
+      const bool over = core::is_terminal(view.claim.status.phase);
       return ExistingClaim{over ? ExistingClaim::Use::replace : ExistingClaim::Use::adopt, {}, {}};
     };
     Establishing establishing;
@@ -126,7 +126,7 @@ class ClaimOwner : public testing::Test {
     return search.found().error().detail;
   }
 
-  runtime::KindDeclaration kind_ = widget_kind();
+  core::KindDeclaration kind_ = widget_kind();
   ClaimWish wish_;
 };
 

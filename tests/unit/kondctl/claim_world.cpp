@@ -1,6 +1,6 @@
 #include "claim_world.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <utility>
 

@@ -40,7 +40,7 @@ class ClaimWorld : public WorldOf<ClaimWorld, ClaimMachine> {
   void changed();
   json stamped(json object);
 
-  runtime::KindDeclaration kind_ = widget_kind();
+  core::KindDeclaration kind_ = widget_kind();
   std::uint64_t watch_ = 0;
   std::int64_t revision_ = 100;
 };

@@ -17,8 +17,8 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-const std::vector<runtime::KindDeclaration>& kinds() {
-  static const std::vector<runtime::KindDeclaration> all{widget_kind(), party_kind()};
+const std::vector<core::KindDeclaration>& kinds() {
+  static const std::vector<core::KindDeclaration> all{widget_kind(), party_kind()};
   return all;
 }
 
@@ -54,7 +54,7 @@ std::string refusal(const std::string& line, const std::string& participant = {}
 
 std::vector<std::string> fields_of(const Invocation& invocation) {
   std::vector<std::string> fields;
-  for (const runtime::FixedValue& field : invocation.fields) fields.push_back(field.path + "=" + field.json);
+  for (const core::FixedValue& field : invocation.fields) fields.push_back(field.path + "=" + field.json);
   return fields;
 }
 
@@ -63,7 +63,7 @@ TEST(CommandLine, understands_the_flags_of_acquire) {
       "widget take q --wait --timeout 1h30m --ttl 90s --priority -5 --holder ci --as two --size 3 --grace 10s --mode "
       "fast --loud -n team -o json -q");
   EXPECT_EQ(got.purpose, Invocation::Purpose::action);
-  EXPECT_EQ(got.action, runtime::Action::acquire);
+  EXPECT_EQ(got.action, core::Action::acquire);
   EXPECT_EQ(got.kind, &kinds()[0]);
   EXPECT_EQ(got.name, "q");
   EXPECT_TRUE(got.claim.wait);
@@ -93,7 +93,7 @@ TEST(CommandLine, takes_no_name_for_the_value_of_a_flag_that_is_true_or_false) {
 
 TEST(CommandLine, understands_the_flags_of_join_and_wait) {
   const Invocation join = must_parse("party come p --wait --timeout 5m --holder ci --seat 7 --evening 3 -n team");
-  EXPECT_EQ(join.action, runtime::Action::join);
+  EXPECT_EQ(join.action, core::Action::join);
   EXPECT_TRUE(join.claim.wait);
   EXPECT_EQ(join.claim.timeout, std::chrono::minutes{5});
   EXPECT_EQ(join.claim.holder, "ci");
@@ -101,16 +101,16 @@ TEST(CommandLine, understands_the_flags_of_join_and_wait) {
   EXPECT_EQ(join.claim.round, 3);
   EXPECT_THAT(fields_of(join), testing::ElementsAre("spec.seat=\"7\"", "spec.evening=3"));
   const Invocation wait = must_parse("pt attend p --evening 2147483647 --timeout 1s");
-  EXPECT_EQ(wait.action, runtime::Action::wait_for_phase);
+  EXPECT_EQ(wait.action, core::Action::wait_for_phase);
   EXPECT_EQ(wait.claim.round, 2147483647);
   EXPECT_EQ(wait.claim.timeout, std::chrono::seconds{1});
   EXPECT_EQ(must_parse("party attend p").claim.round, std::nullopt);
 }
 
 TEST(CommandLine, names_the_participant_of_a_release_as_of_a_join) {
-  runtime::KindDeclaration kind = party_kind();
-  kind.commands.push_back({runtime::Action::release, "leave", "Leave a party", kind.commands[0].flags, {}});
-  const std::vector<runtime::KindDeclaration> kinds{kind};
+  core::KindDeclaration kind = party_kind();
+  kind.commands.push_back({core::Action::release, "leave", "Leave a party", kind.commands[0].flags, {}});
+  const std::vector<core::KindDeclaration> kinds{kind};
   const auto got = [&kinds](const std::string& line, const std::string& participant) {
     return parse_command_line(words(line), kinds, participant);
   };
@@ -148,7 +148,7 @@ TEST(CommandLine, takes_a_participant_as_long_as_the_schema_allows) {
 }
 
 TEST(CommandLine, spells_a_listed_value_as_the_schema_does) {
-  const std::vector<runtime::KindDeclaration> mobiles{mobile_kind()};
+  const std::vector<core::KindDeclaration> mobiles{mobile_kind()};
   for (const auto& [typed, taken] :
        {std::pair{"storm", "Storm"}, {"Storm", "Storm"}, {"STORM", "Storm"}, {"rain", "rain"}}) {
     const auto parsed = parse_command_line(words(std::string("mobile admire --thread a --wind ") + typed), mobiles);
@@ -157,11 +157,11 @@ TEST(CommandLine, spells_a_listed_value_as_the_schema_does) {
 }
 
 TEST(CommandLine, has_verbs_of_claims_only_for_kinds_with_claims) {
-  runtime::KindDeclaration odd = party_kind();
-  odd.commands.push_back({runtime::Action::acquire, "take", "Take it", {}, {}});
-  odd.commands.push_back({runtime::Action::release, "free", "Free it", {}, {}});
+  core::KindDeclaration odd = party_kind();
+  odd.commands.push_back({core::Action::acquire, "take", "Take it", {}, {}});
+  odd.commands.push_back({core::Action::release, "free", "Free it", {}, {}});
   odd.wait = {};
-  const std::vector<runtime::KindDeclaration> several{odd};
+  const std::vector<core::KindDeclaration> several{odd};
   const auto args = words("party take p");
   EXPECT_THAT(std::get<Farewell>(parse_command_line(args, several)).err, HasSubstr("it has: come, look, list, free"));
   const auto waits = words("party come p --wait");
@@ -179,8 +179,8 @@ TEST(CommandLine, takes_global_flags_before_and_behind_the_command) {
 
 TEST(CommandLine, knows_a_kind_by_each_of_its_names) {
   for (const std::string word : {"widget", "widgets", "wg"}) {
-    EXPECT_EQ(must_parse(word + " look q").action, runtime::Action::show);
-    EXPECT_EQ(must_parse("status " + word + " q").action, runtime::Action::show);
+    EXPECT_EQ(must_parse(word + " look q").action, core::Action::show);
+    EXPECT_EQ(must_parse("status " + word + " q").action, core::Action::show);
   }
 }
 
@@ -190,10 +190,10 @@ TEST(CommandLine, shows_everything_a_kind_or_an_object) {
   EXPECT_TRUE(must_parse("status -A -o wide").all_namespaces);
   const Invocation of_kind = must_parse("status wg -A");
   EXPECT_EQ(of_kind.purpose, Invocation::Purpose::action);
-  EXPECT_EQ(of_kind.action, runtime::Action::list);
+  EXPECT_EQ(of_kind.action, core::Action::list);
   EXPECT_EQ(of_kind.kind, &kinds()[0]);
   EXPECT_TRUE(of_kind.all_namespaces);
-  EXPECT_EQ(must_parse("status party p").action, runtime::Action::show);
+  EXPECT_EQ(must_parse("status party p").action, core::Action::show);
   EXPECT_THAT(refusal("status party p -A"), HasSubstr("-A cannot be used with a name"));
 }
 
@@ -213,10 +213,10 @@ TEST(CommandLine, has_its_own_commands) {
 }
 
 TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
-  runtime::KindDeclaration kind = widget_kind();
-  kind.commands = {{runtime::Action::hand_over, "pass", "Pass it on", {}, {}},
-                   {runtime::Action::step_down, "quit", "Leave it to the next", {}, {}}};
-  const std::vector<runtime::KindDeclaration> kinds{kind};
+  core::KindDeclaration kind = widget_kind();
+  kind.commands = {{core::Action::hand_over, "pass", "Pass it on", {}, {}},
+                   {core::Action::step_down, "quit", "Leave it to the next", {}, {}}};
+  const std::vector<core::KindDeclaration> kinds{kind};
   const auto got = [&kinds](const std::string& line) { return parse_command_line(words(line), kinds); };
   const auto pass = std::get<Invocation>(got("widget pass q --to job-8 --holder job-7 --timeout 5s"));
   EXPECT_EQ(pass.claim.to, "job-8");
@@ -229,10 +229,10 @@ TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
 }
 
 TEST(CommandLine, waits_for_a_primitive_or_for_the_conditions_of_flags) {
-  const std::vector<runtime::KindDeclaration> kinds{mobile_kind()};
+  const std::vector<core::KindDeclaration> kinds{mobile_kind()};
   const auto got = [&kinds](const std::string& line) { return parse_command_line(words(line), kinds); };
   const auto named = std::get<Invocation>(got("mobile admire m --timeout 5s"));
-  EXPECT_EQ(named.action, runtime::Action::evaluate);
+  EXPECT_EQ(named.action, core::Action::evaluate);
   EXPECT_EQ(named.name, "m");
   const auto nameless = std::get<Invocation>(got("mobile admire --thread a --timeout 5s --thread b"));
   EXPECT_EQ(nameless.name, "");
@@ -252,7 +252,7 @@ TEST(CommandLine, leaves_out_actions_without_code) {
 TEST(CommandLine, runs_the_command_after_two_dashes) {
   const Invocation got =
       must_parse("widget run q --size 2 --stop-grace 3s --conflict-exit-code 75 -- take -n x --wait -- q");
-  EXPECT_EQ(got.action, runtime::Action::run);
+  EXPECT_EQ(got.action, core::Action::run);
   EXPECT_EQ(got.name, "q");
   EXPECT_THAT(got.words, testing::ElementsAre("take", "-n", "x", "--wait", "--", "q"));
   EXPECT_EQ(got.claim.holding.stop_grace, std::chrono::seconds{3});
@@ -363,14 +363,14 @@ TEST(CommandLine, helps_at_every_level) {
 
 // A plugin cannot replace commands and flags of the host, or break the command tree.
 TEST(CommandLine, survives_declarations_that_collide) {
-  runtime::KindDeclaration rude = widget_kind();
+  core::KindDeclaration rude = widget_kind();
   rude.names = {"Plugin", "plugins", "plugin", "version"};
-  runtime::KindDeclaration twin = widget_kind();
+  core::KindDeclaration twin = widget_kind();
   twin.names.short_name = "list";
   twin.commands.push_back(twin.commands.front());
-  twin.commands.front().flags.push_back({"wait", "", "mine", "spec.wait", runtime::ValueType::boolean});
-  twin.commands.front().flags.push_back({"namespace", "", "mine", "spec.ns", runtime::ValueType::string});
-  const std::vector<runtime::KindDeclaration> several{rude, twin, widget_kind()};
+  twin.commands.front().flags.push_back({"wait", "", "mine", "spec.wait", core::ValueType::boolean});
+  twin.commands.front().flags.push_back({"namespace", "", "mine", "spec.ns", core::ValueType::string});
+  const std::vector<core::KindDeclaration> several{rude, twin, widget_kind()};
   const auto args = words("widget take q --wait");
   const CommandLine result = parse_command_line(args, several);
   ASSERT_TRUE(std::holds_alternative<Invocation>(result));
@@ -380,7 +380,7 @@ TEST(CommandLine, survives_declarations_that_collide) {
 }
 
 TEST(CommandLine, repeats_no_control_characters) {
-  const std::vector<runtime::KindDeclaration> kinds{widget_kind()};
+  const std::vector<core::KindDeclaration> kinds{widget_kind()};
   for (const std::string odd : {"--x\x1b[2J", "--x\x1b[2J="}) {
     const std::vector<std::string> args{"widget", "take", "q", odd};
     const CommandLine result = parse_command_line(args, kinds);

@@ -15,14 +15,14 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::Not;
 
-const std::vector<runtime::KindDeclaration>& kinds() {
-  static const std::vector<runtime::KindDeclaration> all = [] {
-    std::vector<runtime::KindDeclaration> made{widget_kind(), party_kind()};
+const std::vector<core::KindDeclaration>& kinds() {
+  static const std::vector<core::KindDeclaration> all = [] {
+    std::vector<core::KindDeclaration> made{widget_kind(), party_kind()};
     made[0].spec_schema = R"({"properties": {"finish": {"type": "string", "enum": ["Matt", "Glossy"]},
         "parts": {"type": "array", "items": {"properties": {"of": {"type": "string", "enum": ["Iron", "Wood"]}}}}}})";
-    const runtime::FlagDeclaration finish{"finish", "FINISH", "the look", "spec.finish", runtime::ValueType::string};
-    const runtime::FlagDeclaration of{"of", "STUFF", "a part's", "spec.parts[].of", runtime::ValueType::string};
-    made[0].commands.push_back({runtime::Action::create, "make", "Make one", {finish, of}, {}});
+    const core::FlagDeclaration finish{"finish", "FINISH", "the look", "spec.finish", core::ValueType::string};
+    const core::FlagDeclaration of{"of", "STUFF", "a part's", "spec.parts[].of", core::ValueType::string};
+    made[0].commands.push_back({core::Action::create, "make", "Make one", {finish, of}, {}});
     return made;
   }();
   return all;

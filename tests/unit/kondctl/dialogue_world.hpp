@@ -107,7 +107,7 @@ class WorldOf : public DialogueWorld {
 };
 
 inline constexpr Duration hop = milliseconds{1};
-inline const runtime::WallTime epoch{seconds{1'700'000'000}};
+inline const kube::WallTime epoch{seconds{1'700'000'000}};
 
 json status_of(int code, const std::string& reason, const std::string& message, const std::string& name = "q-1");
 kube::Response answer(int status, const json& body);

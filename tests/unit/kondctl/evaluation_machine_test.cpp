@@ -15,8 +15,8 @@
 namespace konductor::kondctl::test {
 namespace {
 
+using kube::ViewEvent;
 using nlohmann::json;
-using runtime::ViewEvent;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using testing::ElementsAre;
@@ -24,11 +24,11 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 constexpr MonoTime began{seconds{1000}};
-constexpr runtime::WallTime epoch{seconds{1'700'000'000}};
+constexpr kube::WallTime epoch{seconds{1'700'000'000}};
 
 // Each thread is a ConfigMap: it holds while that says so, and breaks for good; the state remembers it.
-Result<runtime::Plan> decide_mobile(const runtime::Observation& observation) {
-  runtime::Plan plan;
+Result<core::Plan> decide_mobile(const core::Observation& observation) {
+  core::Plan plan;
   const json spec = json::parse(observation.spec);
   const json threads = spec.value("threads", json::array());
   std::map<std::string, std::string> seen;
@@ -59,8 +59,8 @@ Result<runtime::Plan> decide_mobile(const runtime::Observation& observation) {
                                                                               : "Swinging";
   const std::string words = std::to_string(holding) + " of " + std::to_string(threads.size()) + " threads hold";
   plan.status = json{{"phase", phase}}.dump();
-  plan.conditions = {{"Straight", runtime::ConditionStatus::false_, "Hanging", words},
-                     {"Fallen", runtime::ConditionStatus::false_, "Hanging", "a thread broke"}};
+  plan.conditions = {{"Straight", core::ConditionStatus::false_, "Hanging", words},
+                     {"Fallen", core::ConditionStatus::false_, "Hanging", "a thread broke"}};
   if (spec.contains("wind")) plan.look_again_at = observation.now + spec["wind"].get<std::int64_t>();
   if (spec.contains("creaks")) plan.events = {{true, "Creaks", "it creaks"}, {false, "Swings", "it swings"}};
   return plan;
@@ -70,7 +70,7 @@ Result<runtime::Plan> decide_mobile(const runtime::Observation& observation) {
 class Mobile {
  public:
   explicit Mobile(const json& spec, const DialogueSettings& settings = {}) : kind_(mobile_kind()) {
-    kind_.decide = [this](const runtime::Observation& observation) {
+    kind_.decide = [this](const core::Observation& observation) {
       ++decisions;
       return decide_mobile(observation);
     };
@@ -121,7 +121,7 @@ class Mobile {
     }
   }
 
-  runtime::KindDeclaration kind_;
+  core::KindDeclaration kind_;
   Now now_{began, epoch};
   std::unique_ptr<EvaluationMachine> machine_;
 };

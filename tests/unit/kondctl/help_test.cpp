@@ -1,4 +1,4 @@
-#include "host/declaration_check.hpp"
+#include "core/loader/declaration_check.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/example.hpp"
@@ -22,17 +22,17 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-const std::vector<runtime::KindDeclaration>& kinds() {
-  static const std::vector<runtime::KindDeclaration> all = [] {
-    std::vector<runtime::KindDeclaration> made{widget_kind(), party_kind()};
+const std::vector<core::KindDeclaration>& kinds() {
+  static const std::vector<core::KindDeclaration> all = [] {
+    std::vector<core::KindDeclaration> made{widget_kind(), party_kind()};
     made[0].spec_schema = R"({"required": ["size"], "properties": {
       "size": {"type": "integer", "description": "How large it is, in a description that is long enough to be broken into two lines of text."},
       "finish": {"type": "string", "enum": ["Matt", "Glossy"], "description": "The look."},
       "parts": {"type": "array", "description": "What it is made of.", "items": {"type": "object", "properties": {
         "weight": {"type": "integer", "description": "In grams."}}}}}})";
     made[0].description = ".so /etc/passwd \\fBbold\\fR";
-    const runtime::FlagDeclaration part{"part", "GRAMS", "a part", "spec.parts[].weight", runtime::ValueType::integer};
-    made[0].commands.push_back({runtime::Action::create, "make", "Make one", {part}, {}});
+    const core::FlagDeclaration part{"part", "GRAMS", "a part", "spec.parts[].weight", core::ValueType::integer};
+    made[0].commands.push_back({core::Action::create, "make", "Make one", {part}, {}});
     return made;
   }();
   return all;
@@ -105,7 +105,7 @@ TEST(ManPage, takes_no_orders_from_a_plugin) {
 }
 
 /// The flags that commands have though nobody declared any.
-void expect_known_to_the_host(runtime::KindDeclaration kind, const std::vector<runtime::Action>& actions) {
+void expect_known_to_the_host(core::KindDeclaration kind, const std::vector<core::Action>& actions) {
   kind.commands.clear();
   for (const auto action : actions) {
     const std::string verb = "do" + std::to_string(static_cast<int>(action));
@@ -120,18 +120,18 @@ void expect_known_to_the_host(runtime::KindDeclaration kind, const std::vector<r
     for (const OptionDescription& option : options) {
       const std::string& name = option.names.back();
       // A kind may have words of its own for these.
-      const bool writes = actions[i] == runtime::Action::create || actions[i] == runtime::Action::set;
+      const bool writes = actions[i] == core::Action::create || actions[i] == core::Action::set;
       if (writes && (name == "--ttl" || name == "--priority")) continue;
       if (name == "--with") continue;
       if (name == "--lifetime" || name == "--stdio" || name == "--parent-pid" || name == "--signal-parent") continue;
-      EXPECT_TRUE(host::is_host_flag(actions[i], name.substr(2))) << commands[i].name << " " << name;
+      EXPECT_TRUE(core::is_host_flag(actions[i], name.substr(2))) << commands[i].name << " " << name;
     }
   }
 }
 
 // Else the flag of a plugin would be left out, and nobody would be told.
 TEST(HostFlags, are_all_refused_to_plugins) {
-  using runtime::Action;
+  using core::Action;
   expect_known_to_the_host(
       widget_kind(), {Action::acquire, Action::run, Action::hold, Action::renew, Action::release, Action::hand_over,
                       Action::step_down, Action::show, Action::list, Action::create, Action::delete_, Action::set});
@@ -142,8 +142,8 @@ TEST(HostFlags, are_all_refused_to_plugins) {
 // Plugins from before these flags may have their names.
 TEST(HostFlags, of_stdio_yield_to_a_plugin) {
   for (const std::string name : {"stdio", "parent-pid", "signal-parent"}) {
-    runtime::KindDeclaration kind = widget_kind();
-    kind.commands = {{runtime::Action::hold, "hold", "Holds it", {{name, "TEXT", "Its own", "spec.own"}}, {}}};
+    core::KindDeclaration kind = widget_kind();
+    kind.commands = {{core::Action::hold, "hold", "Holds it", {{name, "TEXT", "Its own", "spec.own"}}, {}}};
     const std::vector<std::string> args = {"widget", "hold", "q", "--" + name + "=7"};
     const auto raw = CommandTree(std::span(&kind, 1)).parse(args);
     ASSERT_TRUE(std::holds_alternative<RawCommandLine>(raw)) << name;
@@ -191,10 +191,10 @@ TEST(Help, is_a_word_too) {
 
 // What newcomers type first.
 TEST(FirstGuess, leads_to_the_command) {
-  std::vector<runtime::KindDeclaration> two{widget_kind(), party_kind()};
-  runtime::KindDeclaration gadget = widget_kind();
+  std::vector<core::KindDeclaration> two{widget_kind(), party_kind()};
+  core::KindDeclaration gadget = widget_kind();
   gadget.names = {"Gadget", "gadgets", "gadget", "gd"};
-  gadget.commands.push_back({runtime::Action::set, "set", "Change one", {}, {}});
+  gadget.commands.push_back({core::Action::set, "set", "Change one", {}, {}});
   two.push_back(gadget);
   const auto said = [&two](const std::vector<std::string>& args) {
     const auto line = parse_command_line(args, two);
@@ -217,7 +217,7 @@ TEST(FirstGuess, leads_to_the_command) {
 }
 
 TEST(FirstGuess, leads_to_status_if_the_kind_has_no_commands) {
-  std::vector<runtime::KindDeclaration> bare{widget_kind()};
+  std::vector<core::KindDeclaration> bare{widget_kind()};
   bare[0].commands.clear();
   const std::vector<std::string> args{"widget", "list"};
   const auto line = parse_command_line(args, bare);
@@ -232,7 +232,7 @@ TEST(FirstGuess, takes_a_name_as_status_prints_it) {
     const auto line = parse_command_line(args, kinds());
     ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<Farewell>(line).err;
     EXPECT_EQ(std::get<Invocation>(line).name, "q");
-    EXPECT_EQ(std::get<Invocation>(line).action, runtime::Action::show);
+    EXPECT_EQ(std::get<Invocation>(line).action, core::Action::show);
   }
   const std::vector<std::string> unknown{"status", "wodget/q"};
   EXPECT_THAT(std::get<Farewell>(parse_command_line(unknown, kinds())).err, HasSubstr("there is no kind \"wodget\""));
@@ -279,10 +279,10 @@ TEST(Help, of_a_command_has_an_example_and_the_flags_of_every_command) {
     EXPECT_THAT(help(args), HasSubstr("--kubeconfig"));
   }
   EXPECT_THAT(help({"--help"}), HasSubstr("\n  man "));
-  runtime::KindDeclaration kind = widget_kind();
-  runtime::FlagDeclaration size = kind.commands[0].flags[0];
+  core::KindDeclaration kind = widget_kind();
+  core::FlagDeclaration size = kind.commands[0].flags[0];
   size.required = true;
-  const runtime::CommandDeclaration create{runtime::Action::create, "make", "Make one", {size}, {}};
+  const core::CommandDeclaration create{core::Action::create, "make", "Make one", {size}, {}};
   EXPECT_EQ(example(kind, create), "kondctl widget make my-widget --size 3");
 }
 

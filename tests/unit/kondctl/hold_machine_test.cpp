@@ -108,7 +108,7 @@ class HoldWorld : public DialogueWorld {
     if (watch_ != 0) tell(ObjectSeen{watch_, std::make_shared<const json>(claim)});
   }
 
-  runtime::KindDeclaration kind_ = widget_kind();
+  core::KindDeclaration kind_ = widget_kind();
   std::optional<HoldMachine> machine_;
   std::uint64_t watch_ = 0;
 };

@@ -1,4 +1,4 @@
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "wait_world.hpp"
 
 #include <gmock/gmock.h>

@@ -22,9 +22,9 @@ using testing::HasSubstr;
 using Words = std::vector<std::string>;
 
 // A vendor's widget that yields its name, our widget, and a vendor's kind whose singular is the short name of both.
-const std::vector<runtime::KindDeclaration>& kinds() {
-  static const std::vector<runtime::KindDeclaration> all = [] {
-    std::vector<runtime::KindDeclaration> made(3, test::widget_kind());
+const std::vector<core::KindDeclaration>& kinds() {
+  static const std::vector<core::KindDeclaration> all = [] {
+    std::vector<core::KindDeclaration> made(3, test::widget_kind());
     made[0].group = "example.com";
     made[0].yields_name = true;
     made[2].group = "example.com.au";
@@ -91,12 +91,12 @@ TEST(KindGroups, completion_follows_full_names) {
 TEST(KindGroups, missing_role_is_for_the_group_that_refused) {
   const kube::MissingRight right{
       .user = "ann", .verb = "create", .resource = "tickets", .group = "example.com", .ns = "team"};
-  const std::string role = missing_role(right, runtime::Action::acquire, kinds());
+  const std::string role = missing_role(right, core::Action::acquire, kinds());
   EXPECT_THAT(role, HasSubstr("konductor-widgets.example.com-user"));
   EXPECT_THAT(role, testing::Not(HasSubstr("sync.konductor.io")));
-  EXPECT_THAT(allowing_command(right, runtime::Action::acquire, kinds().front()),
+  EXPECT_THAT(allowing_command(right, core::Action::acquire, kinds().front()),
               HasSubstr("--clusterrole=konductor-user"));
-  EXPECT_EQ(allowing_command(right, runtime::Action::acquire, kinds().at(1)), "");
+  EXPECT_EQ(allowing_command(right, core::Action::acquire, kinds().at(1)), "");
 }
 
 }  // namespace

@@ -12,11 +12,11 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using runtime::Action;
+using core::Action;
 using testing::HasSubstr;
 using testing::Not;
 
-const std::array<runtime::KindDeclaration, 2> kinds{party_kind(), widget_kind()};
+const std::array<core::KindDeclaration, 2> kinds{party_kind(), widget_kind()};
 constexpr const char* our_group = "sync.konductor.io";
 
 kube::MissingRight missing(const std::string& verb, const std::string& resource, const std::string& ns = "team",

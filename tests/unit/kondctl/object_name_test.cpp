@@ -47,7 +47,7 @@ TEST(ObjectName, is_refused_with_what_is_wrong) {
 }
 
 CommandLine typed(const std::string& line) {
-  static const std::vector<runtime::KindDeclaration> kinds{widget_kind(), party_kind()};
+  static const std::vector<core::KindDeclaration> kinds{widget_kind(), party_kind()};
   std::istringstream words(line);
   std::vector<std::string> args;
   for (std::string word; words >> word;) args.push_back(word);

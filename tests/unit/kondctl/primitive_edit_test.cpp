@@ -16,21 +16,20 @@
 namespace konductor::kondctl::test {
 namespace {
 
+using core::Action;
+using core::ValueType;
 using nlohmann::json;
-using runtime::Action;
-using runtime::ValueType;
 
 /// The two kinds, with verbs that write the primitive itself.
-const std::vector<runtime::KindDeclaration>& kinds() {
-  static const std::vector<runtime::KindDeclaration> all = [] {
-    std::vector<runtime::KindDeclaration> made{widget_kind(), party_kind()};
-    const runtime::FlagDeclaration size{"size", "N", "how large", "spec.size", ValueType::integer, true, 0, 1000};
-    runtime::FlagDeclaration any = size;
+const std::vector<core::KindDeclaration>& kinds() {
+  static const std::vector<core::KindDeclaration> all = [] {
+    std::vector<core::KindDeclaration> made{widget_kind(), party_kind()};
+    const core::FlagDeclaration size{"size", "N", "how large", "spec.size", ValueType::integer, true, 0, 1000};
+    core::FlagDeclaration any = size;
     any.required = false;
-    const runtime::FlagDeclaration note{"note", "TEXT", "a note", "spec.texts.note", ValueType::string};
-    const runtime::FlagDeclaration seat{"seat", "TEXT", "the best", "spec.seat", ValueType::string};
-    const runtime::FlagDeclaration part{"part", "GRAMS", "a part", "spec.parts[].weight", ValueType::integer,
-                                        false,  1,       9};
+    const core::FlagDeclaration note{"note", "TEXT", "a note", "spec.texts.note", ValueType::string};
+    const core::FlagDeclaration seat{"seat", "TEXT", "the best", "spec.seat", ValueType::string};
+    const core::FlagDeclaration part{"part", "GRAMS", "a part", "spec.parts[].weight", ValueType::integer, false, 1, 9};
     made[0].commands.push_back({Action::create, "make", "Make one", {size, note, part}, {{"spec.origin", "\"shop\""}}});
     made[0].commands.push_back({Action::set, "change", "Change one", {any, note, part}, {}});
     made[0].commands.push_back({Action::delete_, "scrap", "Delete one", {}, {}});
@@ -98,7 +97,7 @@ TEST(PrimitiveEdit, sets_the_lifetime_of_its_claims_as_the_api_spells_it) {
 
 // Of a plugin that had them before the host did.
 TEST(PrimitiveEdit, leaves_the_word_priority_to_a_kind_that_has_it) {
-  runtime::KindDeclaration kind = kinds()[0];
+  core::KindDeclaration kind = kinds()[0];
   kind.spec_schema = R"({"properties": {"priority": {"type": "string"}}})";
   kind.own_priority = true;  // as the host notes it by that schema
   const auto parsed = [&kind](const std::vector<std::string>& args) {
@@ -107,7 +106,7 @@ TEST(PrimitiveEdit, leaves_the_word_priority_to_a_kind_that_has_it) {
   EXPECT_THAT(std::get<Farewell>(parsed({"widget", "change", "q", "--priority", "5"})).err,
               testing::HasSubstr("--priority"));
   EXPECT_THAT(std::get<Farewell>(parsed({"widget", "take", "--help"})).out, testing::HasSubstr("(default: 0)"));
-  const runtime::FlagDeclaration own{"priority", "WORD", "how soon", "spec.priority", ValueType::string};
+  const core::FlagDeclaration own{"priority", "WORD", "how soon", "spec.priority", ValueType::string};
   for (auto& command : kind.commands) {
     if (command.action == Action::set) command.flags.push_back(own);
   }
@@ -126,11 +125,10 @@ TEST(PrimitiveEdit, refuses_what_can_not_be_meant) {
 }
 
 TEST(PrimitiveEdit, says_what_was_set) {
-  const std::vector<runtime::FixedValue> fields{
-      {"spec.size", "6"}, {"spec.ttl", "\"5m\""}, {"spec.texts.note", "true"}};
+  const std::vector<core::FixedValue> fields{{"spec.size", "6"}, {"spec.ttl", "\"5m\""}, {"spec.texts.note", "true"}};
   EXPECT_EQ(described(fields), "size 6, ttl 5m, texts.note true");
   EXPECT_EQ(described({}), "");
-  const std::vector<runtime::FixedValue> elements{
+  const std::vector<core::FixedValue> elements{
       {"spec.parts[].weight", "3"}, {"spec.parts[].weight", "1"}, {"spec.names[]", "\"x\""}};
   EXPECT_EQ(described(elements), "weight 3, weight 1, names x");
 }
@@ -141,7 +139,7 @@ TEST(PrimitiveEdit, names_the_command_that_changes_an_object) {
 }
 
 TEST(PrimitiveEdit, says_when_a_change_comes_too_late) {
-  const auto note = [](const runtime::KindDeclaration& kind, const std::string& phase, bool weekly = false) {
+  const auto note = [](const core::KindDeclaration& kind, const std::string& phase, bool weekly = false) {
     const json conditions = json::array({{{"type", phase}, {"status", "True"}, {"message", "2 of 3 came"}}});
     const json object = {{"spec", {{"weekly", weekly}}}, {"status", {{"phase", phase}, {"conditions", conditions}}}};
     return why_in_vain(kind, "party team/p", object);

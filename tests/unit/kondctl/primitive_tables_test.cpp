@@ -68,7 +68,7 @@ TEST(PrimitiveTables, know_good_phases_from_bad_ones) {
 }
 
 TEST(PrimitiveTables, paint_all_phases_green_in_which_a_kind_serves_that_never_opens) {
-  const auto colour = [](const runtime::KindDeclaration& kind, const std::string& phase, const std::string& reason,
+  const auto colour = [](const core::KindDeclaration& kind, const std::string& phase, const std::string& reason,
                          const std::string& true_condition) {
     json object = party(phase);
     object["status"]["conditions"] = json::array(

@@ -1,7 +1,7 @@
 // Joining a primitive in another namespace, where the user has no right.
 #include "dialogue_world.hpp"
 #include "kondctl/wait/remote_join_machine.hpp"
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 #include "widgets.hpp"
 
 #include <gmock/gmock.h>
@@ -20,7 +20,7 @@ namespace {
 using testing::Each;
 using testing::HasSubstr;
 
-const runtime::KindDeclaration kind = party_kind();
+const core::KindDeclaration kind = party_kind();
 
 /// A server with one name for a guest, and a status that the guest has after some time. Answers take a millisecond.
 struct GuestServer {

@@ -10,7 +10,7 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using runtime::Phase;
+using core::Phase;
 
 TEST(ClaimsShownWith, name_the_claims_of_a_shown_holder) {
   const std::vector<ClaimSnapshot> claims{

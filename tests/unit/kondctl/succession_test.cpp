@@ -11,7 +11,7 @@
 namespace konductor::kondctl::test {
 namespace {
 
-using runtime::Phase;
+using core::Phase;
 
 const std::vector<ClaimSnapshot> one_holder{claim("a", "job-1", Phase::granted), claim("b", "job-2", Phase::pending),
                                             claim("c", "job-3", Phase::pending), claim("d", "job-3", Phase::pending),

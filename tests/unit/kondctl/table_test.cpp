@@ -1,6 +1,6 @@
 #include "kondctl/tables/table.hpp"
 
-#include "kube/json_fields.hpp"
+#include "kube/values/json_fields.hpp"
 #include "table_time.hpp"
 
 #include <gtest/gtest.h>
@@ -51,9 +51,9 @@ TEST(Cell, shows_what_a_column_points_to) {
         Case{".metadata.annotations.a\\.b/c", "string", "note"}, Case{".metadata.creationTimestamp", "date", "45s"},
         Case{".spec.none.deeper", "string", ""}, Case{".spec.size.deeper", "string", ""},
         Case{".spec[", "string", ""}}) {
-    EXPECT_EQ(cell(object, {runtime::Place::primitive, 0, "X", one.type, one.path, ""}, now), one.shows) << one.path;
+    EXPECT_EQ(cell(object, {core::Place::primitive, 0, "X", one.type, one.path, ""}, now), one.shows) << one.path;
   }
-  const std::string evil = cell(object, {runtime::Place::primitive, 0, "X", "string", ".spec.evil", ""}, now);
+  const std::string evil = cell(object, {core::Place::primitive, 0, "X", "string", ".spec.evil", ""}, now);
   EXPECT_EQ(evil.find('\x1b'), std::string::npos);
   EXPECT_EQ(evil.find('\n'), std::string::npos);
 }

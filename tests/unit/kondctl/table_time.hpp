@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 namespace konductor::kondctl::test {
 

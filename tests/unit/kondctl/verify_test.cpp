@@ -13,15 +13,15 @@
 namespace konductor::kondctl::verify {
 namespace {
 
+using core::Action;
+using core::ClaimState;
+using core::KindDeclaration;
+using core::Observation;
+using core::Place;
+using core::Plan;
+using core::ValueType;
+using core::VerdictKind;
 using nlohmann::json;
-using runtime::Action;
-using runtime::ClaimState;
-using runtime::KindDeclaration;
-using runtime::Observation;
-using runtime::Place;
-using runtime::Plan;
-using runtime::ValueType;
-using runtime::VerdictKind;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;

@@ -1,6 +1,6 @@
 #include "kondctl/verbs/version.hpp"
 
-#include "client/election_record.hpp"
+#include "kube/client/election_record.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -10,8 +10,8 @@
 namespace konductor::kondctl {
 namespace {
 
+using kube::leader_version;
 using nlohmann::json;
-using runtime::leader_version;
 
 json lock_of(const std::string& holder, const json& annotations) {
   return {{"metadata", {{"annotations", annotations}}}, {"spec", {{"holderIdentity", holder}}}};

@@ -1,4 +1,4 @@
-#include "model/wait_verdict.hpp"
+#include "core/model/wait_verdict.hpp"
 
 #include "widgets.hpp"
 
@@ -10,11 +10,11 @@
 namespace konductor::kondctl::test {
 namespace {
 
+using core::has_rounds;
+using core::has_status;
+using core::Round;
+using core::WaitVerdict;
 using nlohmann::json;
-using runtime::has_rounds;
-using runtime::has_status;
-using runtime::Round;
-using runtime::WaitVerdict;
 using Kind = WaitVerdict::Kind;
 
 struct Case {
@@ -71,7 +71,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{R"({"status": {"lastEvening": 9223372036854775807}})", 2147483647, Kind::served, ""}));
 
 TEST(WaitVerdict, needs_no_failed_phase) {
-  runtime::WaitDeclaration wait;
+  core::WaitDeclaration wait;
   wait.open_phase = "Begun";
   EXPECT_EQ(wait_verdict(json::parse("{}"), wait, {}).kind, Kind::waiting);
   EXPECT_EQ(wait_verdict(json::parse(called_off), wait, {}).kind, Kind::waiting);

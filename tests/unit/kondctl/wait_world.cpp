@@ -1,6 +1,6 @@
 #include "wait_world.hpp"
 
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -8,7 +8,7 @@
 
 namespace konductor::kondctl::test {
 
-WaitWorld::WaitWorld(Do what, runtime::Round round) {
+WaitWorld::WaitWorld(Do what, core::Round round) {
   create_party();
   wish.kind = &kind_;
   wish.primitive = {"team", "p"};

@@ -16,7 +16,7 @@ class WaitWorld : public WorldOf<WaitWorld, WaitMachine> {
  public:
   enum class Do { wait, join, join_and_wait };
 
-  explicit WaitWorld(Do what, runtime::Round round = std::nullopt);
+  explicit WaitWorld(Do what, core::Round round = std::nullopt);
 
   // What the world is like; set before run().
   json guest;                                  // null: there is none
@@ -59,7 +59,7 @@ class WaitWorld : public WorldOf<WaitWorld, WaitMachine> {
   void changed();
   void show(const Change& change);
 
-  runtime::KindDeclaration kind_ = party_kind();
+  core::KindDeclaration kind_ = party_kind();
   json party_;
   std::vector<Change> history_;
   std::int64_t compacted_ = 0;

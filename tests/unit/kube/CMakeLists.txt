@@ -1,25 +1,70 @@
 konductor_test(NAME unit_kube
   SOURCES
-    api_catalogue_test.cpp
-    base64_test.cpp
-    exec_credential_test.cpp
-    json_fields_test.cpp
-    json_path_test.cpp
-    jwt_test.cpp
-    kubeconfig_test.cpp
-    label_selector_test.cpp
-    line_splitter_test.cpp
-    missing_right_test.cpp
-    object_meta_test.cpp
-    proxy_handshake_test.cpp
-    proxy_test.cpp
-    request_test.cpp
-    response_test.cpp
-    text_test.cpp
-    time_test.cpp
-    warning_test.cpp
-    watch_event_test.cpp
+    values/api_catalogue_test.cpp
+    values/base64_test.cpp
+    config/exec_credential_test.cpp
+    values/json_fields_test.cpp
+    values/json_path_test.cpp
+    config/jwt_test.cpp
+    config/kubeconfig_test.cpp
+    values/label_selector_test.cpp
+    values/line_splitter_test.cpp
+    values/missing_right_test.cpp
+    values/object_meta_test.cpp
+    config/proxy_handshake_test.cpp
+    config/proxy_test.cpp
+    values/request_test.cpp
+    values/response_test.cpp
+    values/text_test.cpp
+    values/time_test.cpp
+    values/warning_test.cpp
+    values/watch_event_test.cpp
+    values/error_test.cpp
   APART
-    resource_test.cpp
-  LINK
-    konductor::kubeconfig)
+    values/resource_test.cpp
+  LINK konductor::kube_config)
+
+konductor_test(NAME unit_client
+  SOURCES
+    client/backoff_test.cpp
+    client/elector_property_test.cpp
+    client/elector_test.cpp
+    client/exact_time_test.cpp
+    client/pacer_test.cpp
+    client/paged_list_test.cpp
+    client/retry_test.cpp
+    client/transient_refusals_test.cpp
+  APART
+    client/watch_by_page_test.cpp
+    client/watch_machine_test.cpp
+    client/watch_polling_test.cpp
+  LINK konductor::kube_client nlohmann_json::nlohmann_json)
+
+# Threads and child processes: what has this label runs under the thread sanitizer too (tests/run/verify).
+konductor_test(NAME unit_io LABEL unit_io
+  SOURCES
+    ${PROJECT_SOURCE_DIR}/tests/support/scripted_server.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/tls_server.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/tunnel_proxy.cpp
+    os/background_test.cpp
+    os/clock_test.cpp
+    http/config_loader_test.cpp
+    http/dialer_test.cpp
+    http/elector_driver_test.cpp
+    http/http_transport_test.cpp
+    http/kept_connection_test.cpp
+    http/kube_client_test.cpp
+    http/name_lookup_test.cpp
+    http/pem_test.cpp
+    http/proxied_test.cpp
+    http/server_clock_test.cpp
+    http/stream_test.cpp
+    http/tls_test.cpp
+    http/watch_driver_test.cpp
+  APART
+    ${PROJECT_SOURCE_DIR}/tests/support/tls_front.cpp
+    http/exec_source_test.cpp
+    http/probe_server_test.cpp
+    http/server_source_test.cpp
+    http/token_source_test.cpp
+  LINK konductor::kube_http)

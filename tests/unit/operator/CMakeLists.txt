@@ -1,8 +1,46 @@
+konductor_test(NAME unit_engine
+  SOURCES
+    ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp
+    policies/binding_test.cpp
+    primitives/breaches_test.cpp
+    claims/claim_list_test.cpp
+    engine/counted_namespaces_test.cpp
+    engine/deleted_namespaces_test.cpp
+    primitives/due_queue_test.cpp
+    primitives/endless_changes_test.cpp
+    engine/holder_reach_test.cpp
+    engine/kind_machine_binding_test.cpp
+    engine/kind_machine_counted_test.cpp
+    engine/kind_machine_doubts_test.cpp
+    engine/kind_machine_fault_test.cpp
+    engine/kind_machine_grant_test.cpp
+    engine/kind_machine_life_test.cpp
+    engine/kind_machine_namespaces_test.cpp
+    engine/kind_machine_pace_test.cpp
+    engine/kind_machine_participants_crowd_test.cpp
+    engine/kind_machine_participants_test.cpp
+    engine/kind_machine_plan_test.cpp
+    engine/kind_machine_refusals_test.cpp
+    engine/kind_machine_start_test.cpp
+    engine/kind_machine_upkeep_test.cpp
+    primitives/next_step_test.cpp
+    primitives/outbox_test.cpp
+    claims/pod_tracker_test.cpp
+    primitives/refusals_test.cpp
+    engine/shared_objects_test.cpp
+    claims/statistics_test.cpp
+    engine/turns_test.cpp
+    primitives/write_outcome_test.cpp
+  APART
+    engine/claim_lifetime_test.cpp
+  LINK konductor::operator_engine nlohmann_json::nlohmann_json)
+
 konductor_test(NAME unit_operator
   SOURCES
-    metrics_test.cpp
-    missing_plugin_test.cpp
-    options_test.cpp
-    watch_trouble_test.cpp
-    workloads_test.cpp
-  LINK konductor::operator nlohmann_json::nlohmann_json)
+    program/metrics_test.cpp
+    program/missing_plugin_test.cpp
+    program/options_test.cpp
+    program/manifests_test.cpp
+  LINK konductor::operator_program nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp)

@@ -42,7 +42,7 @@ konductor_test(NAME unit_plugins
   APART
     lease_decide_test.cpp
     semaphore_property_test.cpp
-  LINK konductor::barrier konductor::gate konductor::lease konductor::semaphore konductor::plugin_api konductor::kube nlohmann_json::nlohmann_json
+  LINK konductor::barrier konductor::gate konductor::lease konductor::semaphore konductor::plugin_api konductor::kube_values nlohmann_json::nlohmann_json
     yaml-cpp::yaml-cpp ${CMAKE_DL_LIBS})
 
 # Kinds that are tested as a third party does it, with konductor/testing.hpp.
@@ -59,7 +59,7 @@ set(sources_with_paths barrier_plugin_test.cpp barrier_samples_test.cpp declare_
 set_property(SOURCE ${sources_with_paths} APPEND PROPERTY
   COMPILE_DEFINITIONS SAMPLES_DIR="${PROJECT_SOURCE_DIR}/manifests/samples")
 set_property(SOURCE gate_well_known_test.cpp APPEND PROPERTY
-  COMPILE_DEFINITIONS WORKLOAD_TYPES="${PROJECT_SOURCE_DIR}/core/jobs/workload_types.yaml")
+  COMPILE_DEFINITIONS WORKLOAD_TYPES="${PROJECT_SOURCE_DIR}/jobs/workloads/workload_types.yaml")
 foreach(plugin barrier gate lease once pool ratelimit rwlock semaphore bookshelf token-bucket)
   string(MAKE_C_IDENTIFIER ${plugin} word)
   string(TOUPPER ${word} upper)

@@ -1,4 +1,4 @@
-#include "kube/time.hpp"
+#include "kube/values/time.hpp"
 
 #include <konductor/duration.hpp>
 #include <konductor/time.hpp>

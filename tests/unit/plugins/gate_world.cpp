@@ -1,7 +1,7 @@
 #include "gate_world.hpp"
 
-#include "kube/json_fields.hpp"
-#include "kube/json_path.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/json_path.hpp"
 #include "vtable.hpp"
 
 #include <konductor/claim.hpp>

@@ -1,0 +1,19 @@
+konductor_library(core_decision
+  SOURCES
+    claim_index.cpp
+    claim_view.cpp
+    decision.cpp
+    holder_lines.cpp
+    holder_reach.cpp
+    turns.cpp
+  HEADERS
+    claim_index.hpp
+    claim_notes.hpp
+    claim_view.hpp
+    decision.hpp
+    holder_lines.hpp
+    holder_reach.hpp
+    turns.hpp
+  LINK konductor::core_model
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

@@ -1,0 +1,139 @@
+#include "core/decision/claim_index.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+/// Far more than a claim can ask for. With this limit a sum of units fits into 64 bits, whatever somebody wrote into a
+/// status.
+constexpr std::int64_t most_units = std::int64_t{1} << 40U;
+
+std::int64_t units_of(const Claim& claim) noexcept {
+  return std::clamp<std::int64_t>(claim.status.held_units, 1, most_units);
+}
+
+bool has_place_of(const Claim& left, const Claim& right) noexcept {
+  return std::tie(left.spec.priority, left.spec.asked_at) == std::tie(right.spec.priority, right.spec.asked_at);
+}
+
+void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {
+  const ClaimIndex::ServedFirst before;
+  const bool is_last = claims.empty() || before(claims.back(), &known);
+  claims.insert(is_last ? claims.end() : std::ranges::upper_bound(claims, &known, before), &known);
+}
+
+void erase(ClaimIndex::Ordered& claims, KnownClaim& known) {
+  claims.erase(std::ranges::lower_bound(claims, &known, ClaimIndex::ServedFirst{}));
+}
+
+}  // namespace
+
+bool ClaimIndex::ServedFirst::operator()(const KnownClaim* left, const KnownClaim* right) const noexcept {
+  return served_before(left->claim, right->claim);  // a total order, because each claim has a key of its own
+}
+
+bool ClaimIndex::GrantedFirst::operator()(const KnownClaim* left, const KnownClaim* right) const noexcept {
+  return std::tie(left->claim.status.token, left->claim.metadata.key) <
+         std::tie(right->claim.status.token, right->claim.metadata.key);
+}
+
+void ClaimIndex::add(KnownClaim& known) {
+  sort();
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
+  insert(all_, known);
+  if (known.claim.status.phase == Phase::pending) insert(waiting_, known);
+  enter(known);
+}
+
+void ClaimIndex::append(KnownClaim& known) {
+  if (known.claim.spec.by_default) known.claim.spec.priority = default_priority_;
+  all_.push_back(&known);
+  if (known.claim.status.phase == Phase::pending) waiting_.push_back(&known);
+  enter(known);
+  sorted_ = false;
+}
+
+void ClaimIndex::sort() {
+  if (std::exchange(sorted_, true)) return;
+  std::ranges::sort(all_, ServedFirst{});
+  std::ranges::sort(waiting_, ServedFirst{});
+}
+
+void ClaimIndex::remove(KnownClaim& known) {
+  sort();
+  leave(known);
+  if (known.claim.status.phase == Phase::pending) erase(waiting_, known);
+  erase(all_, known);
+}
+
+void ClaimIndex::change(KnownClaim& known, Claim claim) {
+  sort();
+  if (claim.spec.by_default) claim.spec.priority = default_priority_;
+  const bool stays = has_place_of(known.claim, claim);
+  const bool waits_on = stays && known.claim.status.phase == Phase::pending && claim.status.phase == Phase::pending;
+  leave(known);
+  if (!stays) erase(all_, known);
+  if (!waits_on && known.claim.status.phase == Phase::pending) erase(waiting_, known);
+  known.claim = std::move(claim);
+  if (!stays) insert(all_, known);
+  if (!waits_on && known.claim.status.phase == Phase::pending) insert(waiting_, known);
+  enter(known);
+}
+
+void ClaimIndex::set_default_priority(std::int64_t priority) {
+  if (default_priority_ == priority) return;
+  default_priority_ = priority;
+  open_.clear();
+  for (auto* known : all_) {
+    if (known->claim.spec.by_default) known->claim.spec.priority = priority;
+  }
+  sorted_ = false;
+  sort();
+  for (auto* known : all_)
+    if (known->open) open_.insert(open_.end(), known);
+}
+
+void ClaimIndex::open(KnownClaim& known) {
+  if (!std::exchange(known.open, true)) open_.insert(&known);
+}
+
+void ClaimIndex::close(KnownClaim& known) {
+  if (std::exchange(known.open, false)) open_.erase(&known);
+}
+
+void ClaimIndex::open_waiting() {
+  for (auto* known : waiting_) open(*known);
+}
+
+void ClaimIndex::enter(KnownClaim& known) {
+  const Claim& claim = known.claim;
+  if (claim.status.phase == Phase::pending) open(known);
+  if (!holds(claim.status.phase)) return;
+  ++holding_;
+  held_units_ += units_of(claim);
+  add_elsewhere(claim, units_of(claim));
+  if (claim.status.held_units > 0) holders_.insert(&known);
+  if (claim.status.phase == Phase::revoking || !known.notes.reach.trouble.empty()) open(known);
+}
+
+void ClaimIndex::add_elsewhere(const Claim& claim, std::int64_t units) {
+  if (!claim.crosses_namespaces() || !claim.is_for_pods() || claim.status.held_units <= 0) return;
+  const auto at = held_elsewhere_.try_emplace(claim.metadata.name.ns).first;
+  at->second += units;
+  if (at->second == 0) held_elsewhere_.erase(at);
+}
+
+void ClaimIndex::leave(KnownClaim& known) {
+  const Claim& claim = known.claim;
+  close(known);
+  if (!holds(claim.status.phase)) return;
+  --holding_;
+  held_units_ -= units_of(claim);
+  add_elsewhere(claim, -units_of(claim));
+  holders_.erase(&known);
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,86 @@
+#pragma once
+
+#include "core/decision/claim_index.hpp"
+#include "kube/client/view_event.hpp"
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+namespace konductor::core {
+
+/// The operator's cache of all claims of a kind. It has everything that the watch showed up to rv(), overlaid with the
+/// operator's own writes. Of each claim it keeps the newest known state, whatever its source.
+class ClaimView {
+ public:
+  using Ordered = ClaimIndex::Ordered;
+
+  /// The effect of a change on the view.
+  struct Change {
+    std::vector<kube::NamespacedName> primitives;
+    std::vector<std::string> gone;  // UIDs of claims that no longer exist
+    KnownClaim* applied = nullptr;  // the claim that is new or changed; null: none
+  };
+
+  /// These functions take the events of the watch of claims. `claim` is the parsed object of the event.
+  Change begin();
+  Change apply(Claim claim);
+  Change remove(const Claim& claim);
+  Change finish_list(std::uint64_t rv);
+  void progress(std::uint64_t rv) noexcept;
+  /// Takes the place of apply() for a claim of a list, if the view already has this state or a newer one.
+  void keep(std::string key) { listed_.insert(std::move(key)); }
+
+  /// Overlays the view with a claim from the answer to a write or a list. Does nothing if the view already has a newer
+  /// state, or if the claim is gone.
+  Change overlay(Claim claim);
+  /// Sets the priority of this primitive's claims whose spec has none. Call it before each use of their order, because
+  /// it is forgotten with the last claim.
+  void set_default_priority(const kube::NamespacedName& primitive, std::int64_t priority);
+  /// open(), close() and open_waiting() do this in the ClaimIndex of the primitive.
+  void open(KnownClaim& known);
+  void close(KnownClaim& known);
+  void open_waiting(const kube::NamespacedName& primitive);
+  /// Removes a claim that the API server no longer has, and leaves a tombstone: later events cannot bring this UID
+  /// back.
+  Change tombstone(const std::string& key, const std::string& uid);
+
+  /// Returns the resourceVersion up to which the view is complete. 0: there was no list yet.
+  [[nodiscard]] std::uint64_t rv() const noexcept { return rv_; }
+  [[nodiscard]] bool is_synced() const noexcept { return synced_; }
+  [[nodiscard]] const Claim* find(const std::string& key) const;
+  /// Returns null if there is no such claim, or if it has another UID. An empty `uid` matches every claim.
+  [[nodiscard]] KnownClaim* known(const std::string& key, const std::string& uid = {});
+  [[nodiscard]] const KnownClaim* known(const std::string& key, const std::string& uid = {}) const;
+  [[nodiscard]] const ClaimIndex& index(const kube::NamespacedName& primitive) const;
+  /// Returns the claims of one primitive in the order in which they are served.
+  [[nodiscard]] const Ordered& of(const kube::NamespacedName& primitive) const { return index(primitive).all(); }
+  /// Returns the claims that name this Pod.
+  [[nodiscard]] std::vector<KnownClaim*> of_pod(const std::string& pod_uid) const;
+  /// Returns the claims of this namespace that ask primitives of other namespaces.
+  [[nodiscard]] std::vector<KnownClaim*> crossing_from(const std::string& ns) const;
+  [[nodiscard]] std::size_t size() const noexcept { return claims_.size(); }
+
+ private:
+  Change put(Claim claim);
+  void take_out(const std::string& key, Change& change);
+  void enter(KnownClaim& known);
+  void leave(KnownClaim& known);
+
+  std::map<std::string, KnownClaim> claims_;  // by key; the addresses of elements are stable
+  std::map<kube::NamespacedName, ClaimIndex> by_primitive_;
+  std::unordered_multimap<std::string, KnownClaim*> by_pod_;
+  std::map<std::string, std::set<KnownClaim*>> crossing_;  // by the claims' own namespace
+  std::unordered_set<std::string> tombstones_;             // UIDs of claims whose end the watch has yet to show
+  std::set<std::string> listed_;                           // keys of the claims in a list that is in progress
+  std::uint64_t rv_ = 0;
+  bool listing_ = false;
+  bool synced_ = false;
+};
+
+}  // namespace konductor::core

@@ -1,0 +1,259 @@
+#include "core/decision/decision.hpp"
+
+#include "core/decision/turns.hpp"
+#include "kube/values/resource_version.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+ClaimFacts facts_of(const KnownClaim& known, const DecisionInput& input) {
+  const Claim& claim = known.claim;
+  return {.state = ClaimState::waiting,
+          .uid = claim.metadata.uid,
+          .key = claim.metadata.key,
+          .holder = claim.spec.holder,
+          .units = claim.spec.units,
+          .priority = claim.spec.priority,
+          .created = claim.spec.asked_at,
+          .deadline = input.deadline(known),
+          .token = claim.status.token,
+          .no_wait = !claim.spec.wait,
+          .pod = claim.spec.pod_uid.empty() ? PodState::none : known.notes.pod,
+          .controller_kind = {},
+          .controller_uid = {},
+          .completion_index = -1,
+          .outcome = claim.spec.outcome,
+          .fields = claim.spec.fields,
+          .participant = claim.participant,
+          .granted_at = claim.status.granted_time,
+          .successor = claim.spec.successor,
+          .last_served = last_token_of(claim.metadata.name.ns, input.ledger.served),
+          .given = claim.status.given,
+          .reason = claim.status.phase == Phase::pending && claim.status.acknowledged ? claim.status.reason
+                                                                                      : std::string_view{}};
+}
+
+ClaimState state_of(const Claim& claim) {
+  if (is_terminal(claim.status.phase)) return ClaimState::ended;
+  if (!holds(claim.status.phase)) return ClaimState::waiting;
+  return claim.status.phase == Phase::revoking ? ClaimState::revoking : ClaimState::granted;
+}
+
+class Builder {
+ public:
+  Builder(const DecisionInput& input, std::size_t claims) : input_(input) {
+    for (const auto& entry : input.ledger.pending) pending_.emplace(entry.uid, &entry);
+    facts_.reserve(claims);
+    decision_.claims.reserve(claims);
+  }
+
+  void add(KnownClaim& known) {
+    ++decision_.looked_at;
+    const Claim& claim = known.claim;
+    // The participant must be written on the claim before the claim counts: after a restart its Pod may be gone.
+    if (!input_.kind.participant_field.empty() && claim.participant.empty()) return;
+    ClaimFacts facts = facts_of(known, input_);
+    facts.state = state_of(claim);
+    if (const auto* entry = take_pending(claim.metadata.uid)) {
+      hold(facts, *entry);
+    } else if (facts.state == ClaimState::ended) {
+      if (input_.kind.mode != Mode::counted || !input_.may_be_served(known) || ++spent_ > input_.max_claims) return;
+    } else if (facts.state != ClaimState::waiting) {
+      facts.units = claim.status.held_units;
+    } else if (!input_.may_be_served(known)) {
+      return;
+    } else if (known.notes.discarded) {
+      // Discarded claims stay for a while. They are older than claims that still have to be counted, and must not take
+      // their places. So they have a limit of their own.
+      if (++spent_ > input_.max_claims) return;
+    } else if (decision_.waiting >= input_.max_claims) {
+      ++decision_.left_out;
+      return;
+    }
+    const bool spent = facts.state == ClaimState::ended || known.notes.discarded;
+    if (!spent) ++(facts.state == ClaimState::waiting ? decision_.waiting : decision_.holding);
+    facts_.push_back(facts);
+    decision_.claims.push_back(&known);
+  }
+
+  /// Shows the first `most` waiting claims, and then the open ones behind them. Of all others the plugin sees only
+  /// sums.
+  void add_first(const ClaimIndex& claims, std::size_t most, const ClaimView& view) {
+    left_out_.held_units = claims.held_units();
+    decision_.holding += claims.holding();
+    const auto& waiting = claims.waiting();
+    std::size_t next = 0;
+    while (next < waiting.size() && decision_.waiting < most) add(*waiting[next++]);
+    left_out_.from = facts_.size();
+    if (next == waiting.size()) return;
+    std::size_t hidden = waiting.size() - next;
+    for (auto one = claims.open_claims().lower_bound(waiting[next]); one != claims.open_claims().end(); ++one) {
+      if ((*one)->claim.status.phase != Phase::pending) continue;
+      add(**one);
+      --hidden;
+    }
+    for (const auto& [uid, entry] : pending_) {
+      const auto* known = view.known(entry->claim, entry->uid);
+      if (known != nullptr && known->claim.status.phase == Phase::pending) --hidden;
+    }
+    decision_.waiting += hidden;
+    left_out_.waiting = static_cast<std::int64_t>(hidden);
+  }
+
+  Result<Decision> finish() {
+    // The view lacks the claims of these recorded grants. They hold until a view that is new enough shows that they are
+    // gone.
+    for (const auto& [uid, entry] : pending_) {
+      ClaimFacts facts;
+      facts.uid = uid;
+      facts.key = entry->claim;
+      hold(facts, *entry);
+      facts_.push_back(facts);
+      decision_.claims.push_back(nullptr);
+      ++decision_.holding;
+    }
+    for (const auto& [key, units] : input_.kept) {
+      ClaimFacts facts;
+      facts.state = ClaimState::granted;
+      facts.uid = facts.key = key;
+      facts.units = units;
+      facts_.push_back(facts);
+      decision_.claims.push_back(nullptr);
+      ++decision_.holding;
+    }
+    const auto& primitive = input_.primitive;
+    const Observation observation{.ns = primitive.name.ns,
+                                  .name = primitive.name.name,
+                                  .uid = primitive.uid,
+                                  .generation = primitive.generation,
+                                  .spec = primitive.spec,
+                                  .state = primitive.state,
+                                  .now = input_.now.time_since_epoch().count(),
+                                  .max_grants = input_.max_grants,
+                                  .claims = facts_,
+                                  .observed = input_.observed,
+                                  .created = primitive.created,
+                                  .left_out = left_out_};
+    auto plan = input_.kind.decide(observation);
+    if (!plan) return plan.error();
+    decision_.plan = std::move(*plan);
+    sort_verdicts();
+    decision_.complete = decision_.grants < input_.max_grants;
+    decision_.now = input_.now;
+    decision_.dates_grants = input_.kind.consumes();
+    return std::move(decision_);
+  }
+
+ private:
+  const PendingGrant* take_pending(const std::string& uid) {
+    const auto found = pending_.empty() ? pending_.end() : pending_.find(uid);
+    if (found == pending_.end()) return nullptr;
+    const auto* entry = found->second;
+    pending_.erase(found);
+    return entry;
+  }
+
+  void sort_verdicts() {
+    std::vector<const Verdict*> verdict_of(facts_.size(), nullptr);
+    for (const auto& verdict : decision_.plan.verdicts) verdict_of[verdict.claim] = &verdict;
+    for (std::size_t i = 0; i < facts_.size(); ++i) {
+      if (facts_[i].state != ClaimState::waiting) continue;
+      if (verdict_of[i] != nullptr && is_grant(*verdict_of[i])) {
+        ++decision_.grants;
+      } else {
+        decision_.unserved.emplace_back(decision_.claims[i], verdict_of[i]);
+      }
+    }
+  }
+
+  static void hold(ClaimFacts& facts, const PendingGrant& entry) {
+    if (facts.state != ClaimState::revoking) facts.state = ClaimState::granted;
+    facts.units = entry.units;
+    facts.token = entry.token;
+    facts.given = entry.given;
+    facts.reason = {};
+  }
+
+  const DecisionInput& input_;
+  std::map<std::string_view, const PendingGrant*> pending_;
+  std::vector<ClaimFacts> facts_;
+  std::size_t spent_ = 0;  // claims that are discarded or have ended
+  LeftOut left_out_;
+  Decision decision_;
+};
+
+}  // namespace
+
+bool is_grant(const Verdict& verdict) noexcept {
+  return verdict.kind == VerdictKind::grant || verdict.kind == VerdictKind::grant_consume;
+}
+
+bool is_refusal(const Verdict* verdict) noexcept {
+  return verdict != nullptr && verdict->kind == VerdictKind::deny;
+}
+
+std::string_view reason_of(const Verdict* verdict) noexcept {
+  return verdict == nullptr || verdict->reason.empty() ? queued : std::string_view(verdict->reason);
+}
+
+Ending waiting_of(const Verdict* verdict) {
+  Ending waits{Phase::pending, std::string(reason_of(verdict)), "its turn has not come"};
+  if (verdict != nullptr && !verdict->message.empty()) waits.message = verdict->message;
+  return waits;
+}
+
+Ending denial_of(const Verdict* verdict) {
+  const bool never = verdict != nullptr && verdict->reason == exceeds_limit;
+  return {Phase::denied, is_refusal(verdict) || never ? verdict->reason : not_now, waiting_of(verdict).message};
+}
+
+Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
+                   const ClaimView::Ordered& claims) {
+  if (ledger.last_token == 0 && decision.grants > 0) {
+    for (const auto* known : claims)
+      if (holds(known->claim.status.phase) &&
+          known->claim.metadata.rv > kube::parse_resource_version(ledger.seen).value_or(0))
+        ledger.seen = known->claim.metadata.resource_version;
+  }
+  auto token = token_base(ledger, primitive_rv);
+  for (const auto& verdict : decision.plan.verdicts) {
+    if (!is_grant(verdict) || decision.claims[verdict.claim] == nullptr) continue;
+    const Claim& claim = decision.claims[verdict.claim]->claim;
+    const bool consumed = verdict.kind == VerdictKind::grant_consume;
+    ledger.pending.push_back({claim.metadata.key, claim.metadata.uid, consumed ? 0 : claim.spec.units, ++token,
+                              claim.metadata.resource_version, verdict.given,
+                              decision.dates_grants ? kube::to_rfc3339_micro(decision.now) : std::string{}});
+    ledger.last_token = token;
+    if (!claim.crosses_namespaces()) continue;
+    ledger.across_namespaces = true;
+    if (!consumed && claim.spec.units > 0 && claim.is_for_pods())
+      ledger.held_elsewhere[claim.metadata.name.ns] += claim.spec.units;
+  }
+  return ledger;
+}
+
+Result<Decision> decide(const DecisionInput& input) {
+  Builder builder(input, input.claims.size());
+  for (auto* known : input.claims) builder.add(*known);
+  return builder.finish();
+}
+
+Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& view) {
+  constexpr std::size_t growth = 16;
+  const auto& claims = view.index(input.primitive.name);
+  const auto waiting = claims.waiting().size();
+  if (waiting > input.max_claims) return decide(input);  // only this finds the claims over the limit
+  for (std::size_t most = std::max(1U, input.first_claims);; most *= growth) {
+    Builder builder(input, std::min(most, waiting));
+    builder.add_first(claims, most, view);
+    auto decision = builder.finish();
+    if (decision && decision->plan.asks_for_all) return decide(input);
+    if (!decision || !decision->plan.asks_for_more || most >= waiting) return decision;
+  }
+}
+
+}  // namespace konductor::core

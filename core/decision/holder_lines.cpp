@@ -1,0 +1,49 @@
+#include "core/decision/holder_lines.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <tuple>
+
+namespace konductor::core {
+namespace {
+
+struct Held {
+  std::int64_t token;
+  std::int64_t units;
+  const Claim* claim;
+  bool published;
+  const std::string* given;
+};
+
+bool is_earlier(const Held& left, const Held& right) {
+  return std::tie(left.token, left.claim->metadata.key) < std::tie(right.token, right.claim->metadata.key);
+}
+
+}  // namespace
+
+std::vector<HolderLine> first_holders(const ClaimIndex::Holders& holders, const Ledger& ledger,
+                                      const LedgerView& view) {
+  std::vector<Held> all;
+  for (auto known = holders.begin(); known != holders.end() && all.size() < most_holder_lines; ++known) {
+    const Claim& claim = (*known)->claim;
+    all.push_back({claim.status.token, claim.status.held_units, &claim, true, &claim.status.given});
+  }
+  for (const auto& grant : ledger.pending) {
+    const Claim* claim = view.find(grant.claim);
+    const bool there = claim != nullptr && claim->metadata.uid == grant.uid;
+    if (there && grant.units > 0 && !holds(claim->status.phase))
+      all.push_back({grant.token, grant.units, claim, false, &grant.given});
+  }
+  const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), most_holder_lines));
+  std::partial_sort(all.begin(), end, all.end(), is_earlier);
+  std::vector<HolderLine> lines;
+  for (auto held = all.begin(); held != end; ++held) {
+    const Claim& claim = *held->claim;
+    lines.push_back({claim.metadata.key, claim.spec.holder, held->units,
+                     held->published ? claim.status.granted_at : std::string{}, *held->given});
+  }
+  return lines;
+}
+
+}  // namespace konductor::core

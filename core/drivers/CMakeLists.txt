@@ -1,0 +1,31 @@
+konductor_library(core_watches
+  SOURCES
+    observed_watches.cpp
+  HEADERS
+    observed_watches.hpp
+  LINK konductor::kube_http konductor::core_observe
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_os)
+
+# A library of its own, because kondctl has no log.
+konductor_library(core_process
+  SOURCES
+    changed_files.cpp
+    controller_process.cpp
+    exposition.cpp
+    log.cpp
+    pacing.cpp
+    watch_trouble.cpp
+  HEADERS
+    changed_files.hpp
+    controller_options.hpp
+    controller_process.hpp
+    exposition.hpp
+    log.hpp
+    namespace_watch.hpp
+    pacing.hpp
+    watch_trouble.hpp
+  LINK konductor::kube_http konductor::core_manifests
+  LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
+  PRECOMPILED_BY kube_os)
+target_compile_definitions(konductor_core_process PRIVATE KONDUCTOR_VERSION="${PROJECT_VERSION}")

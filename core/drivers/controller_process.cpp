@@ -1,0 +1,141 @@
+#include "core/drivers/controller_process.hpp"
+
+#include "core/manifests/rbac.hpp"
+#include "kube/http/config_loader.hpp"
+#include "kube/os/background.hpp"
+#include "kube/os/process.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <csignal>
+#include <exception>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr std::size_t connections_of_lock = 2;
+
+/// `access` names the namespace of the lock if the command line does not.
+kube::ElectorSettings election_settings(const ControllerOptions& options, const kube::ClusterAccess& access,
+                                        const std::string& lock) {
+  kube::ElectorSettings settings;
+  settings.ns = !options.leader_elect_namespace.empty() ? options.leader_elect_namespace
+                : !access.ns.empty()                    ? access.ns
+                                                        : lock_namespace;
+  settings.name = lock;
+  settings.identity = options.identity.empty() ? kube::unique_identity() : options.identity;
+  settings.version = KONDUCTOR_VERSION;
+  settings.lease_duration = options.lease_duration;
+  settings.renew_deadline = options.renew_deadline;
+  settings.retry_period = options.retry_period;
+  return settings;
+}
+
+}  // namespace
+
+ControllerProcess::ControllerProcess(const ControllerOptions& options, Settings settings)
+    : options_(options), settings_(std::move(settings)), pacer_(options.kube_api_qps, options.kube_api_burst) {}
+
+Result<void> ControllerProcess::run(const kube::Environment& environment) {
+  const auto access = kube::load_config({options_.kubeconfig, options_.context}, environment);
+  if (!access) return access.error();
+  kube::TransportSettings transport;
+  transport.user_agent = "konductor/" KONDUCTOR_VERSION;
+  transport.max_connections = std::max(transport.max_connections, settings_.connections);
+  auto client = kube::KubeClient::create(context_.get_executor(), *access, environment, transport);
+  if (!client) return client.error();
+  client_ = std::move(*client);
+  spdlog::info("API server {}", client_->origin());
+  if (options_.metrics_address != "off") {
+    const auto served = serve_probes();
+    if (!served) return served.error();
+  }
+  if (options_.leader_elect) start_election(*access);
+  asio::signal_set signals(context_, SIGTERM, SIGINT);
+  signals.async_wait([this](const boost::system::error_code& error, int) {
+    if (!error) shut_down();
+  });
+  start();
+  context_.run();
+  return {};
+}
+
+Result<void> ControllerProcess::serve_probes() {
+  auto probes = kube::ProbeServer::listen(context_.get_executor(), options_.metrics_address,
+                                          [this](std::string_view path) { return answer(path); });
+  if (!probes) return probes.error();
+  probes_ = std::move(*probes);
+  spdlog::info("metrics and probes on port {}", probes_->port());
+  return {};
+}
+
+void ControllerProcess::start_election(const kube::ClusterAccess& access) {
+  // The lock has connections of its own. So its renewal never waits behind other requests.
+  election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
+  const auto settings = election_settings(options_, access, settings_.lock);
+  spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
+  const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {
+    // The lock can still name this process after it has stopped leading.
+    const std::string& holder = elector_->elector().holder();
+    const bool other_leads = !leading && !holder.empty() && holder != identity;
+    if (!problem.empty()) {
+      spdlog::warn("election: {}", problem);
+    } else {
+      spdlog::info("{}{}", leading ? "leading" : "not leading", other_leads ? ": " + holder + " leads" : "");
+    }
+    nudge();
+  };
+  elector_ = std::make_unique<kube::ElectorDriver>(context_.get_executor(), *election_client_, settings, on_change);
+  asio::co_spawn(context_, elector_->run(), [this](const std::exception_ptr& exception) {
+    if (stopping_) return finish();
+    // Without the election this process would never lead again. So it ends, and Kubernetes starts it again.
+    kube::end_loop_by(exception);
+  });
+}
+
+bool ControllerProcess::may_lead() const {
+  return !stopping_ && (elector_ == nullptr || elector_->leading());
+}
+
+std::vector<std::string> ControllerProcess::connection_problems() const {
+  std::vector<std::string> problems;
+  if (auto delay = client_->delay(); !delay.empty()) problems.push_back(std::move(delay));
+  if (elector_ && !elector_->elector().problem().empty())
+    problems.push_back("election: " + elector_->elector().problem());
+  return problems;
+}
+
+kube::ProbeAnswer ControllerProcess::answer(std::string_view path) const {
+  if (path == "/healthz") return {200, "ok\n"};
+  if (path == "/readyz") {
+    const auto why = why_not_ready();
+    return why.empty() ? kube::ProbeAnswer{200, "ok\n"} : kube::ProbeAnswer{503, why};
+  }
+  if (path != "/metrics") return {404, "not found: use /healthz, /readyz or /metrics\n"};
+  return {200, metrics(), "text/plain; version=0.0.4; charset=utf-8"};
+}
+
+void ControllerProcess::shut_down() {
+  spdlog::info("stopping");
+  stopping_ = true;
+  stop();
+  if (elector_) {
+    elector_->stop();  // releases the lock; finish() is called after that
+  } else {
+    finish();
+  }
+}
+
+void ControllerProcess::finish() {
+  client_->close();
+  if (election_client_) election_client_->close();
+  context_.stop();
+}
+
+}  // namespace konductor::core

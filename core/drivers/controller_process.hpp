@@ -1,0 +1,83 @@
+#pragma once
+
+#include "core/drivers/controller_options.hpp"
+#include "kube/client/pacer.hpp"
+#include "kube/config/kubeconfig.hpp"
+#include "kube/http/elector_driver.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/http/probe_server.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/error.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/io_context.hpp>
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace konductor::core {
+
+/// The parts that `konductor` and `konductor jobs` have in common: the event loop, the connections to the API server,
+/// the leader election, the probes, and the shutdown. A subclass adds the watches and the work. Its members may refer
+/// to client(), pacer() and executor(), because C++ destroys them before the members of this class.
+class ControllerProcess {
+ public:
+  struct Settings {
+    std::string lock;             // name of the coordination.k8s.io Lease that elects the leading process
+    std::size_t connections = 0;  // so many requests can be in flight, and never fewer than the client's default
+  };
+
+  virtual ~ControllerProcess() = default;
+  ControllerProcess(const ControllerProcess&) = delete;
+  ControllerProcess& operator=(const ControllerProcess&) = delete;
+
+  /// Runs until SIGTERM or SIGINT. Returns an error if the process cannot start. Call this once.
+  Result<void> run(const kube::Environment& environment);
+
+ protected:
+  /// `options` must outlive this object.
+  ControllerProcess(const ControllerOptions& options, Settings settings);
+
+  /// Starts the watches and the work. The event loop does not run yet, so the functions below are called later.
+  virtual void start() = 0;
+  /// Ends everything that start() has started. may_lead() already returns false.
+  virtual void stop() = 0;
+  /// Called when may_lead() may have changed its answer.
+  virtual void nudge() = 0;
+  /// Returns the body of /readyz if the process is not ready. Empty: it is ready.
+  [[nodiscard]] virtual std::string why_not_ready() const = 0;
+  /// Returns the body of /metrics, in Prometheus' text exposition format 0.0.4.
+  [[nodiscard]] virtual std::string metrics() const = 0;
+
+  [[nodiscard]] boost::asio::any_io_executor executor() { return context_.get_executor(); }
+  /// Call this in start() or later.
+  [[nodiscard]] kube::KubeClient& client() const { return *client_; }
+  /// Limits the requests of the whole process, except those of the election.
+  [[nodiscard]] kube::Pacer& pacer() { return pacer_; }
+  /// Returns whether this process may write objects now. Without --leader-elect it may do so until the shutdown.
+  [[nodiscard]] bool may_lead() const;
+  /// Returns why requests are delayed, and why the last request of the election failed. Empty if all is well.
+  [[nodiscard]] std::vector<std::string> connection_problems() const;
+
+ private:
+  Result<void> serve_probes();
+  void start_election(const kube::ClusterAccess& access);
+  [[nodiscard]] kube::ProbeAnswer answer(std::string_view path) const;
+  void shut_down();
+  void finish();
+
+  const ControllerOptions& options_;
+  const Settings settings_;
+  boost::asio::io_context context_{1};  // the members below refer to it
+  kube::Pacer pacer_;
+  std::unique_ptr<kube::KubeClient> client_;
+  std::unique_ptr<kube::KubeClient> election_client_;
+  std::unique_ptr<kube::ElectorDriver> elector_;  // null: this process leads without an election
+  std::unique_ptr<kube::ProbeServer> probes_;
+  bool stopping_ = false;
+};
+
+}  // namespace konductor::core

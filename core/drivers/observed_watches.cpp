@@ -1,0 +1,109 @@
+#include "core/drivers/observed_watches.hpp"
+
+#include "core/model/kind.hpp"
+#include "kube/os/background.hpp"
+#include "kube/values/api_catalogue.hpp"
+#include "kube/values/response.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <utility>
+#include <vector>
+
+namespace konductor::core {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr auto types_deadline = std::chrono::seconds{10};
+// A missing kind may be installed soon, or its name may have a typing error.
+constexpr kube::Duration first_pause = std::chrono::seconds{2};
+constexpr kube::Duration last_pause = std::chrono::seconds{15};
+
+kube::WatchSettings settings_of(const WatchTarget& target, kube::WatchSettings settings) {
+  settings.resource = target.resource;
+  settings.ns = target.ns;
+  settings.label_selector = target.label_selector;
+  settings.by_page = true;
+  settings.metadata_only = is_secrets(target.resource) && !target.with_secret_keys;
+  settings.whole_metadata = true;
+  settings.object_name = target.object_name;
+  if (!target.object_name.empty()) settings.field_selector = "metadata.name=" + target.object_name;
+  return settings;
+}
+
+}  // namespace
+
+ObservedWatches::ObservedWatches(asio::any_io_executor executor, kube::KubeClient& client, Consumer consumer,
+                                 kube::WatchSettings pace)
+    : executor_(std::move(executor)),
+      client_(client),
+      consumer_(std::move(consumer)),
+      pace_(std::move(pace)),
+      timer_(executor_) {}
+
+void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_types) {
+  if (stopped_) return;
+  std::erase_if(drivers_, [&](const auto& running) {
+    const bool over = !targets.contains(running.first);
+    if (over) running.second->stop();
+    return over;
+  });
+  for (const auto& target : targets)
+    if (!drivers_.contains(target)) start(target);
+  seeks_types_ = seeks_types;
+  if (seeks_types_ && !std::exchange(asking_, true)) kube::run_in_background(executor_, find_types());
+}
+
+void ObservedWatches::start(const WatchTarget& target) {
+  auto driver = std::make_shared<kube::WatchDriver>(
+      executor_, client_, settings_of(target, pace_),
+      [this, target](const kube::ViewEvent& event) { consumer_.on_event(target, event); });
+  drivers_.emplace(target, driver);
+  // The driver lives until its coroutine is over, which is a moment after stop().
+  asio::co_spawn(executor_, driver->run(),
+                 [driver](const std::exception_ptr& exception) { kube::end_loop_by(exception); });
+}
+
+void ObservedWatches::stop() {
+  stopped_ = true;
+  for (auto& [target, driver] : drivers_) driver->stop();
+  timer_.cancel();
+}
+
+asio::awaitable<void> ObservedWatches::find_types() {
+  auto pause = first_pause;
+  while (seeks_types_ && !stopped_) {
+    const auto types = co_await ask_for_types();
+    if (stopped_) break;
+    consumer_.on_types(types);
+    timer_.expires_after(pause);
+    const auto waiting = asio::as_tuple(asio::use_awaitable);
+    co_await timer_.async_wait(waiting);
+    pause = std::min({2 * pause, last_pause, pace_.retry_most});
+  }
+  asking_ = false;
+}
+
+asio::awaitable<Result<ObservedView::Types>> ObservedWatches::ask_for_types() {
+  std::vector<nlohmann::json> answers;
+  for (const auto& request : kube::ApiCatalogue::requests()) {
+    const auto answer = co_await client_.send(request, types_deadline);
+    if (!answer) co_return answer.error();
+    auto types = kube::classify(*answer, "list the types of objects");
+    if (!types) co_return types.error();
+    answers.push_back(std::move(*types));
+  }
+  auto catalogue = kube::ApiCatalogue::parse(answers, api_group);
+  if (!catalogue) co_return catalogue.error();
+  ObservedView::Types shared = std::make_shared<const kube::ApiCatalogue>(std::move(*catalogue));
+  co_return shared;
+}
+
+}  // namespace konductor::core

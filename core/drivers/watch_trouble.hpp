@@ -1,0 +1,20 @@
+#pragma once
+
+#include "kube/client/view_event.hpp"
+
+#include <string>
+
+namespace konductor::core {
+
+/// Remembers why a watch fails, for the probes. Logs each new failure and its end once.
+class WatchTrouble {
+ public:
+  void see(const kube::ViewEvent& event);
+  /// Returns why the watch fails. Empty if it works.
+  [[nodiscard]] const std::string& why() const { return why_; }
+
+ private:
+  std::string why_;
+};
+
+}  // namespace konductor::core

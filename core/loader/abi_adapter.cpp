@@ -1,0 +1,247 @@
+#include "core/loader/abi_adapter.hpp"
+
+#include "core/loader/sink.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace konductor::core {
+namespace {
+
+konductor_str borrow(std::string_view text) {
+  return {text.data(), text.size()};
+}
+
+konductor_claim_state c_state(ClaimState state) {
+  switch (state) {
+    case ClaimState::waiting: return KONDUCTOR_WAITING;
+    case ClaimState::granted: return KONDUCTOR_GRANTED;
+    case ClaimState::revoking: return KONDUCTOR_REVOKING;
+    case ClaimState::ended: return KONDUCTOR_ENDED;
+  }
+  return KONDUCTOR_GRANTED;
+}
+
+konductor_pod_state c_pod(PodState state) {
+  switch (state) {
+    case PodState::none: return KONDUCTOR_POD_NONE;
+    case PodState::alive: return KONDUCTOR_POD_ALIVE;
+    case PodState::succeeded: return KONDUCTOR_POD_SUCCEEDED;
+    case PodState::failed: return KONDUCTOR_POD_FAILED;
+    case PodState::gone: return KONDUCTOR_POD_GONE;
+    case PodState::unknown: return KONDUCTOR_POD_UNKNOWN;
+  }
+  return KONDUCTOR_POD_UNKNOWN;
+}
+
+/// Plugins that were built before minor 1 know nothing of its states.
+konductor_observed_state c_observed(ObservedState state, bool since_minor_1) {
+  switch (state) {
+    case ObservedState::present: return KONDUCTOR_PRESENT;
+    case ObservedState::absent: return KONDUCTOR_ABSENT;
+    case ObservedState::unsynced: return KONDUCTOR_UNSYNCED;
+    case ObservedState::forbidden: return KONDUCTOR_FORBIDDEN;
+    case ObservedState::not_installed: return KONDUCTOR_NOT_INSTALLED;
+    case ObservedState::too_many: return KONDUCTOR_TOO_MANY;
+    case ObservedState::malformed: return since_minor_1 ? KONDUCTOR_MALFORMED : KONDUCTOR_UNSYNCED;
+    case ObservedState::deleted: return since_minor_1 ? KONDUCTOR_DELETED : KONDUCTOR_UNSYNCED;
+  }
+  return KONDUCTOR_UNSYNCED;
+}
+
+konductor_value_type c_type(ValueType type) {
+  switch (type) {
+    case ValueType::string: return KONDUCTOR_STRING;
+    case ValueType::integer: return KONDUCTOR_INTEGER;
+    case ValueType::boolean: return KONDUCTOR_BOOLEAN;
+    case ValueType::duration: return KONDUCTOR_DURATION;
+  }
+  return KONDUCTOR_STRING;
+}
+
+konductor_claim c_claim(const ClaimFacts& claim) {
+  return {.struct_size = sizeof(konductor_claim),
+          .state = c_state(claim.state),
+          .uid = borrow(claim.uid),
+          .key = borrow(claim.key),
+          .holder = borrow(claim.holder),
+          .units = claim.units,
+          .priority = claim.priority,
+          .created = claim.created,
+          .deadline = claim.deadline,
+          .token = claim.token,
+          .no_wait = claim.no_wait ? 1 : 0,
+          .pod_state = c_pod(claim.pod),
+          .controller_kind = borrow(claim.controller_kind),
+          .controller_uid = borrow(claim.controller_uid),
+          .completion_index = claim.completion_index,
+          .outcome = borrow(claim.outcome),
+          .fields = nullptr,
+          .field_count = 0,
+          .participant = borrow(claim.participant),
+          .granted_at = claim.granted_at,
+          .successor = borrow(claim.successor),
+          .last_served = claim.last_served,
+          .given = borrow(claim.given),
+          .reason = borrow(claim.reason)};
+}
+
+/// The input of one decide in the structs of the ABI; its buffers are kept from one decide to the next.
+class CInput {
+ public:
+  explicit CInput(const KindDeclaration& kind) : since_minor_1_(kind.min_host_minor >= 1) {
+    for (const auto& field : kind.claim_fields) types_.push_back(c_type(field.type));
+  }
+
+  konductor_input fill(const Observation& observation) {
+    fill_claims(observation);
+    fill_observed(observation);
+    return {.struct_size = sizeof(konductor_input),
+            .max_grants = observation.max_grants,
+            .namespace_name = borrow(observation.ns),
+            .name = borrow(observation.name),
+            .uid = borrow(observation.uid),
+            .generation = observation.generation,
+            .spec = borrow(observation.spec),
+            .state = borrow(observation.state),
+            .now = observation.now,
+            .claims = claim_pointers_.data(),
+            .claim_count = claim_pointers_.size(),
+            .observed = observed_pointers_.data(),
+            .observed_count = observed_pointers_.size(),
+            .created = observation.created,
+            .left_out_units = observation.left_out.held_units,
+            .left_out_waiting = observation.left_out.waiting,
+            .left_out_from = observation.left_out.from};
+  }
+
+ private:
+  void fill_claims(const Observation& observation) {
+    const auto count = observation.claims.size();
+    claims_.resize(count);
+    claim_pointers_.resize(count);
+    values_.resize(count * types_.size());
+    for (std::size_t i = 0; i < count; ++i) {
+      claims_[i] = c_claim(observation.claims[i]);
+      claims_[i].fields = values_.data() + i * types_.size();
+      claims_[i].field_count = types_.size();
+      claim_pointers_[i] = &claims_[i];
+      fill_values(observation.claims[i].fields, i * types_.size());
+    }
+  }
+
+  /// Exactly the declared fields: one that is missing, or of another type, is absent.
+  void fill_values(std::span<const FieldValue> fields, std::size_t first) {
+    for (std::size_t f = 0; f < types_.size(); ++f) {
+      auto& value = values_[first + f];
+      value = {types_[f], 0, 0, {nullptr, 0}};
+      if (f >= fields.size() || !fields[f].present || c_type(fields[f].type) != types_[f]) continue;
+      value.present = 1;
+      value.integer = fields[f].integer;
+      value.string = borrow(fields[f].text);
+    }
+  }
+
+  void fill_observed(const Observation& observation) {
+    const auto count = observation.observed.size();
+    observed_.resize(count);
+    observed_pointers_.resize(count);
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto& object = observation.observed[i];
+      observed_[i] = {.struct_size = sizeof(konductor_observed),
+                      .state = c_observed(object.state, since_minor_1_),
+                      .need_id = borrow(object.need_id),
+                      .object_name = borrow(object.name),
+                      .object_uid = borrow(object.uid),
+                      .json = borrow(object.json),
+                      .message = borrow(object.message),
+                      .type_group = borrow(object.type.group),
+                      .type_kind = borrow(object.type.kind),
+                      .type_has_status = object.type.has_status ? 1 : 0,
+                      .has_status = object.has_status ? 1 : 0};
+      observed_pointers_[i] = &observed_[i];
+    }
+  }
+
+  bool since_minor_1_;
+  std::vector<konductor_value_type> types_;
+  std::vector<konductor_claim> claims_;
+  std::vector<const konductor_claim*> claim_pointers_;
+  std::vector<konductor_value> values_;
+  std::vector<konductor_observed> observed_;
+  std::vector<const konductor_observed*> observed_pointers_;
+};
+
+std::string seconds(kube::Duration duration) {
+  const auto tenths = (duration.count() + 50'000) / 100'000;
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
+}
+
+class Decider {
+ public:
+  Decider(DecideCall call, const KindDeclaration& kind, std::string who)
+      : call_(std::move(call)), who_(std::move(who)), input_(kind), sink_(kind) {}
+
+  Result<Plan> run(const Observation& observation) {
+    sink_.begin(observation);
+    const auto input = input_.fill(observation);
+    const auto answer = call_(input, sink_.c_sink());
+    if (!answer) return answer.error();
+    const auto [returned, took] = *answer;
+    if (took > decide_limit) return Error{Errc::timeout, decision_name(who_, input) + " " + too_slow(took).detail};
+    if (!sink_.breach().empty())
+      return Error{Errc::plugin_incompatible, decision_name(who_, input) + " breaks the contract: " + sink_.breach()};
+    const auto& left_out = observation.left_out;
+    Plan none;
+    none.asks_for_more = returned == KONDUCTOR_SHOW_MORE && left_out.waiting > 0;
+    none.asks_for_all = returned == KONDUCTOR_SHOW_ALL && (left_out.waiting > 0 || left_out.held_units > 0);
+    if (none.asks_for_more || none.asks_for_all) return none;
+    if (returned != 0) {
+      if (auto words = sink_.last_words(); !words.empty()) return Error{Errc::invalid, std::move(words)};
+      return Error{Errc::invalid, who_ + " cannot understand the spec or the state of " + std::string(observation.ns) +
+                                      "/" + std::string(observation.name) + " (code " + std::to_string(returned) + ")"};
+    }
+    return sink_.take_plan();
+  }
+
+ private:
+  DecideCall call_;
+  std::string who_;
+  CInput input_;
+  Sink sink_;
+};
+
+}  // namespace
+
+std::function<Result<Plan>(const Observation&)> adapt_decide(konductor_decide decide, const KindDeclaration& kind,
+                                                             std::string who, MonoClock clock) {
+  auto call = [decide, now = std::move(clock)](const konductor_input& input, const konductor_sink& sink) {
+    const auto started = now();
+    const auto code = decide(&input, &sink);
+    return Result<Returned>(Returned{code, now() - started});
+  };
+  return adapt_call(std::move(call), kind, std::move(who));
+}
+
+std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, const KindDeclaration& kind,
+                                                           std::string who) {
+  auto decider = std::make_shared<Decider>(std::move(call), kind, std::move(who));
+  return [decider](const Observation& observation) { return decider->run(observation); };
+}
+
+std::string decision_name(const std::string& who, const konductor_input& input) {
+  const auto view = [](konductor_str text) { return std::string_view(text.data, text.size); };
+  return std::string(who)
+      .append(": a decision on ")
+      .append(view(input.namespace_name))
+      .append("/")
+      .append(view(input.name));
+}
+
+Error too_slow(kube::Duration took) {
+  return Error{Errc::timeout, "took " + seconds(took) + ", more than " + seconds(decide_limit)};
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,129 @@
+#include "core/loader/growing.hpp"
+#include "core/loader/plugin_child.hpp"
+#include "core/loader/plugin_process.hpp"
+#include "core/loader/wire_input.hpp"
+#include "core/loader/wire_output.hpp"
+
+#include <cerrno>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <filesystem>
+#include <string>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <vector>
+
+namespace konductor::core {
+namespace {
+
+/// Returns false if the parent is gone.
+bool read_from_parent(void* to, std::size_t count) {
+  for (auto* at = static_cast<char*>(to); count > 0;) {
+    const auto got = ::recv(child_socket, at, count, 0);
+    if (got < 0 && errno == EINTR) continue;
+    if (got <= 0) return false;
+    at += got;
+    count -= static_cast<std::size_t>(got);
+  }
+  return true;
+}
+
+/// `buffer` is kept by the caller, so that a message needs no allocation.
+bool tell_parent(std::string_view message, std::string& buffer) {
+  const MessageSize size = message.size();
+  buffer.resize(sizeof(size));
+  std::memcpy(buffer.data(), &size, sizeof(size));
+  for (std::string_view rest = buffer.append(message); !rest.empty();) {
+    const auto sent = ::send(child_socket, rest.data(), rest.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno == EINTR) continue;
+    if (sent < 0) return false;
+    rest.remove_prefix(static_cast<std::size_t>(sent));
+  }
+  return true;
+}
+
+void become_child(const std::string& file) {
+  // If the parent has ended before this line, the socket says so.
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  ::prctl(PR_SET_NAME, std::filesystem::path(file).filename().c_str());
+  std::signal(SIGINT, SIG_IGN);
+  std::signal(SIGTERM, SIG_IGN);
+  ::fcntl(child_socket, F_SETFD, FD_CLOEXEC);
+  // The parent would wait for a core dump, with all kinds. Only the limit 1 also prevents a dump into a pipe.
+  rlimit core{};
+  if (::getrlimit(RLIMIT_CORE, &core) == 0 && core.rlim_max > 0) {
+    core.rlim_cur = 1;
+    ::setrlimit(RLIMIT_CORE, &core);
+  }
+  // A plugin's own lines must not be lost when the child is killed.
+  std::setvbuf(stdout, nullptr, _IONBF, 0);
+}
+
+bool is_parents_library(const std::string& file) {
+  struct stat named{};
+  struct stat kept{};
+  return ::stat(file.c_str(), &named) == 0 && ::fstat(child_library, &kept) == 0 && named.st_dev == kept.st_dev &&
+         named.st_ino == kept.st_ino;
+}
+
+/// Returns the `decide` of each kind. The parent has checked this library and its declarations.
+Result<std::vector<konductor_decide>> open_parents_library(const std::string& file) {
+  // Only by its name does a plugin find libraries that are beside it.
+  const bool by_name = is_parents_library(file);
+  const auto path = by_name ? file : "/proc/self/fd/" + std::to_string(child_library);
+  void* const library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
+  const void* const symbol = library == nullptr ? nullptr : ::dlsym(library, plugin_symbol);
+  if (symbol == nullptr) {
+    const char* const why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): the child has one thread
+    return Error{Errc::unavailable, why != nullptr ? why : file + " cannot be opened"};
+  }
+  if (by_name && !is_parents_library(file)) return Error{Errc::unavailable, file + " is being replaced"};
+  const auto plugin = copy_growing(static_cast<const konductor_plugin*>(symbol));
+  std::vector<konductor_decide> decides;
+  decides.reserve(plugin.kind_count);
+  for (std::size_t i = 0; i < plugin.kind_count; ++i) decides.push_back(copy_growing(plugin.kinds[i]).decide);
+  return decides;
+}
+
+int answer_parent(const std::vector<konductor_decide>& decides, const MonoClock& clock) {
+  std::vector<char> question;
+  std::string buffer;
+  InputReader inputs;
+  Recorder recorder;
+  for (MessageSize size = 0; read_from_parent(&size, sizeof(size));) {
+    if (question.size() < size) question.resize(size);
+    if (!read_from_parent(question.data(), size)) break;
+    WireReader from({question.data(), size});
+    std::size_t kind = 0;
+    from.number(kind);
+    const auto* const input = inputs.read(from);
+    if (input == nullptr || kind >= decides.size()) return 1;
+    recorder.begin(input->claim_count);
+    const auto started = clock();
+    const auto code = decides[kind](input, &recorder.c_sink());
+    if (!tell_parent(recorder.finish({code, clock() - started}), buffer)) break;
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::optional<int> serve_if_child(int argc, char** argv, const MonoClock& clock) {
+  if (argc != 3 || std::string_view(argv[1]) != child_argument) return std::nullopt;
+  struct stat socket{};
+  if (::fstat(child_socket, &socket) != 0 || !S_ISSOCK(socket.st_mode)) return std::nullopt;  // a person typed this
+  const std::string file = argv[2];
+  become_child(file);
+  const auto decides = open_parents_library(file);
+  std::string buffer;
+  if (!tell_parent(decides ? std::string{} : decides.error().detail, buffer) || !decides) return 1;
+  return answer_parent(*decides, clock);
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+
+namespace konductor::core {
+
+/// Copies a GROWS struct of the ABI. A plugin that was compiled with an older header has a shorter one. The members
+/// that it lacks are zero in the copy, which means absent.
+template <class T>
+T copy_growing(const T* from) {
+  T copy;
+  std::memset(&copy, 0, sizeof(copy));
+  std::uint32_t size = 0;
+  std::memcpy(&size, from, sizeof(size));  // struct_size is the first member of each such struct
+  std::memcpy(&copy, from, std::min<std::size_t>(size, sizeof(copy)));
+  return copy;
+}
+
+/// Returns whether a GROWS struct of a newer header uses members that this host does not know.
+template <class T>
+bool has_unknown_tail(const T* from) {
+  constexpr std::uint32_t largest = 4096;  // a larger size is a mistake, and the bytes may not be readable
+  std::uint32_t size = 0;
+  std::memcpy(&size, from, sizeof(size));
+  if (size <= sizeof(T)) return false;
+  const auto* bytes = reinterpret_cast<const unsigned char*>(from);
+  return size > largest || std::any_of(bytes + sizeof(T), bytes + size, [](unsigned char byte) { return byte != 0; });
+}
+
+/// Returns whether a GROWS struct is long enough to have this member.
+constexpr bool member_present(std::uint32_t struct_size, std::size_t offset, std::size_t size) {
+  return offset + size <= struct_size;
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,76 @@
+#include "core/loader/path_walk.hpp"
+
+#include <cerrno>
+#include <deque>
+#include <grp.h>
+#include <pwd.h>
+#include <string>
+#include <sys/stat.h>
+#include <system_error>
+
+namespace konductor::core {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int most_links = 40;  // as Linux has it: path_resolution(7)
+
+PathFacts facts_of(const fs::path& path, const struct stat& found) {
+  const auto type = S_ISREG(found.st_mode)   ? PathFacts::Type::regular
+                    : S_ISDIR(found.st_mode) ? PathFacts::Type::directory
+                    : S_ISLNK(found.st_mode) ? PathFacts::Type::link
+                                             : PathFacts::Type::other;
+  return {path.string(), type, found.st_mode & 07777U, found.st_uid, found.st_gid};
+}
+
+}  // namespace
+
+Result<std::vector<PathFacts>> walk(const fs::path& path) {
+  const auto failed = [&path](const std::error_code& why) {
+    return Error{Errc::plugin_incompatible, path.string() + " cannot be resolved: " + why.message()};
+  };
+  std::vector<PathFacts> way;
+  std::deque<fs::path> ahead(path.begin(), path.end());
+  fs::path here;  // a directory, reached without links
+  int links = 0;
+  while (!ahead.empty()) {
+    const fs::path name = ahead.front();
+    ahead.pop_front();
+    if (name.empty() || name == ".") continue;
+    if (name == "..") {
+      here = here.parent_path();
+      continue;
+    }
+    const fs::path next = here / name;  // "/" where an absolute path begins
+    struct stat found{};
+    if (::lstat(next.c_str(), &found) != 0) return failed({errno, std::generic_category()});
+    way.push_back(facts_of(next, found));
+    if (way.back().type != PathFacts::Type::link) {
+      here = next;
+      continue;
+    }
+    if (++links > most_links) return failed(std::make_error_code(std::errc::too_many_symbolic_link_levels));
+    std::error_code unreadable;
+    const auto target = fs::read_symlink(next, unreadable);
+    if (unreadable) return failed(unreadable);
+    ahead.insert(ahead.begin(), target.begin(), target.end());
+  }
+  return way;
+}
+
+// NOLINTBEGIN(concurrency-mt-unsafe): plugins are loaded on one thread
+std::optional<std::uint32_t> private_group_of(std::uint32_t user) {
+  if (user == 0) return std::nullopt;
+  const passwd* const account = ::getpwuid(user);
+  if (account == nullptr) return std::nullopt;
+  const std::string name = account->pw_name;
+  const group* const own = ::getgrgid(account->pw_gid);
+  if (own == nullptr || name != own->gr_name) return std::nullopt;
+  for (char* const* member = own->gr_mem; *member != nullptr; ++member) {
+    if (name != *member) return std::nullopt;
+  }
+  return own->gr_gid;
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
+}  // namespace konductor::core

@@ -1,0 +1,246 @@
+#include "core/loader/plugin_child.hpp"
+
+#include "core/loader/abi_adapter.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <functional>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+constexpr MessageSize longest_answer = MessageSize{64} << 20U;
+
+Error cannot_start(const std::string& why) {
+  return Error{Errc::unavailable, "its process cannot be started: " + why};
+}
+
+std::string errno_text(int number) {
+  return std::generic_category().message(number);
+}
+
+/// Moves a descriptor behind those that the child gets, so that none overwrites another there.
+int out_of_the_way(int descriptor) {
+  if (descriptor < 0 || descriptor > child_library) return descriptor;
+  const int moved = ::fcntl(descriptor, F_DUPFD_CLOEXEC, child_library + 1);
+  ::close(descriptor);
+  return moved;
+}
+
+std::size_t digest_of(int file) {
+  std::array<char, 16384> block{};
+  std::size_t digest = 0;
+  for (off_t at = 0;;) {
+    const auto got = ::pread(file, block.data(), block.size(), at);
+    if (got <= 0) return digest;
+    digest = digest * 31 + std::hash<std::string_view>{}({block.data(), static_cast<std::size_t>(got)});
+    at += got;
+  }
+}
+
+ProcessSample sample_of(pid_t process) {
+  const int file = ::open(fmt::format("/proc/{}/stat", process).c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return {};
+  std::array<char, 1024> text{};
+  const auto got = ::read(file, text.data(), text.size());
+  ::close(file);
+  if (got <= 0) return {};
+  return parse_process_stat({text.data(), static_cast<std::size_t>(got)}, ::sysconf(_SC_CLK_TCK));
+}
+
+std::string ending_text(int status) {
+  if (WIFEXITED(status)) return fmt::format("ended its process with exit code {}", WEXITSTATUS(status));
+  const char* const name = ::sigdescr_np(WTERMSIG(status));
+  return fmt::format("crashed ({})", name != nullptr ? name : "unknown signal");
+}
+
+/// Returns 0 or an errno. It does not fork, because the host has threads and may have much memory.
+int spawn_self(pid_t& child, std::string file, int socket, int library) {
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, socket, child_socket);
+  ::posix_spawn_file_actions_adddup2(&files, library, child_library);
+  ::posix_spawn_file_actions_adddup2(&files, STDERR_FILENO, STDOUT_FILENO);
+  ::posix_spawn_file_actions_addclose(&files, STDIN_FILENO);
+  ::posix_spawn_file_actions_addclosefrom_np(&files, child_library + 1);
+  // A terminal and systemd send these signals to the child too. The parent still needs it while it shuts down.
+  sigset_t blocked;
+  ::sigemptyset(&blocked);
+  ::sigaddset(&blocked, SIGINT);
+  ::sigaddset(&blocked, SIGTERM);
+  posix_spawnattr_t attributes;
+  ::posix_spawnattr_init(&attributes);
+  ::posix_spawnattr_setsigmask(&attributes, &blocked);
+  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+  std::string argument = child_argument;
+  const std::array<char*, 4> arguments{program_invocation_name, argument.data(), file.data(), nullptr};
+  const int failure = ::posix_spawn(&child, "/proc/self/exe", &files, &attributes, arguments.data(), ::environ);
+  ::posix_spawnattr_destroy(&attributes);
+  ::posix_spawn_file_actions_destroy(&files);
+  return failure;
+}
+
+}  // namespace
+
+PluginChild::PluginChild(std::string file)
+    : file_(std::move(file)),
+      library_(out_of_the_way(::open(file_.c_str(), O_RDONLY | O_CLOEXEC))),
+      library_digest_(digest_of(library_)) {}
+
+PluginChild::~PluginChild() {
+  if (pid_ > 0) end();
+  if (library_ >= 0) ::close(library_);
+}
+
+void PluginChild::forget() {
+  ::close(std::exchange(socket_, -1));
+  pid_ = -1;
+}
+
+bool PluginChild::check_alive() {
+  if (pid_ > 0 && ::waitpid(pid_, nullptr, WNOHANG) != 0) forget();
+  return pid_ > 0;
+}
+
+std::string PluginChild::end() {
+  int status = 0;
+  pid_t ended = -1;
+  if (pid_ > 0) {
+    ::kill(pid_, SIGKILL);
+    while ((ended = ::waitpid(pid_, &status, 0)) < 0 && errno == EINTR) {
+    }
+    forget();
+  }
+  return ended > 0 ? ending_text(status) : "ended its process";
+}
+
+Result<void> PluginChild::spawn() {
+  if (library_ < 0) return cannot_start(file_ + " could not be opened");
+  if (digest_of(library_) != library_digest_)
+    return cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted");
+  // If our parent made us ignore SIGCHLD, the kernel does not say how a child has ended.
+  struct sigaction on_child{};
+  if (::sigaction(SIGCHLD, nullptr, &on_child) == 0 && on_child.sa_handler == SIG_IGN) std::signal(SIGCHLD, SIG_DFL);
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno_text(errno));
+  socket_ = ends[0];
+  const int theirs = out_of_the_way(ends[1]);
+  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_);
+  if (theirs >= 0) ::close(theirs);
+  if (failure == 0) return {};
+  forget();
+  return cannot_start(errno_text(failure));
+}
+
+Result<void> PluginChild::start() {
+  std::erase_if(unreaped_, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
+  if (auto spawned = spawn(); !spawned) return spawned;
+  Patience patience;
+  const auto greeting = receive(patience);
+  if (!greeting) return cannot_start("the start " + greeting.error().detail);
+  if (greeting->empty()) return {};
+  end();
+  return cannot_start(kube::one_line(*greeting, 500));
+}
+
+Result<std::string_view> PluginChild::ask(std::string_view question) {
+  Patience patience;
+  if (const auto sent = send(question, patience); !sent) return sent.error();
+  return receive(patience);
+}
+
+Result<void> PluginChild::send(std::string_view message, Patience& patience) {
+  const MessageSize size = message.size();
+  std::array<char, sizeof(size)> head{};
+  std::memcpy(head.data(), &size, sizeof(size));
+  std::string_view rest_of_head(head.data(), head.size());
+  while (!rest_of_head.empty() || !message.empty()) {
+    // One call for both parts wakes the child only once.
+    std::array<iovec, 2> parts{{{const_cast<char*>(rest_of_head.data()), rest_of_head.size()},
+                                {const_cast<char*>(message.data()), message.size()}}};
+    msghdr both{};
+    both.msg_iov = parts.data();
+    both.msg_iovlen = parts.size();
+    const auto sent = ::sendmsg(socket_, &both, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent >= 0) {
+      const auto of_head = std::min(static_cast<std::size_t>(sent), rest_of_head.size());
+      rest_of_head.remove_prefix(of_head);
+      message.remove_prefix(static_cast<std::size_t>(sent) - of_head);
+    } else if (errno == EPIPE || errno == ECONNRESET) {
+      return Error{Errc::plugin_incompatible, end()};
+    } else if (errno != EAGAIN && errno != EINTR) {
+      Error failure{Errc::unavailable, "could not be asked for: " + errno_text(errno)};
+      end();
+      return failure;
+    } else if (auto waited = wait_for(POLLOUT, patience); !waited) {
+      return waited;
+    }
+  }
+  return {};
+}
+
+Result<std::string_view> PluginChild::receive(Patience& patience) {
+  MessageSize size = 0;
+  std::array<char, sizeof(size)> head{};
+  if (const auto got = receive_bytes(head.data(), head.size(), patience); !got) return got.error();
+  std::memcpy(&size, head.data(), sizeof(size));
+  if (size > longest_answer) {
+    end();
+    return Error{Errc::plugin_incompatible, fmt::format("gave more than {} MiB of output", longest_answer >> 20U)};
+  }
+  if (answer_.size() < size) answer_.resize(size);
+  if (const auto got = receive_bytes(answer_.data(), size, patience); !got) return got.error();
+  return std::string_view(answer_.data(), size);
+}
+
+Result<void> PluginChild::receive_bytes(char* to, std::size_t count, Patience& patience) {
+  while (count > 0) {
+    const auto got = ::recv(socket_, to, count, MSG_DONTWAIT);
+    if (got > 0) {
+      to += got;
+      count -= static_cast<std::size_t>(got);
+    } else if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
+      return Error{Errc::plugin_incompatible, end()};
+    } else if (auto waited = wait_for(POLLIN, patience); !waited) {
+      return waited;
+    }
+  }
+  return {};
+}
+
+/// Waits for one slice at most.
+Result<void> PluginChild::wait_for(short event, Patience& patience) {
+  pollfd ready{socket_, event, 0};
+  if (::poll(&ready, 1, static_cast<int>(Patience::slice.count())) != 0) return {};
+  const auto finding = patience.after_slice(sample_of(pid_));
+  // This process may have been suspended since the poll, and the child may have answered meanwhile.
+  if (finding == Patience::Finding::none || ::poll(&ready, 1, 0) > 0) return {};
+  if (finding == Patience::Finding::stalled) {
+    // A process that waits for a disk cannot even die.
+    ::kill(pid_, SIGKILL);
+    unreaped_.push_back(pid_);
+    forget();
+    return Error{Errc::unavailable, "was given up, because its process was suspended or got no processor time"};
+  }
+  auto ending = end();
+  if (finding == Patience::Finding::ended) return Error{Errc::plugin_incompatible, std::move(ending)};
+  if (finding == Patience::Finding::sleeps)
+    return Error{Errc::timeout, fmt::format("hangs: it slept for {} s", Patience::sleep_limit.count())};
+  return Error{Errc::timeout,
+               fmt::format("hangs: it used more than {} s of processor time", decide_limit / std::chrono::seconds{1})};
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,179 @@
+#include "core/loader/plugin_library.hpp"
+
+#include "core/loader/elf_note.hpp"
+#include "core/loader/growing.hpp"
+#include "core/loader/path_walk.hpp"
+#include "core/loader/plugin_file.hpp"
+#include "core/loader/trial_open.hpp"
+
+#include <boost/dll/shared_library.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <dlfcn.h>
+#include <fmt/format.h>
+#include <fstream>
+#include <optional>
+#include <span>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace konductor::core {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t max_file = std::size_t{256} << 20U;
+constexpr std::chrono::milliseconds constructor_limit{5000};
+
+Error refused_file(const fs::path& file, const std::string& reason) {
+  return Error{Errc::plugin_incompatible, file.string() + " " + reason};
+}
+
+// Asks for the private group only if the answer may depend on it, because a directory service can be slow.
+std::string why_user_does_not_trust(std::span<const PathFacts> way) {
+  const std::uint32_t user = ::geteuid();
+  auto why = why_not_trusted(way, {user, std::nullopt});
+  return why.empty() ? why : why_not_trusted(way, {user, private_group_of(user)});
+}
+
+Result<std::vector<char>> read_file(const fs::path& path) {
+  std::error_code failed;
+  const auto size = fs::file_size(path, failed);
+  if (failed) return refused_file(path, "cannot be read: " + failed.message());
+  if (size > max_file)
+    return refused_file(path, "has " + std::to_string(size) + " bytes, more than " + std::to_string(max_file));
+  std::vector<char> bytes(size);
+  std::ifstream in(path, std::ios::binary);
+  if (!in.read(bytes.data(), static_cast<std::streamsize>(size))) return refused_file(path, "cannot be read");
+  return bytes;
+}
+
+std::string abi(std::uint32_t major) {
+  constexpr std::uint32_t drafts = 1000;
+  return major < drafts ? std::to_string(major) : "draft " + std::to_string(major - drafts);
+}
+
+std::string abi(std::uint32_t major, std::uint32_t minor) {
+  return abi(major) + "." + std::to_string(minor);
+}
+
+std::string why_note_does_not_fit(const PluginNote& note, const fs::path& file) {
+  if (note.abi_major != KONDUCTOR_ABI_MAJOR && note.abi_major != KONDUCTOR_ABI_FORMER_MAJOR) {
+    return fmt::format("has plugin ABI {}, expected {}: build it again with the headers of this version",
+                       abi(note.abi_major), abi(KONDUCTOR_ABI_MAJOR));
+  }
+  if (note.min_host_minor > KONDUCTOR_ABI_MINOR) {
+    return "needs a host of plugin ABI " + abi(KONDUCTOR_ABI_MAJOR, note.min_host_minor) + " or later, this one has " +
+           abi(KONDUCTOR_ABI_MAJOR, KONDUCTOR_ABI_MINOR);
+  }
+  if (note.name != file.stem().string()) {
+    return "says that it is the plugin \"" + note.name + "\", expected \"" + file.stem().string() +
+           "\" as its file name says";
+  }
+  return {};
+}
+
+// Reads the symbol only up to its struct_size, because the plugin may be older than this host.
+std::string why_symbol_differs(const konductor_plugin& plugin, const PluginNote& note) {
+  const auto found = copy_growing(&plugin);
+  const auto is = [](konductor_str text, const std::string& expected) {
+    return text.data != nullptr && text.size == expected.size() &&
+           std::memcmp(text.data, expected.data(), text.size) == 0;
+  };
+  if (found.abi_major != note.abi_major || found.min_host_minor != note.min_host_minor) {
+    return "disagrees with itself: its note says ABI " + abi(note.abi_major, note.min_host_minor) + ", its symbol " +
+           abi(found.abi_major, found.min_host_minor);
+  }
+  if (!is(found.name, note.name) || !is(found.version, note.version)) {
+    return "disagrees with itself: its note says plugin " + note.name + " " + note.version + ", its symbol another";
+  }
+  return {};
+}
+
+/// Keeps a library open until the process ends. Unloading it would be a risk, because its code may still be in use.
+void keep_open(boost::dll::shared_library library) {
+  static auto* const kept = new std::vector<boost::dll::shared_library>;
+  kept->push_back(std::move(library));
+}
+
+Result<const konductor_plugin*> open(const fs::path& file) {
+  try {
+    std::error_code failed;
+    boost::dll::shared_library library;
+    library.load(file, boost::dll::load_mode::rtld_now | boost::dll::load_mode::rtld_local, failed);
+    if (failed) {
+      const char* why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): plugins are loaded on one thread
+      return refused_file(file, "cannot be opened: " + (why != nullptr ? std::string(why) : failed.message()));
+    }
+    const auto native = library.native();
+    keep_open(std::move(library));
+    void* const symbol = ::dlsym(native, plugin_symbol);
+    if (symbol == nullptr) {
+      return refused_file(file, std::string("does not export ") + plugin_symbol +
+                                    ": in C++, KONDUCTOR_PLUGIN must be outside of every namespace");
+    }
+    Dl_info origin{};
+    std::error_code unknown;
+    if (::dladdr(symbol, &origin) == 0 || !fs::equivalent(origin.dli_fname, file, unknown)) {
+      return refused_file(file, std::string("does not export ") + plugin_symbol + " itself: it comes from " +
+                                    (origin.dli_fname != nullptr ? origin.dli_fname : "elsewhere"));
+    }
+    return static_cast<const konductor_plugin*>(symbol);
+  } catch (const std::exception& e) {
+    return refused_file(file, std::string("cannot be opened: ") + e.what());
+  } catch (...) {
+    return refused_file(file, "has a static constructor that throws");
+  }
+}
+
+/// Returns the resolved path of a plugin that may be read.
+Result<fs::path> find_trusted(const fs::path& file, const PluginDirectory& directory) {
+  std::error_code failed;
+  const auto resolved = fs::canonical(directory.path, failed);
+  if (failed) return refused_file(directory.path, "cannot be resolved: " + failed.message());
+  const auto way = walk(resolved / file.filename());
+  if (!way) return way.error();
+  const auto& found = way->back();
+  if (auto why = why_not_regular(found); !why.empty()) return refused_file(found.path, why);
+  if (directory.trusted) return fs::path(found.path);
+  if (auto why = why_user_does_not_trust(*way); !why.empty()) {
+    return refused_file(file,
+                        "is not trusted: " + why + ", or start with --trust-plugin-dir " + directory.path.string());
+  }
+  return fs::path(found.path);
+}
+
+Result<PluginNote> check_before_opening(const fs::path& file) {
+  const auto bytes = read_file(file);
+  if (!bytes) return bytes.error();
+  auto note = read_note(std::as_bytes(std::span(*bytes)));
+  if (!note) return refused_file(file, note.error().detail);
+  if (auto why = why_note_does_not_fit(*note, file); !why.empty()) return refused_file(file, why);
+  if (!note->has_constructors && note->needed_library.empty()) return note;
+  auto why = open_in_child(file.string(), constructor_limit);
+  if (why.empty()) return note;
+  if (!note->needed_library.empty() && why.starts_with("has a static constructor"))
+    why += "; the constructor may be in a library that the plugin needs, such as " + note->needed_library;
+  return refused_file(file, why);
+}
+
+}  // namespace
+
+Result<LoadedPlugin> load_plugin(const fs::path& file, const PluginDirectory& directory, const MonoClock& clock) {
+  const auto resolved = find_trusted(file, directory);
+  if (!resolved) return resolved.error();
+  const auto note = check_before_opening(*resolved);
+  if (!note) return note.error();
+  const auto plugin = open(*resolved);
+  if (!plugin) return plugin.error();
+  if (auto why = why_symbol_differs(**plugin, *note); !why.empty()) return refused_file(*resolved, why);
+  auto declaration = declare_plugin(**plugin, clock);
+  if (!declaration) return refused_file(*resolved, "is refused: " + declaration.error().detail);
+  return LoadedPlugin{resolved->string(), std::move(*declaration)};
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,310 @@
+#include "core/loader/sink.hpp"
+
+#include "core/loader/growing.hpp"
+#include "core/loader/need_check.hpp"
+#include "kube/values/json_text.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/words.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <optional>
+
+namespace konductor::core {
+namespace {
+
+constexpr std::size_t max_object = std::size_t{64} << 10U;
+constexpr std::size_t max_entries = 64;  // conditions, events, and the fields of a need
+constexpr std::size_t max_needs = 128;
+constexpr std::size_t max_message = 1024;
+constexpr std::size_t max_word = 128;
+constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // microseconds
+
+std::optional<VerdictKind> verdict_kind(konductor_verdict_kind kind) {
+  switch (kind) {
+    case KONDUCTOR_WAIT: return VerdictKind::wait;
+    case KONDUCTOR_GRANT: return VerdictKind::grant;
+    case KONDUCTOR_GRANT_CONSUME: return VerdictKind::grant_consume;
+    case KONDUCTOR_DENY: return VerdictKind::deny;
+    case KONDUCTOR_REVOKE: return VerdictKind::revoke;
+    case KONDUCTOR_DISCARD: return VerdictKind::discard;
+    case KONDUCTOR_FINISH: return VerdictKind::finish;
+    case KONDUCTOR_SATISFIED: return VerdictKind::satisfied;
+    default: return std::nullopt;
+  }
+}
+
+std::string_view verb(VerdictKind kind) {
+  switch (kind) {
+    case VerdictKind::wait: return "lets wait";
+    case VerdictKind::grant:
+    case VerdictKind::grant_consume: return "grants";
+    case VerdictKind::deny: return "denies";
+    case VerdictKind::revoke: return "revokes";
+    case VerdictKind::discard: return "discards";
+    case VerdictKind::finish: return "finishes";
+    case VerdictKind::satisfied: return "satisfies";
+  }
+  return "judges";
+}
+
+Sink& self(void* context) {
+  return *static_cast<Sink*>(context);
+}
+
+}  // namespace
+
+Sink::Sink(Mode mode) : mode_(mode), c_sink_{} {
+  c_sink_.struct_size = sizeof(c_sink_);
+  c_sink_.context = this;
+  c_sink_.verdict = [](void* context, std::size_t index, const konductor_verdict* given) noexcept {
+    self(context).verdict(index, given);
+  };
+  c_sink_.state = [](void* context, konductor_str json) noexcept { self(context).state(json); };
+  c_sink_.status = [](void* context, konductor_str json) noexcept { self(context).status(json); };
+  c_sink_.condition = [](void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
+                         konductor_str message) noexcept { self(context).condition(type, status, reason, message); };
+  c_sink_.need = [](void* context, const konductor_need* given) noexcept { self(context).need(given); };
+  c_sink_.look_again_at = [](void* context, std::int64_t time) noexcept { self(context).look_again_at(time); };
+  c_sink_.event = [](void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
+    self(context).event(type, reason, message);
+  };
+}
+
+Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
+  gives_ = !kind.given_word.empty();
+  consumes_ = kind.consumes();
+  holders_report_ = kind.holders_report;
+}
+
+void Sink::begin(const Observation& observation) {
+  observation_ = &observation;
+  plan_ = {};
+  breach_.clear();
+  judged_.assign(observation.claims.size(), false);
+  grants_ = 0;
+}
+
+Plan Sink::take_plan() {
+  return std::move(plan_);
+}
+
+std::string Sink::last_words() const {
+  if (!plan_.conditions.empty()) return plan_.conditions.back().message;
+  return plan_.events.empty() ? std::string{} : plan_.events.back().message;
+}
+
+void Sink::fail(const std::string& what) {
+  // `what` may quote the plugin, and is shown in logs and conditions.
+  if (breach_.empty()) breach_ = kube::one_line(what);
+}
+
+std::string_view Sink::take_view(konductor_str text, std::string_view what) {
+  if (text.size == 0) return {};
+  if (text.data != nullptr) return {text.data, text.size};
+  fail(std::string(what) + " is a null pointer with a length");
+  return {};
+}
+
+std::string Sink::take_words(konductor_str text, std::size_t max_bytes, std::string_view what) {
+  auto cut = kube::cut_text(take_view(text, what), max_bytes);
+  if (!kube::is_text(cut)) fail(std::string(what) + " is not UTF-8 text");
+  return cut;
+}
+
+std::string Sink::take_sentence(konductor_str text, std::string_view what) {
+  auto cut = kube::cut_text(take_view(text, what), max_message);
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' '; };
+  // Each waiting claim has such a message, and nearly all are plain. So this must be fast.
+  if (kube::is_text(cut) && std::ranges::none_of(cut, is_control)) return cut;
+  constexpr std::size_t cut_mark = 3;
+  return kube::one_line(cut, max_message - cut_mark);
+}
+
+std::string Sink::take_reason_word(konductor_str text, bool required, std::string_view what) {
+  auto word = take_words(text, max_word + 1, what);
+  if (word.empty() && !required) return word;
+  if (word.size() > max_word || !kube::is_reason_word(word)) {
+    fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_word) + " characters");
+  }
+  return word;
+}
+
+std::string Sink::take_object_text(konductor_str json, std::string_view what) {
+  const auto text = take_view(json, what);
+  const auto parsed = kube::parse_object(text, max_object);
+  if (!parsed) {
+    fail(std::string(what) + " " + parsed.error().detail);
+    return {};
+  }
+  for (const char* owned : {"ledger", "state", "stateTime", "conditions", "observedGeneration", "holders"}) {
+    if (what == "status" && parsed->contains(owned))
+      fail(std::string("status names ") + owned + ", which is the host's");
+  }
+  return std::string(text);
+}
+
+std::string Sink::take_given(konductor_str text, VerdictKind kind) {
+  const auto given = take_view(text, "the value of a grant");
+  const bool wants_one = gives_ && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume);
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
+  if (given.empty() == wants_one) {
+    fail(wants_one ? "grants without a value, although its kind declares given_word"
+                   : "gives a value, which only grants of a kind with a given_word have");
+  } else if (given.size() > KONDUCTOR_LONGEST_GIVEN || !kube::is_text(given) ||
+             std::ranges::any_of(given, is_control)) {
+    fail("the value of a grant is not UTF-8 text of at most " + std::to_string(KONDUCTOR_LONGEST_GIVEN) +
+         " bytes without control characters");
+  }
+  return breach_.empty() ? std::string(given) : std::string{};
+}
+
+/// Returns what is wrong with a verdict that follows from a report, as the end of a sentence, or an empty text.
+std::string Sink::check_report(const ClaimFacts& claim, VerdictKind kind) const {
+  if (!holders_report_) return ", but its kind does not declare KONDUCTOR_HOLDERS_REPORT";
+  const bool waiting = claim.state == ClaimState::waiting;
+  if (kind == VerdictKind::satisfied) return waiting ? "" : ", which does not wait";
+  return waiting || claim.outcome.empty() ? ", which has reported no outcome" : "";
+}
+
+std::string Sink::check_transition(std::size_t index, VerdictKind kind) const {
+  const auto& claim = observation_->claims[index];
+  const bool waiting = claim.state == ClaimState::waiting;
+  std::string trouble;
+  const bool grants = mode_ == Mode::granted;
+  if (kind == VerdictKind::finish || kind == VerdictKind::satisfied) {
+    trouble = check_report(claim, kind);
+  } else if (kind == VerdictKind::grant && consumes_) {
+    trouble = " to be held, although its kind declares use_within";
+  } else if (kind == VerdictKind::discard) {
+    if (grants) trouble = ", but claims of this kind are not only counted";
+  } else if (!grants && kind != VerdictKind::wait && kind != VerdictKind::deny) {
+    trouble = ", but claims of this kind are only counted";
+  } else if (kind == VerdictKind::revoke && claim.state != ClaimState::granted && claim.state != ClaimState::revoking) {
+    trouble = ", which holds nothing";
+  } else if (kind != VerdictKind::revoke && kind != VerdictKind::wait && !waiting) {
+    trouble = ", which does not wait";
+  }
+  return trouble.empty() ? std::string{} : std::string(verb(kind)).append(" claim ").append(claim.key).append(trouble);
+}
+
+void Sink::verdict(std::size_t index, const konductor_verdict* given) {
+  if (!breach_.empty()) return;
+  if (given == nullptr) return fail("gives a verdict that is a null pointer");
+  if (index >= judged_.size()) {
+    return fail("gives a verdict on claim " + std::to_string(index) + " of " + std::to_string(judged_.size()));
+  }
+  if (judged_[index]) return fail("gives two verdicts on claim " + std::string(observation_->claims[index].key));
+  judged_[index] = true;
+
+  if (has_unknown_tail(given)) return fail("gives a verdict with members that this host does not know");
+  const auto copy = copy_growing(given);
+  const auto kind = verdict_kind(copy.kind);
+  if (!kind) return fail("gives a verdict of the unknown kind " + std::to_string(copy.kind));
+  if (auto trouble = check_transition(index, *kind); !trouble.empty()) return fail(trouble);
+  if (*kind == VerdictKind::grant || *kind == VerdictKind::grant_consume) {
+    if (++grants_ > observation_->max_grants) {
+      return fail("grants more than the " + std::to_string(observation_->max_grants) + " of this round");
+    }
+    if (observation_->left_out.waiting > 0 && index >= observation_->left_out.from) {
+      return fail("grants claim " + std::string(observation_->claims[index].key) +
+                  " although others come first that it was not shown");
+    }
+  }
+  if (copy.grace < 0 || copy.grace > max_delay) {
+    return fail("gives a grace of " + std::to_string(copy.grace) + " microseconds; it must be from 0 to one year");
+  }
+  if (plan_.verdicts.empty()) plan_.verdicts.reserve(judged_.size());
+  plan_.verdicts.push_back({index, *kind, take_reason_word(copy.reason, false, "the reason of a verdict"),
+                            take_sentence(copy.message, "the message of a verdict"), copy.grace,
+                            take_given(copy.given, *kind)});
+}
+
+void Sink::state(konductor_str json) {
+  if (plan_.state) return fail("gives its state twice");
+  plan_.state = take_object_text(json, "state");
+}
+
+void Sink::status(konductor_str json) {
+  if (plan_.status) return fail("gives its status twice");
+  plan_.status = take_object_text(json, "status");
+}
+
+void Sink::condition(konductor_str type, konductor_condition_status status, konductor_str reason,
+                     konductor_str message) {
+  if (plan_.conditions.size() >= max_entries)
+    return fail("gives more than " + std::to_string(max_entries) + " conditions");
+  PlanCondition condition;
+  condition.type = take_reason_word(type, true, "the type of a condition");
+  condition.status = status == KONDUCTOR_TRUE    ? ConditionStatus::true_
+                     : status == KONDUCTOR_FALSE ? ConditionStatus::false_
+                                                 : ConditionStatus::unknown;
+  if (status < KONDUCTOR_FALSE || status > KONDUCTOR_UNKNOWN) {
+    fail("gives the condition " + condition.type + " the unknown status " + std::to_string(status));
+  }
+  condition.reason = take_reason_word(reason, true, "the reason of condition " + condition.type);
+  condition.message = take_sentence(message, "the message of condition " + condition.type);
+  const auto same = [&](const auto& other) { return other.type == condition.type; };
+  if (std::ranges::any_of(plan_.conditions, same)) fail("gives the condition " + condition.type + " twice");
+  plan_.conditions.push_back(std::move(condition));
+}
+
+/// A need can quote a user's text. So an invalid text makes the need malformed, and is not a breach by the plugin.
+std::string Sink::take_need_text(konductor_str from, std::string_view what, std::string& malformed) {
+  const auto text = take_view(from, what);
+  std::string_view trouble;
+  if (text.size() > max_message) trouble = " is longer than 1024 bytes";
+  if (trouble.empty() && !kube::is_text(text)) trouble = " is not UTF-8 text, or has a NUL in it";
+  if (trouble.empty()) return std::string(text);
+  if (malformed.empty()) malformed.append(what).append(trouble);
+  return {};
+}
+
+void Sink::need(const konductor_need* given) {
+  if (given == nullptr) return fail("gives a need that is a null pointer");
+  if (plan_.needs.size() >= max_needs) return fail("gives more than " + std::to_string(max_needs) + " needs");
+  const auto copy = copy_growing(given);
+  Need need;
+  need.id = take_words(copy.id, max_message, "the id of a need");
+  if (need.id.empty()) return fail("gives a need without an id");
+  const auto same = [&](const auto& other) { return other.id == need.id; };
+  if (std::ranges::any_of(plan_.needs, same)) return fail("gives the need \"" + need.id + "\" twice");
+
+  std::string malformed;
+  need.group = take_need_text(copy.group, "the API group", malformed);
+  need.version = take_need_text(copy.version, "the version", malformed);
+  need.plural = take_need_text(copy.plural, "the type", malformed);
+  need.ns = take_need_text(copy.namespace_name, "the namespace", malformed);
+  need.object_name = take_need_text(copy.object_name, "the name of the object", malformed);
+  need.label_selector = take_need_text(copy.label_selector, "the label selector", malformed);
+  need.kind = take_need_text(copy.kind, "the kind", malformed);
+  need.owner = take_need_text(copy.owner, "the owner", malformed);
+  if (copy.field_count > 0 && copy.fields == nullptr) return fail("gives a need whose fields are a null pointer");
+  if (copy.field_count > max_entries) {
+    malformed = "more than " + std::to_string(max_entries) + " fields are asked for";
+  } else {
+    for (std::size_t i = 0; i < copy.field_count; ++i)
+      need.fields.push_back(take_need_text(copy.fields[i], "the path of a field", malformed));
+  }
+  need.malformed = malformed.empty() ? why_malformed(need) : malformed;
+  plan_.needs.push_back(std::move(need));
+}
+
+void Sink::look_again_at(std::int64_t time) {
+  if (time <= 0) return fail("wants to look again at the time " + std::to_string(time));
+  // Later times are of no use, and could overflow in the host's arithmetic.
+  const auto bounded = std::min(time, observation_->now + max_delay);
+  plan_.look_again_at = plan_.look_again_at ? std::min(*plan_.look_again_at, bounded) : bounded;
+}
+
+void Sink::event(konductor_event_type type, konductor_str reason, konductor_str message) {
+  if (plan_.events.size() >= max_entries) return fail("gives more than " + std::to_string(max_entries) + " events");
+  if (type != KONDUCTOR_EVENT_NORMAL && type != KONDUCTOR_EVENT_WARNING) {
+    fail("gives an event of the unknown type " + std::to_string(type));
+  }
+  plan_.events.push_back({type == KONDUCTOR_EVENT_WARNING, take_reason_word(reason, true, "the reason of an event"),
+                          take_sentence(message, "the message of an event")});
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,138 @@
+#include "core/loader/wire_input.hpp"
+
+#include <cstddef>
+#include <span>
+
+namespace konductor::core {
+namespace {
+
+// Each of these lists serves both directions. A member that the ABI gains must be added to its list.
+static_assert(offsetof(konductor_input, left_out_from) + sizeof(std::size_t) == sizeof(konductor_input));
+static_assert(offsetof(konductor_claim, reason) + sizeof(konductor_str) == sizeof(konductor_claim));
+static_assert(offsetof(konductor_observed, has_status) + sizeof(std::int32_t) == sizeof(konductor_observed));
+
+template <class Wire, class Struct>
+void carry_primitive(Wire& wire, Struct& input) {
+  wire.number(input.max_grants);
+  wire.text(input.namespace_name);
+  wire.text(input.name);
+  wire.text(input.uid);
+  wire.number(input.generation);
+  wire.text(input.spec);
+  wire.text(input.state);
+  wire.number(input.now);
+  wire.number(input.created);
+  wire.number(input.left_out_units);
+  wire.number(input.left_out_waiting);
+  wire.number(input.left_out_from);
+}
+
+template <class Wire, class Struct>
+void carry_claim(Wire& wire, Struct& claim) {
+  wire.number(claim.state);
+  wire.text(claim.uid);
+  wire.text(claim.key);
+  wire.text(claim.holder);
+  wire.number(claim.units);
+  wire.number(claim.priority);
+  wire.number(claim.created);
+  wire.number(claim.deadline);
+  wire.number(claim.token);
+  wire.number(claim.no_wait);
+  wire.number(claim.pod_state);
+  wire.text(claim.controller_kind);
+  wire.text(claim.controller_uid);
+  wire.number(claim.completion_index);
+  wire.text(claim.outcome);
+  wire.text(claim.participant);
+  wire.number(claim.granted_at);
+  wire.text(claim.successor);
+  wire.number(claim.last_served);
+  wire.text(claim.given);
+  wire.text(claim.reason);
+}
+
+template <class Wire, class Struct>
+void carry_value(Wire& wire, Struct& value) {
+  wire.number(value.type);
+  wire.number(value.present);
+  wire.number(value.integer);
+  wire.text(value.string);
+}
+
+template <class Wire, class Struct>
+void carry_observed(Wire& wire, Struct& object) {
+  wire.number(object.state);
+  wire.text(object.need_id);
+  wire.text(object.object_name);
+  wire.text(object.object_uid);
+  wire.text(object.json);
+  wire.text(object.message);
+  wire.text(object.type_group);
+  wire.text(object.type_kind);
+  wire.number(object.type_has_status);
+  wire.number(object.has_status);
+}
+
+// The least numbers of bytes. They keep a wrong count from taking much memory.
+constexpr std::size_t least_claim = 20;
+constexpr std::size_t least_value = 4;
+constexpr std::size_t least_observed = 10;
+
+}  // namespace
+
+void write_input(WireWriter& to, const konductor_input& input) {
+  carry_primitive(to, input);
+  to.number(input.claim_count);
+  for (const auto* claim : std::span(input.claims, input.claim_count)) {
+    carry_claim(to, *claim);
+    to.number(claim->field_count);
+    for (const auto& value : std::span(claim->fields, claim->field_count)) carry_value(to, value);
+  }
+  to.number(input.observed_count);
+  for (const auto* object : std::span(input.observed, input.observed_count)) carry_observed(to, *object);
+}
+
+const konductor_input* InputReader::read(WireReader& from) {
+  input_.struct_size = sizeof(input_);
+  carry_primitive(from, input_);
+  read_claims(from);
+  read_observed(from);
+  return from.failed() || from.left() != 0 ? nullptr : &input_;
+}
+
+void InputReader::read_claims(WireReader& from) {
+  claims_.resize(from.take_count(least_claim));
+  values_.clear();
+  for (auto& claim : claims_) {
+    claim.struct_size = sizeof(claim);
+    carry_claim(from, claim);
+    claim.field_count = from.take_count(least_value);
+    for (std::size_t i = 0; i < claim.field_count && !from.failed(); ++i) carry_value(from, values_.emplace_back());
+  }
+  if (from.failed()) return;
+  // The values have moved while they grew.
+  claim_pointers_.clear();
+  const konductor_value* next = values_.data();
+  for (auto& claim : claims_) {
+    claim.fields = next;
+    next += claim.field_count;
+    claim_pointers_.push_back(&claim);
+  }
+  input_.claims = claim_pointers_.data();
+  input_.claim_count = claim_pointers_.size();
+}
+
+void InputReader::read_observed(WireReader& from) {
+  observed_.resize(from.take_count(least_observed));
+  observed_pointers_.clear();
+  for (auto& object : observed_) {
+    object.struct_size = sizeof(object);
+    carry_observed(from, object);
+    observed_pointers_.push_back(&object);
+  }
+  input_.observed = observed_pointers_.data();
+  input_.observed_count = observed_pointers_.size();
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,230 @@
+#include "core/loader/wire_output.hpp"
+
+#include "core/loader/growing.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <initializer_list>
+#include <span>
+
+namespace konductor::core {
+namespace {
+
+enum class SinkCall : std::uint8_t { end, verdict, state, status, condition, need, look_again_at, event };
+
+/// How a plugin gave a struct. `longer`: it has something behind the last member that this host knows.
+enum class Shape : std::uint8_t { null, known, longer };
+
+constexpr std::size_t recorded_text = KONDUCTOR_LONGEST_GIVEN + 8;
+constexpr std::size_t recorded_object = std::size_t{1} << 20U;
+constexpr std::size_t recorded_objects = 3;   // one of three is given twice
+constexpr std::size_t recorded_others = 300;  // more than all conditions, needs and events that are allowed
+constexpr std::size_t recorded_fields = 65;   // of a need; one more than is allowed
+
+// A member that the ABI gains must be recorded and replayed.
+static_assert(offsetof(konductor_verdict, given) + sizeof(konductor_str) == sizeof(konductor_verdict));
+static_assert(offsetof(konductor_need, owner) + sizeof(konductor_str) == sizeof(konductor_need));
+static_assert(offsetof(konductor_sink, event) + sizeof(void*) == sizeof(konductor_sink));
+
+constexpr std::array texts_of_need{&konductor_need::id,
+                                   &konductor_need::group,
+                                   &konductor_need::version,
+                                   &konductor_need::plural,
+                                   &konductor_need::namespace_name,
+                                   &konductor_need::object_name,
+                                   &konductor_need::label_selector,
+                                   &konductor_need::kind,
+                                   &konductor_need::owner};
+
+/// Begins to record a call. Returns null if there were too many of its sort.
+WireWriter* begin_call(void* context, SinkCall call, std::size_t Recorder::Record::* left) {
+  auto& record = *static_cast<Recorder::Record*>(context);
+  if (record.*left == 0) return nullptr;
+  --(record.*left);
+  record.bytes.number(call);
+  return &record.bytes;
+}
+
+void record_texts(WireWriter& to, std::initializer_list<konductor_str> texts) {
+  for (const auto text : texts) to.text({text.data, std::min(text.size, recorded_text)});
+}
+
+template <class Struct>
+Shape shape_of(const Struct* given) {
+  if (given == nullptr) return Shape::null;
+  return has_unknown_tail(given) ? Shape::longer : Shape::known;
+}
+
+void record_verdict(void* context, std::size_t index, const konductor_verdict* given) noexcept {
+  auto* const to = begin_call(context, SinkCall::verdict, &Recorder::Record::verdicts_left);
+  if (to == nullptr) return;
+  const auto verdict = given == nullptr ? konductor_verdict{} : copy_growing(given);
+  to->number(index);
+  to->number(shape_of(given));
+  to->number(verdict.kind);
+  to->number(verdict.grace);
+  record_texts(*to, {verdict.reason, verdict.message, verdict.given});
+}
+
+template <SinkCall Call>
+void record_object(void* context, konductor_str text) noexcept {
+  if (auto* const to = begin_call(context, Call, &Recorder::Record::objects_left))
+    to->text({text.data, std::min(text.size, recorded_object)});
+}
+
+void record_condition(void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
+                      konductor_str message) noexcept {
+  auto* const to = begin_call(context, SinkCall::condition, &Recorder::Record::others_left);
+  if (to == nullptr) return;
+  to->number(status);
+  record_texts(*to, {type, reason, message});
+}
+
+void record_need(void* context, const konductor_need* given) noexcept {
+  auto* const to = begin_call(context, SinkCall::need, &Recorder::Record::others_left);
+  if (to == nullptr) return;
+  const auto need = given == nullptr ? konductor_need{} : copy_growing(given);
+  to->number(shape_of(given));
+  for (const auto member : texts_of_need) record_texts(*to, {need.*member});
+  const auto count = std::min(need.field_count, recorded_fields);
+  to->number(count);
+  to->number(need.fields == nullptr ? 0 : 1);
+  if (need.fields == nullptr) return;
+  // A Sink reads none of too many fields.
+  for (std::size_t i = 0; i < count; ++i)
+    record_texts(*to, {count < recorded_fields ? need.fields[i] : konductor_str{}});
+}
+
+void record_look(void* context, std::int64_t time) noexcept {
+  auto& earliest = static_cast<Recorder::Record*>(context)->look_again_at;
+  earliest = std::min(time, earliest.value_or(time));
+}
+
+void record_event(void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
+  auto* const to = begin_call(context, SinkCall::event, &Recorder::Record::others_left);
+  if (to == nullptr) return;
+  to->number(type);
+  record_texts(*to, {reason, message});
+}
+
+/// A struct in the shape that the plugin gave it.
+template <class Struct>
+struct Shaped {
+  Struct known{};
+  std::uint64_t tail = 1;
+
+  const Struct* as(Shape shape) {
+    known.struct_size = shape == Shape::longer ? sizeof(Shaped) : sizeof(Struct);
+    return shape == Shape::null ? nullptr : &known;
+  }
+};
+
+template <class Integer>
+Integer next_number(WireReader& from) {
+  Integer value{};
+  from.number(value);
+  return value;
+}
+
+konductor_str next_text(WireReader& from) {
+  konductor_str text{};
+  from.text(text);
+  return text;
+}
+
+void replay_verdict(WireReader& from, const konductor_sink& sink) {
+  const auto index = next_number<std::size_t>(from);
+  const auto shape = next_number<Shape>(from);
+  Shaped<konductor_verdict> verdict;
+  from.number(verdict.known.kind);
+  from.number(verdict.known.grace);
+  from.text(verdict.known.reason);
+  from.text(verdict.known.message);
+  from.text(verdict.known.given);
+  sink.verdict(sink.context, index, verdict.as(shape));
+}
+
+void replay_condition(WireReader& from, const konductor_sink& sink) {
+  const auto status = next_number<konductor_condition_status>(from);
+  const auto type = next_text(from);
+  const auto reason = next_text(from);
+  sink.condition(sink.context, type, status, reason, next_text(from));
+}
+
+void replay_need(WireReader& from, const konductor_sink& sink) {
+  const auto shape = next_number<Shape>(from);
+  Shaped<konductor_need> need;
+  for (const auto member : texts_of_need) from.text(need.known.*member);
+  from.number(need.known.field_count);
+  std::array<konductor_str, recorded_fields> fields{};
+  if (need.known.field_count > fields.size()) return from.fail();
+  if (next_number<int>(from) != 0) {
+    for (auto& field : std::span(fields).first(need.known.field_count)) from.text(field);
+    need.known.fields = fields.data();
+  }
+  sink.need(sink.context, need.as(shape));
+}
+
+void replay_event(WireReader& from, const konductor_sink& sink) {
+  const auto type = next_number<konductor_event_type>(from);
+  const auto reason = next_text(from);
+  sink.event(sink.context, type, reason, next_text(from));
+}
+
+}  // namespace
+
+Recorder::Recorder() {
+  c_sink_.struct_size = sizeof(c_sink_);
+  c_sink_.context = &record_;
+  c_sink_.verdict = record_verdict;
+  c_sink_.state = record_object<SinkCall::state>;
+  c_sink_.status = record_object<SinkCall::status>;
+  c_sink_.condition = record_condition;
+  c_sink_.need = record_need;
+  c_sink_.look_again_at = record_look;
+  c_sink_.event = record_event;
+}
+
+void Recorder::begin(std::size_t claim_count) {
+  record_.bytes.clear();
+  record_.verdicts_left = claim_count + 1;
+  record_.objects_left = recorded_objects;
+  record_.others_left = recorded_others;
+  record_.look_again_at.reset();
+}
+
+std::string_view Recorder::finish(const Returned& returned) {
+  auto& to = record_.bytes;
+  if (record_.look_again_at) {
+    to.number(SinkCall::look_again_at);
+    to.number(*record_.look_again_at);
+  }
+  to.number(SinkCall::end);
+  to.number(returned.code);
+  to.number(returned.took.count());
+  return to.bytes();
+}
+
+std::optional<Returned> replay(std::string_view record, const konductor_sink& sink) {
+  WireReader from(record);
+  for (;;) {
+    switch (next_number<SinkCall>(from)) {
+      case SinkCall::verdict: replay_verdict(from, sink); break;
+      case SinkCall::state: sink.state(sink.context, next_text(from)); break;
+      case SinkCall::status: sink.status(sink.context, next_text(from)); break;
+      case SinkCall::condition: replay_condition(from, sink); break;
+      case SinkCall::need: replay_need(from, sink); break;
+      case SinkCall::look_again_at: sink.look_again_at(sink.context, next_number<std::int64_t>(from)); break;
+      case SinkCall::event: replay_event(from, sink); break;
+      case SinkCall::end: {  // also after a failure
+        const Returned returned{next_number<std::int32_t>(from), kube::Duration{next_number<std::int64_t>(from)}};
+        if (from.failed() || from.left() != 0) return std::nullopt;
+        return returned;
+      }
+      default: return std::nullopt;
+    }
+  }
+}
+
+}  // namespace konductor::core

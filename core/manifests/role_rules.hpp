@@ -1,0 +1,33 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+/// Parts of ClusterRoles.
+namespace konductor::core {
+
+/// Names of resources by API group.
+using Resources = std::map<std::string, std::vector<std::string>>;
+
+/// `subresource` begins with a slash.
+Resources primitive_resources(std::span<const KindDeclaration> kinds, const std::string& subresource = {});
+Resources claim_resources(std::span<const KindDeclaration> kinds, const std::string& subresource = {});
+
+/// Adds a rule, unless it has no resources: that would not be valid.
+void allow(nlohmann::json& rules, const char* group, nlohmann::json resources, nlohmann::json verbs);
+void allow(nlohmann::json& rules, const Resources& resources, const nlohmann::json& verbs);
+void allow_named(nlohmann::json& rules, const char* group, const char* resource, nlohmann::json names,
+                 nlohmann::json verbs);
+
+/// `aggregate_to` names a built-in role, such as "edit", that gets these rules too.
+nlohmann::json cluster_role(const char* name, nlohmann::json rules, const char* aggregate_to = nullptr);
+/// Returns a role that has the rules of all roles with this label.
+nlohmann::json aggregating_role(const char* name, const char* label);
+
+}  // namespace konductor::core

@@ -1,0 +1,5 @@
+add_subdirectory(workloads)
+add_subdirectory(claims)
+add_subdirectory(controller)
+add_subdirectory(manifests)
+add_subdirectory(program)

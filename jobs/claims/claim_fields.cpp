@@ -1,0 +1,75 @@
+#include "jobs/claims/claim_fields.hpp"
+
+#include "core/model/identity.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/text.hpp"
+
+#include <fmt/format.h>
+
+namespace konductor::jobs {
+namespace {
+
+/// A member of a claim's spec that annotations can set.
+struct Settable {
+  std::string name;
+  std::string for_all;   // key of the annotation
+  std::string for_kind;  // likewise
+  const std::vector<std::string>* choices = nullptr;
+};
+
+std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
+  constexpr std::string_view spec = "spec.";
+  std::vector<Settable> all;
+  if (kind.mode != core::Mode::granted) return all;
+  for (const auto& field : kind.claim_fields) {
+    if (field.type != core::ValueType::string || !field.path.starts_with(spec)) continue;
+    const std::string name = field.path.substr(spec.size());
+    // Fields of the host are not the Job's to choose.
+    const bool is_own = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
+    if (is_own && !is_reserved_word(name))
+      all.push_back({name, prefix + name, prefix + kind.word() + "-" + name, &field.choices});
+  }
+  return all;
+}
+
+/// Returns the value as the claim must have it. The error is the rest of a sentence.
+Result<std::string> value_for(const Settable& field, std::string_view text, const core::KindDeclaration& kind) {
+  if (field.name == kind.identity_field) {
+    if (auto why = core::why_unexpanded(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
+    text = core::stored_text(text);
+    if (auto why = core::why_not_identity(text); !why.empty()) return Error{Errc::invalid, std::move(why)};
+  }
+  if (field.choices->empty()) return std::string(text);
+  for (const auto& choice : *field.choices)
+    if (kube::in_lower_case(choice) == kube::in_lower_case(text)) return choice;
+  return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), joined(*field.choices, " or "))};
+}
+
+}  // namespace
+
+std::vector<std::string> field_annotations(const core::KindDeclaration& kind) {
+  std::vector<std::string> keys;
+  for (const auto& field : settable_fields(kind)) keys.insert(keys.end(), {field.for_all, field.for_kind});
+  return keys;
+}
+
+Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind) {
+  Texts fields;
+  for (const auto& field : settable_fields(kind)) {
+    const bool is_for_kind = job.has_annotation(field.for_kind);
+    const std::string& key = is_for_kind ? field.for_kind : field.for_all;
+    if (!job.has_annotation(key)) {
+      if (job.labels.contains(key)) return Error{Errc::invalid, key + " must be an annotation, not a label"};
+      continue;
+    }
+    const auto text = kube::trimmed(job.annotation(key));
+    if (is_for_kind && text.empty()) continue;
+    auto value = value_for(field, text, kind);
+    if (!value) return Error{Errc::invalid, fmt::format("annotation {} {}", key, value.error().detail)};
+    fields.emplace(field.name, std::move(*value));
+  }
+  return fields;
+}
+
+}  // namespace konductor::jobs

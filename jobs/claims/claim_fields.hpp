@@ -1,0 +1,21 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "jobs/workloads/job.hpp"
+#include "kube/values/error.hpp"
+
+#include <string>
+#include <vector>
+
+/// A Job sets the texts that decisions read in its claim. The annotation sync.konductor.io/FIELD counts for all kinds
+/// that have this field. sync.konductor.io/KIND-FIELD counts for one kind and comes first; if it is empty, that kind
+/// gets no value.
+namespace konductor::jobs {
+
+/// Returns the keys of these annotations.
+[[nodiscard]] std::vector<std::string> field_annotations(const core::KindDeclaration& kind);
+
+/// Returns the members of the claim's spec. The error is the message for people.
+[[nodiscard]] Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind);
+
+}  // namespace konductor::jobs

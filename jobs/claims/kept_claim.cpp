@@ -1,0 +1,166 @@
+#include "jobs/claims/kept_claim.hpp"
+
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+/// Kubernetes creates no Pods for a Job with a longer name.
+constexpr std::size_t longest_job_name = 63;
+
+/// The name has the UID of the Job. So a second claim for the same need is refused, whoever creates it.
+std::string claim_name(const Job& job, const Need& need) {
+  const auto& start = job.name.name.size() > longest_job_name ? need.kind->names.singular : job.name.name;
+  return start + "-" + (need.ns.empty() ? "" : need.ns + ".") + need.primitive + "-" + job.uid;
+}
+
+/// Returns an empty text if the annotations of a claim name no Job.
+std::string job_name_in(const Texts& annotations) {
+  const auto name = annotations.find(job_name_annotation);
+  return name != annotations.end() && kube::is_dns_subdomain(name->second) ? name->second : "";
+}
+
+std::string name_on_claims(const WorkloadType& type) {
+  return is_always_on(type) ? type.kind : type.full_kind();
+}
+
+const WorkloadType* type_named_in(const Texts& annotations, std::span<const WorkloadType> types) {
+  const auto name = annotations.find(job_kind_annotation);
+  if (name == annotations.end()) return &types.front();
+  const auto found = std::ranges::find(types, name->second, name_on_claims);
+  return found == types.end() ? nullptr : &*found;
+}
+
+/// The annotation tells the Job's priority from one that people have set on the claim.
+void set_priority(json& claim, std::optional<std::int64_t> priority) {
+  claim["spec"]["priority"] = priority ? json(*priority) : json();
+  claim["metadata"]["annotations"][priority_annotation] = priority ? json(std::to_string(*priority)) : json();
+}
+
+}  // namespace
+
+bool KeptClaim::is_void(kube::WallTime now) const {
+  // A grant is no older than its claim, also if our Date header is ahead of the operator's.
+  const bool is_young = requested_at && *requested_at <= now && now - *requested_at <= kube::Duration{kind->use_within};
+  return !is_young && core::is_void(claim, *kind, now);
+}
+
+std::optional<KeptClaim> parse_kept_claim(const json& object, const core::KindDeclaration& kind,
+                                          std::span<const WorkloadType> types) {
+  auto claim = core::parse_claim(object, kind);
+  const json* labels = kube::find_path(object, "metadata.labels");
+  const json* uid = labels == nullptr ? nullptr : kube::member(*labels, job_uid_label);
+  if (!claim || uid == nullptr || !uid->is_string()) return std::nullopt;
+  // Only controllers may create claims with this lifetime. So nobody else can make one that looks like ours.
+  if (kind.offers_lifetime() && claim->spec.lifetime != core::ClaimLifetime::until_released) return std::nullopt;
+  KeptClaim kept{
+      .kind = &kind, .claim = std::move(*claim), .job_uid = uid->get<std::string>(), .job_name = {}, .message = {}};
+  const auto annotations = annotations_of(object);
+  kept.job_name = job_name_in(annotations);
+  if (kept.job_name.empty()) return std::nullopt;
+  if (const auto time = kube::parse_rfc3339(kube::text_at(object, "spec.requestedAt"))) kept.requested_at = *time;
+  const auto& round = kind.wait.round_field;
+  if (!round.empty()) kept.round = kube::integer_at(object, "spec." + round).value_or(0);
+  kept.type = type_named_in(annotations, types);
+  if (kept.type == nullptr) return std::nullopt;
+  if (const auto priority = annotations.find(priority_annotation); priority != annotations.end())
+    kept.job_priority = parse_integer(priority->second);
+  if (const auto fields = annotations.find(job_fields_annotation); fields != annotations.end()) {
+    const json all = json::parse(fields->second, nullptr, false);
+    for (const auto& [name, value] : all.items())
+      if (value.is_string()) kept.job_fields.emplace(name, value.get<std::string>());
+  }
+  if (const json* granted = kube::condition_of(object, "Granted")) kept.message = kube::text_at(*granted, "message");
+  return kept;
+}
+
+std::string unserved_type_of(const json& claim, std::span<const WorkloadType> types) {
+  const auto annotations = annotations_of(claim);
+  return type_named_in(annotations, types) == nullptr ? annotations.at(job_kind_annotation) : "";
+}
+
+std::optional<core::Claim> parse_stranded_claim(const json& object, const core::KindDeclaration& kind) {
+  if (!job_name_in(annotations_of(object)).empty()) return std::nullopt;
+  auto claim = core::parse_claim(object, kind);
+  if (!claim || claim->spec.lifetime != core::ClaimLifetime::until_released) return std::nullopt;
+  return std::move(*claim);
+}
+
+std::string primitive_of(const KeptClaim& kept) {
+  const auto& primitive = kept.claim.spec.primitive;
+  return kept.kind->word() + " " + (kept.claim.crosses_namespaces() ? to_string(primitive) : primitive.name);
+}
+
+bool is_for(const KeptClaim& kept, const Need& need) {
+  const auto& primitive = kept.claim.spec.primitive;
+  const bool is_there = need.ns.empty() ? !kept.claim.crosses_namespaces() : primitive.ns == need.ns;
+  return kept.kind == need.kind && is_there && primitive.name == need.primitive &&
+         kept.claim.spec.units == need.units && kept.round == need.round && kept.job_fields == need.fields;
+}
+
+const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims) {
+  const auto found = std::ranges::find_if(claims, [&need](const KeptClaim& one) { return is_for(one, need); });
+  return found == claims.end() ? nullptr : &*found;
+}
+
+kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at) {
+  const auto& kind = *need.kind;
+  json spec = {{kind.primitive_field, need.primitive},
+               {"holder", job.type->singular + "/" + job.name.name},
+               {"requestedAt", kube::to_rfc3339_micro(asked_at)}};
+  if (!need.ns.empty()) spec["namespace"] = need.ns;
+  if (!kind.units_field.empty()) spec[kind.units_field] = need.units;
+  if (need.round > 0) spec[kind.wait.round_field] = need.round;
+  if (!kind.participant_field.empty()) spec[kind.participant_field] = job.uid;
+  if (kind.offers_lifetime()) spec["lifetime"] = to_string(core::ClaimLifetime::until_released);
+  const std::string api_version = kind.group_version();
+  json object = {{"apiVersion", api_version},
+                 {"kind", kind.claim.kind},
+                 {"metadata",
+                  {{"name", claim_name(job, need)},
+                   {"namespace", job.name.ns},
+                   {"labels", {{job_uid_label, job.uid}}},
+                   {"annotations", {{job_name_annotation, job.name.name}}}}},
+                 {"spec", std::move(spec)}};
+  if (terms.priority && kind.mode == core::Mode::granted) set_priority(object, terms.priority);
+  if (!need.fields.empty()) {
+    json fields = json::object();
+    for (const auto& [name, value] : need.fields) fields[name] = value;
+    object["spec"].update(fields);
+    object["metadata"]["annotations"][job_fields_annotation] = fields.dump();
+  }
+  if (!job.type->is_batch_job()) object["metadata"]["annotations"][job_kind_annotation] = name_on_claims(*job.type);
+  // Without an owner, a claim that is older than its primitive would count for an earlier one of that name.
+  if (kind.claim_lifetime == core::Lifetime::with_primitive && !need.primitive_uid.empty()) {
+    object["metadata"]["ownerReferences"] = json::array({{{"apiVersion", api_version},
+                                                          {"kind", kind.names.kind},
+                                                          {"name", need.primitive},
+                                                          {"uid", need.primitive_uid}}});
+  }
+  return kube::strict(kube::create(kind.claim_resource(), job.name.ns, object));
+}
+
+kube::Request renew_claim(const KeptClaim& kept, kube::WallTime server_now) {
+  const json patch = {{"metadata", {{"uid", kept.claim.metadata.uid}}},
+                      {"spec", {{"renewTime", kube::to_rfc3339_micro(server_now)}}}};
+  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
+}
+
+kube::Request reorder_claim(const KeptClaim& kept, const Terms& terms) {
+  json patch = {
+      {"metadata", {{"uid", kept.claim.metadata.uid}, {"resourceVersion", kept.claim.metadata.resource_version}}}};
+  set_priority(patch, terms.priority);
+  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
+}
+
+}  // namespace konductor::jobs

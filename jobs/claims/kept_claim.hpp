@@ -1,0 +1,86 @@
+#pragma once
+
+#include "core/model/claim.hpp"
+#include "core/model/kind.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/workloads/job.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/request.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+/// The claims that this program makes for Jobs, and its writes on them.
+namespace konductor::jobs {
+
+/// The label of a claim that this program made. Its value is the UID of the Job.
+inline constexpr const char* job_uid_label = "sync.konductor.io/job-uid";
+/// The annotation of such a claim that has the name of the Job, which can be too long for a label.
+inline constexpr const char* job_name_annotation = "sync.konductor.io/job-name";
+/// The annotation of such a claim that has the type of the Job, as KIND.GROUP. Types that are always on have no group
+/// here, because former releases read it so. Without the annotation, this is a batch/v1 Job.
+inline constexpr const char* job_kind_annotation = "sync.konductor.io/job-kind";
+
+/// The annotation of such a claim that has the fields that it got from the Job's annotations, as JSON.
+inline constexpr const char* job_fields_annotation = "sync.konductor.io/job-fields";
+
+/// A claim that this program keeps for a Job.
+struct KeptClaim {
+  const core::KindDeclaration* kind = nullptr;
+  core::Claim claim;
+  const WorkloadType* type = &workload_types().front();  // of the Job
+  std::string job_uid;
+  std::string job_name;
+  std::int64_t round = 0;                         // that it is for; 0: none is named
+  std::string message;                            // of the condition Granted: why it waits, or why it ended
+  std::optional<std::int64_t> job_priority = {};  // the priority that it got from its Job
+  Texts job_fields = {};                          // the fields that it got from its Job
+  std::uint64_t list = 0;                         // number of the list or watch that showed the claim last
+  /// Its spec.requestedAt: when this program asked, by its own idea of the API server's time.
+  std::optional<kube::WallTime> requested_at = {};
+
+  /// Returns whether its grant is consumed, and too old to start a Job with.
+  [[nodiscard]] bool is_void(kube::WallTime now) const;
+  /// Returns Job::key() of its Job.
+  [[nodiscard]] std::string job_key() const { return claim.metadata.name.ns + "/" + job_uid; }
+  [[nodiscard]] bool holds() const { return core::holds(claim.status.phase); }
+  /// Returns whether the operator has answered on this claim that the Job may go on.
+  [[nodiscard]] bool lets_pass() const {
+    return kind->mode == core::Mode::granted ? claim.status.phase == core::Phase::granted
+                                             : claim.status.served == "True";
+  }
+};
+
+/// Returns nothing if the object is not a claim that this program made, or if `types` lacks the type of its Job.
+[[nodiscard]] std::optional<KeptClaim> parse_kept_claim(const nlohmann::json& object, const core::KindDeclaration& kind,
+                                                        std::span<const WorkloadType> types = workload_types());
+
+/// Returns the claim's job_kind_annotation if `types` lacks that type, else an empty text.
+[[nodiscard]] std::string unserved_type_of(const nlohmann::json& claim, std::span<const WorkloadType> types);
+
+/// Takes a claim with the job_uid_label. Returns it if it never expires and does not name its Job: nobody would release
+/// it.
+[[nodiscard]] std::optional<core::Claim> parse_stranded_claim(const nlohmann::json& object,
+                                                              const core::KindDeclaration& kind);
+
+/// Returns "KIND NAME" or "KIND NAMESPACE/NAME" of the claim's primitive, for messages.
+[[nodiscard]] std::string primitive_of(const KeptClaim& claim);
+
+/// Returns whether this claim asks exactly for that.
+[[nodiscard]] bool is_for(const KeptClaim& claim, const Need& need);
+
+/// Returns the claim that asks exactly for that, or null.
+[[nodiscard]] const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims);
+
+/// Creates the claim for a need of the Job. `asked_at` orders claims that are created in the same second.
+[[nodiscard]] kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at);
+/// Gives a waiting claim the priority of its Job.
+[[nodiscard]] kube::Request reorder_claim(const KeptClaim& claim, const Terms& terms);
+/// Shows the operator that somebody still takes care of the claim.
+[[nodiscard]] kube::Request renew_claim(const KeptClaim& claim, kube::WallTime server_now);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,321 @@
+#include "jobs/claims/needs.hpp"
+
+#include "core/model/asking_order.hpp"
+#include "jobs/claims/claim_fields.hpp"
+#include "jobs/claims/fitness.hpp"
+#include "jobs/claims/own_primitive.hpp"
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using core::KindDeclaration;
+using Kinds = std::span<const KindDeclaration>;
+
+constexpr std::size_t most_items = 1000;  // of a list in an annotation
+constexpr const char* how_to_write_number = ": write a whole number from 1 to 2147483647, in quotes";
+
+/// A reader that stops at the first mistake. Its text is the message for people.
+struct Reading {
+  std::vector<Need> needs;
+  std::string mistake;
+
+  void refuse(std::string why) {
+    if (mistake.empty()) mistake = std::move(why);
+  }
+};
+
+std::optional<std::int64_t> parse_number(std::string_view text) {
+  const auto number = parse_integer(text);
+  return number > 0 ? number : std::nullopt;
+}
+
+std::optional<std::int64_t> parse_units(std::string_view text, const Job& job) {
+  if (text != one_for_each_pod) return parse_number(text);
+  return job.type->pods.count.product.empty() ? std::nullopt : std::optional(job.pods);
+}
+
+std::string how_to_write_units(const Job& job) {
+  if (!job.type->pods.count.product.empty()) return how_to_write_number + std::string(", or \"pods\"");
+  return fmt::format("{}. Konductor cannot count the Pods of a {}", how_to_write_number, job.type->kind);
+}
+
+std::string names_of(Kinds kinds) {
+  std::string names;
+  for (const auto& kind : kinds) names += (names.empty() ? "" : ", ") + kind.word();
+  return names;
+}
+
+const KindDeclaration* kind_called(std::string_view word, Kinds kinds) {
+  const auto found =
+      std::ranges::find_if(kinds, [word](const auto& kind) { return std::ranges::count(words_of(kind), word) > 0; });
+  return found == kinds.end() ? nullptr : &*found;
+}
+
+/// Returns the key of the label that the Job has for this kind, or else the usual one.
+std::string label_for(const Job& job, const KindDeclaration& kind) {
+  for (const auto& word : words_of(kind))
+    if (job.labels.contains(prefix + word)) return prefix + word;
+  return prefix + kind.word();
+}
+
+/// Returns why a claim of this kind could end while the Job still runs. Empty if it cannot.
+std::string why_not_kept(const KindDeclaration& kind) {
+  if (kind.mode != core::Mode::granted || kind.offers_lifetime()) return {};
+  return "a Job cannot hold the kind " + kind.names.singular +
+         ": its plugin has no claims that last until they are released";
+}
+
+void add(Reading& reading, const std::string& where, Need need) {
+  if (const auto why = kube::why_not_dns_label(need.primitive); !why.empty())
+    return reading.refuse(where + ": the name of the " + need.kind->names.singular + " " + why);
+  if (const auto why = why_not_kept(*need.kind); !why.empty()) return reading.refuse(where + ": " + why);
+  const bool is_double = std::ranges::any_of(reading.needs, [&need](const Need& other) {
+    return other.kind == need.kind && other.ns == need.ns && other.primitive == need.primitive;
+  });
+  if (is_double) return reading.refuse(where + " names " + to_string(need) + " twice");
+  reading.needs.push_back(std::move(need));
+}
+
+/// Refuses a label where only an annotation counts: the Job would ask for something else than its author meant.
+void refuse_as_label(const Job& job, const std::string& name, Reading& reading) {
+  if (job.labels.contains(name) && !job.annotations.contains(name))
+    reading.refuse(name + " must be an annotation, not a label");
+}
+
+void read_labels(const Job& job, Kinds kinds, Reading& reading) {
+  for (const auto& kind : kinds) {
+    const std::string name = label_for(job, kind);
+    const auto label = job.labels.find(name);
+    if (label == job.labels.end()) {
+      // Otherwise the Job would stay suspended, and nothing would say why.
+      if (job.suspended && job.annotations.contains(name)) reading.refuse(name + " must be a label, not an annotation");
+      continue;
+    }
+    if (!kind.units_field.empty()) refuse_as_label(job, prefix + kind.units_field, reading);
+    Need need{.kind = &kind, .primitive = label->second, .units = 1};
+    const auto units =
+        kind.units_field.empty() ? job.annotations.end() : job.annotations.find(prefix + kind.units_field);
+    if (units != job.annotations.end()) {
+      const auto count = parse_units(units->second, job);
+      if (!count)
+        return reading.refuse("annotation " + units->first + " is " + kube::quoted(units->second) +
+                              how_to_write_units(job));
+      need.units = *count;
+    }
+    add(reading, "label " + label->first + " is " + kube::quoted(label->second), std::move(need));
+  }
+}
+
+/// Refuses a label of Konductor that names nothing. The Job would stay suspended without a word, or start too early.
+void refuse_misspelt_labels(const Job& job, Kinds kinds, Reading& reading) {
+  for (const auto& [key, value] : job.labels) {
+    if (key == run_label) continue;  // a copy of a started Job has it
+    const auto slash = key.find('/');
+    const auto name = key.substr(slash + 1);
+    const bool is_known = prefix + name == wait_label || kind_called(name, kinds) != nullptr;
+    const bool has_prefix = key.starts_with(prefix);
+    if (has_prefix && !is_known && !job.annotations.contains(key)) {
+      reading.refuse("label " + key +
+                     " names no kind that `konductor jobs` has loaded. The kinds are: " + names_of(kinds));
+    } else if (!has_prefix && is_known && slash != std::string::npos && key.find("konductor") < slash) {
+      reading.refuse("label " + key + " must be called " + prefix + name);
+    }
+  }
+}
+
+/// Reads the part behind "KIND/": "NAME" or "NAMESPACE/NAME". Returns why the Job cannot ask for that, or an empty
+/// text.
+std::string read_path(std::string_view path, const Job& job, Need& need) {
+  const auto slash = path.find('/');
+  if (slash == std::string_view::npos) {
+    need.primitive = std::string(path);
+    return {};
+  }
+  const std::string ns(path.substr(0, slash));
+  need.primitive = std::string(path.substr(slash + 1));
+  if (ns == job.name.ns) return {};
+  if (!need.kind->can_be_shared())
+    return "the " + need.kind->names.singular +
+           " must be in the Job's own namespace, because other namespaces cannot use this kind";
+  if (auto why = kube::why_not_dns_label(ns); !why.empty()) return "the namespace " + why;
+  need.ns = ns;
+  return {};
+}
+
+/// Reads "KIND/NAME" or "KIND/NAMESPACE/NAME", perhaps with "=UNITS".
+void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& reading) {
+  const std::string where = std::string("annotation ") + for_annotation + ": " + kube::quoted(item);
+  const auto equals = item.find('=');
+  const auto path = item.substr(0, equals);
+  const auto slash = path.find('/');
+  const auto* kind = kind_called(path.substr(0, slash), kinds);
+  if (slash == std::string_view::npos || kind == nullptr) {
+    return reading.refuse(
+        where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds));
+  }
+  Need need{.kind = kind, .primitive = {}, .units = 1};
+  if (const auto why = read_path(path.substr(slash + 1), job, need); !why.empty())
+    return reading.refuse(where + ": " + why);
+  if (equals != std::string_view::npos) {
+    const auto units = parse_units(item.substr(equals + 1), job);
+    if (!units || kind->units_field.empty())
+      return reading.refuse(where + (kind->units_field.empty() ? ": this kind has no units" : how_to_write_units(job)));
+    need.units = *units;
+  }
+  add(reading, where, std::move(need));
+}
+
+bool has_a_label(const Job& job, Kinds kinds) {
+  return job.labels.contains(wait_label) ||
+         std::ranges::any_of(kinds, [&job](const auto& kind) { return job.labels.contains(label_for(job, kind)); });
+}
+
+/// Returns the items of an annotation, which count only beside a label.
+std::vector<std::string> items_of(const Job& job, const std::string& key, bool has_label, Reading& reading) {
+  if (!job.has_annotation(key)) return {};
+  auto items = split_list(job.annotation(key));
+  if (!has_label) {
+    if (job.suspended) reading.refuse(fmt::format("it has the annotation {}, but no label {}", key, wait_label));
+  } else if (items.empty()) {
+    reading.refuse(fmt::format("annotation {} is empty: list what the Job waits for, as KIND/NAME", key));
+  } else if (items.size() > most_items) {
+    reading.refuse(fmt::format("annotation {} has {} items, and the limit is {}", key, items.size(), most_items));
+  } else {
+    return items;
+  }
+  return {};
+}
+
+void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
+  std::vector<std::string> keys = {for_annotation};
+  for (const auto& item : items_of(job, for_annotation, job.labels.contains(wait_label), reading))
+    read_item(item, job, kinds, reading);
+  for (const auto& kind : kinds) {
+    if (kind.for_job.word.empty()) continue;
+    const auto& key = keys.emplace_back(prefix + kind.for_job.word);
+    refuse_as_label(job, key, reading);
+    auto items = items_of(job, key, has_label, reading);
+    if (!items.empty())
+      reading.needs.push_back({.kind = &kind, .primitive = name_of_own_primitive(job), .items = std::move(items)});
+  }
+  const bool has_list = std::ranges::any_of(keys, [&job](const auto& key) { return job.has_annotation(key); });
+  if (job.labels.contains(wait_label) && !has_list)
+    reading.refuse(fmt::format("it has the label {}, but no annotation {}", wait_label, joined(keys, " or ")));
+}
+
+/// Kinds with rounds serve a claim in the round that it names.
+void read_rounds(const Job& job, Reading& reading) {
+  for (auto& need : reading.needs) {
+    const auto& field = need.kind->wait.round_field;
+    if (field.empty()) continue;
+    refuse_as_label(job, prefix + field, reading);
+    const auto text = job.annotations.find(prefix + field);
+    if (text == job.annotations.end()) continue;
+    const auto round = parse_number(text->second);
+    if (!round)
+      return reading.refuse("annotation " + text->first + " is " + kube::quoted(text->second) + how_to_write_number);
+    need.round = *round;
+  }
+}
+
+/// Reads the fields of the Job's claims, and refuses grants that this Job could not use.
+void read_grants(const Job& job, Reading& reading) {
+  const auto& needs = reading.needs;
+  for (auto& need : reading.needs) {
+    const auto& kind = *need.kind;
+    auto fields = fields_of(job, kind);
+    if (!fields) return reading.refuse(fields.error().detail);
+    need.fields = std::move(*fields);
+    const auto is_rival = [&](const Need& other) {
+      return &other != &need &&
+             ((kind.holders_report && other.kind->holders_report) || (kind.consumes() && other.kind->consumes()) ||
+              (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
+    };
+    if (const auto rival = std::ranges::find_if(needs, is_rival); rival != needs.end())
+      return reading.refuse(
+          fmt::format("it names {} and {}, but can have only one of them", to_string(need), to_string(*rival)));
+    if (const auto why = why_pods_cannot_be_told(job); !kind.given_word.empty() && job.suspended && !why.empty())
+      reading.refuse(
+          fmt::format("its Pods cannot be told which {} {} grants, because {}", kind.given_word, to_string(need), why));
+  }
+}
+
+/// Returns the keys of the annotations that a need of this kind reads.
+std::vector<std::string> annotations_for(const KindDeclaration& kind) {
+  auto keys = field_annotations(kind);
+  if (!kind.units_field.empty()) keys.push_back(prefix + kind.units_field);
+  return keys;
+}
+
+std::vector<std::string> idle_annotations(const Job& job, Kinds kinds, const std::vector<Need>& needs) {
+  std::set<std::string> idle;
+  if (needs.empty()) return {};
+  for (const auto& kind : kinds)
+    for (auto& key : annotations_for(kind))
+      if (job.has_annotation(key)) idle.insert(std::move(key));
+  for (const auto& need : needs)
+    for (const auto& key : annotations_for(*need.kind)) idle.erase(key);
+  return {idle.begin(), idle.end()};
+}
+
+}  // namespace
+
+bool Need::is_current() const {
+  return passage != nullptr && (!is_own() || passage->state.items == joined(items));
+}
+
+bool is_answered_on_claim(const Need& need) {
+  const auto mode = need.kind->mode;
+  return mode == core::Mode::granted || (mode == core::Mode::counted && !need.ns.empty());
+}
+
+bool is_seen_elsewhere(const KindDeclaration& kind) {
+  return kind.mode == core::Mode::observed && kind.can_be_shared();
+}
+
+std::vector<std::string> words_of(const KindDeclaration& kind) {
+  if (kind.yields_name || kind.group == core::api_group) return {kind.word()};
+  return {kind.word(), kind.full_name()};
+}
+
+std::string to_string(const Need& need) {
+  return need.kind->word() + " " + (need.ns.empty() ? "" : need.ns + "/") + need.primitive;
+}
+
+Needs needs_of(const Job& job, Kinds kinds) {
+  if (job.has_annotation(stop_annotation) || job.is_child()) return {};
+  const bool has_label = has_a_label(job, kinds);
+  if (auto remark = remark_on_queue(job, has_label)) return {{}, std::move(*remark)};
+  Reading reading;
+  read_labels(job, kinds, reading);
+  read_lists(job, kinds, has_label, reading);
+  read_rounds(job, reading);
+  read_grants(job, reading);
+  if (job.suspended) refuse_misspelt_labels(job, kinds, reading);
+  if (const auto why = why_it_cannot_wait(job); !reading.needs.empty() && !why.empty()) reading.refuse(why);
+  const auto read_terms = has_label ? terms_of(job) : Terms{};
+  if (!read_terms) reading.refuse(read_terms.error().detail);
+  const Terms terms = read_terms ? *read_terms : Terms{};
+  if (!reading.mistake.empty()) return {{}, {true, invalid_request, reading.mistake}, terms};
+  if (!reading.needs.empty() && !job.wants_pods)
+    return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, terms};
+  const auto rank = [&job](const Need& need) {
+    return std::pair(!need.is_own(),
+                     core::asking_rank(*need.kind, need.ns.empty() ? job.name.ns : need.ns, need.primitive));
+  };
+  std::ranges::sort(reading.needs, {}, rank);
+  auto idle = idle_annotations(job, kinds, reading.needs);
+  return {std::move(reading.needs), {}, terms, std::move(idle)};
+}
+
+}  // namespace konductor::jobs

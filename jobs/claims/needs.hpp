@@ -1,0 +1,73 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "core/model/plan.hpp"
+#include "jobs/claims/passage.hpp"
+#include "jobs/claims/terms.hpp"
+#include "jobs/workloads/job.hpp"
+#include "jobs/workloads/keys.hpp"
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// A primitive that a Job has to wait for.
+struct Need {
+  const core::KindDeclaration* kind = nullptr;
+  std::string ns = {};  // namespace of the primitive; empty: the Job's own
+  std::string primitive;
+  std::int64_t units = 1;
+  std::int64_t round = 0;               // 0: none is named
+  std::vector<std::string> items = {};  // not empty: the primitive is made for this Job, from this list
+  Texts fields = {};                    // more members of the claim's spec, from the Job's annotations
+  // The state of the primitive, unless the Job's claim has the answer. needs_of() does not know it.
+  std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
+  bool is_open = false;
+  const Passage* passage = nullptr;  // valid until the view changes
+
+  [[nodiscard]] bool is_own() const { return !items.empty(); }
+  /// Returns whether `passage` exists, and is not made from a former list of the Job.
+  [[nodiscard]] bool is_current() const;
+};
+
+/// Returns whether the Job's claim says when the Job may go on. Otherwise this program looks at the primitive. The
+/// operator also answers claims that are only counted, if their primitive is in another namespace.
+[[nodiscard]] bool is_answered_on_claim(const Need& need);
+
+/// Returns whether this program looks at primitives of this kind in other namespaces. It then applies their
+/// spec.allowedNamespaces itself, because there is no claim that the operator could refuse.
+[[nodiscard]] bool is_seen_elsewhere(const core::KindDeclaration& kind);
+
+/// Returns the names by which labels and annotations of Jobs can mean this kind.
+[[nodiscard]] std::vector<std::string> words_of(const core::KindDeclaration& kind);
+
+/// Returns "KIND NAME" or "KIND NAMESPACE/NAME", for messages.
+[[nodiscard]] std::string to_string(const Need& need);
+
+/// The reason of an Event about a Job that waits and goes on by itself.
+inline constexpr const char* waiting_reason = "Waiting";
+
+/// The reason of an Event about a Job whose labels or annotations are wrong.
+inline constexpr const char* invalid_request = "InvalidRequest";
+inline constexpr const char* kueue_comes_first =
+    "this Job also has the label kueue.x-k8s.io/queue-name, so Kueue starts it, and it does not wait for Konductor. "
+    "Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the "
+    "annotation kueue.x-k8s.io/admission-gated-by: sync.konductor.io/jobs";
+
+struct Needs {
+  /// In the order in which they are asked: the Job's own primitives, others that grant nothing, and then grants. The
+  /// order of grants is the same for all Jobs.
+  std::vector<Need> all;
+  core::PlanEvent remark = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
+  Terms terms = {};
+  std::vector<std::string> idle = {};  // keys of annotations for kinds that the Job does not name
+};
+
+/// Reads what the Job waits for. Asks for nothing if it waits for nothing, if people have stopped it, if another
+/// controller starts it, or if its labels and annotations are wrong.
+[[nodiscard]] Needs needs_of(const Job& job, std::span<const core::KindDeclaration> kinds);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,74 @@
+#include "jobs/claims/own_primitive.hpp"
+
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/text.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+
+namespace konductor::jobs {
+
+std::string name_of_own_primitive(const Job& job) {
+  constexpr std::size_t of_uid = 10;
+  std::string name = job.name.name.substr(0, 62 - of_uid);
+  std::ranges::replace(name, '.', '-');
+  return name + "-" + job.uid.substr(job.uid.size() - std::min(job.uid.size(), of_uid));
+}
+
+kube::Request write_own_primitive(const Job& job, const Need& need) {
+  using nlohmann::json;
+  const auto& kind = *need.kind;
+  json object;
+  json& metadata = object["metadata"];
+  json& spec = object["spec"];
+  metadata["annotations"][prefix + kind.for_job.word] = joined(need.items);
+  for (const auto& item : need.items) spec[kind.for_job.list_field].push_back({{kind.for_job.item_field, item}});
+  if (need.passage != nullptr) {
+    metadata["resourceVersion"] = need.passage->resource_version;
+    return kube::strict(kube::merge_patch(kind.primitive_resource(), {job.name.ns, need.primitive}, object));
+  }
+  object["apiVersion"] = kind.group_version();
+  object["kind"] = kind.names.kind;
+  metadata["name"] = need.primitive;
+  metadata["ownerReferences"] = json::array(
+      {{{"apiVersion", job.type->api_version()}, {"kind", job.type->kind}, {"name", job.name.name}, {"uid", job.uid}}});
+  spec[kind.for_job.job_field] = job.type->singular + "/" + job.name.name;
+  if (!kind.since_field.empty()) spec[kind.since_field] = kube::to_rfc3339(job.scheduled);
+  return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
+}
+
+std::vector<std::string> jobs_awaited_by(const std::vector<std::string>& items) {
+  const auto& type = workload_types().front();
+  std::vector<std::string> names;
+  for (const auto& typed : items) {
+    const std::string item = kube::in_lower_case(typed);
+    const auto slash = item.find('/');
+    const std::string word = item.substr(0, item.find_first_of("./"));
+    if (slash == std::string::npos || (word != type.singular && word != type.resource.plural)) continue;
+    if (item.ends_with("=exists") || item.ends_with("=deleted") || item.find('{') != std::string::npos) continue;
+    names.push_back(item.substr(slash + 1, item.find_first_of("@=:", slash) - slash - 1));
+  }
+  return names;
+}
+
+std::vector<std::string> ring_through(
+    const std::string& name, const std::function<const std::vector<std::string>*(const std::string&)>& awaited_by) {
+  std::map<std::string, std::string> reached_from;
+  for (std::deque<std::string> next = {name}; !next.empty() && !reached_from.contains(name); next.pop_front()) {
+    const auto* awaited = awaited_by(next.front());
+    if (awaited == nullptr) continue;
+    for (const auto& other : *awaited)
+      if (reached_from.emplace(other, next.front()).second) next.push_back(other);
+  }
+  if (!reached_from.contains(name)) return {};
+  std::vector<std::string> ring = {reached_from.at(name)};
+  while (ring.back() != name) ring.push_back(reached_from.at(ring.back()));
+  std::ranges::reverse(ring);
+  return ring;
+}
+
+}  // namespace konductor::jobs

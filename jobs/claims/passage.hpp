@@ -1,0 +1,46 @@
+#pragma once
+
+#include "core/model/allowed_namespaces.hpp"
+#include "core/model/kind.hpp"
+#include "core/model/plan.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace konductor::jobs {
+
+/// A primitive of a kind that grants nothing. Jobs pass it by its state.
+struct Passage {
+  /// A condition of the primitive whose status is True. It has no reason otherwise.
+  struct Complaint {
+    std::string reason;
+    std::string message;
+    bool operator==(const Complaint&) const = default;
+  };
+  /// All that can change what happens to a Job.
+  struct State {
+    std::string uid;
+    std::string items;  // the list that it was made from, if it was made for one Job
+    bool is_open = false;
+    bool has_failed = false;
+    bool is_unanswered = false;  // no operator has seen its present spec
+    std::int64_t served_round = 0;
+    core::AllowedNamespaces allowed;
+    Complaint stalled;
+    Complaint missing;
+    Complaint outdated;
+    Complaint guessed;
+    bool operator==(const State&) const = default;
+  };
+
+  State state;
+  std::string words;  // why it is not open. They may count progress, so they change often
+  std::string resource_version;
+  std::uint64_t list = 0;  // number of the list or watch that showed it last
+};
+
+[[nodiscard]] Passage parse_passage(const nlohmann::json& object, const core::KindDeclaration& kind);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,37 @@
+#include "jobs/claims/terms.hpp"
+
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/text.hpp"
+
+#include <fmt/format.h>
+
+namespace konductor::jobs {
+
+Result<Terms> terms_of(const Job& job) {
+  Terms terms;
+  for (const auto& [key, value] : job.annotations) {
+    const auto wrong = [&](std::string_view cure) {
+      return Error{Errc::invalid, fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure)};
+    };
+    if (!key.starts_with(prefix)) continue;
+    const std::string word = kube::in_lower_case(kube::trimmed(value));
+    if (key == priority_annotation) {
+      terms.priority = parse_integer(word);
+      if (!terms.priority) return wrong("write a whole number in quotes; a higher one is served first");
+    } else if (key == timeout_annotation) {
+      const auto timeout = kube::parse_duration(word);
+      if (!timeout || timeout->count() <= 0) return wrong("write a duration such as 90m or 6h; a day is 24h");
+      terms.timeout = *timeout;
+    } else if (key == on_failure_annotation) {
+      if (word != "fail" && word != "wait") return wrong("write Fail or Wait");
+      terms.fails_with_its_need = word == "fail";
+    } else if (key == replacement_annotation) {
+      if (word != "failed" && word != "terminatingorfailed") return wrong("write Failed or TerminatingOrFailed");
+      terms.keeps_replacement_policy = word != "failed";
+    }
+  }
+  return terms;
+}
+
+}  // namespace konductor::jobs

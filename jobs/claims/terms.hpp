@@ -1,0 +1,23 @@
+#pragma once
+
+#include "jobs/workloads/job.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/time.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace konductor::jobs {
+
+/// How a Job wants to wait, by its annotations.
+struct Terms {
+  std::optional<std::int64_t> priority;     // of its claims; absent: the default of each primitive
+  std::optional<kube::Duration> timeout;    // the Job fails when it has waited so long
+  std::optional<bool> fails_with_its_need;  // absent: only if the primitive was made for the Job
+  bool keeps_replacement_policy = false;    // the Job controller may replace a Pod that is still terminating
+};
+
+/// The error is the message for people.
+[[nodiscard]] Result<Terms> terms_of(const Job& job);
+
+}  // namespace konductor::jobs

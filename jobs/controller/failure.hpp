@@ -1,0 +1,25 @@
+#pragma once
+
+#include "core/model/plan.hpp"
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/workloads/job.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Why a suspended Job waits in vain.
+struct Failure {
+  core::PlanEvent why;
+  bool ends_job = false;  // otherwise the Job goes on waiting
+};
+
+[[nodiscard]] std::optional<Failure> failure_of(const Job& job, const std::vector<KeptClaim>& claims,
+                                                const Needs& needs, kube::WallTime now);
+
+/// Returns when the Job has waited for as long as it wants to.
+[[nodiscard]] std::optional<kube::WallTime> deadline_of(const Job& job, const Needs& needs);
+
+}  // namespace konductor::jobs

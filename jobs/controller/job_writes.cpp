@@ -1,0 +1,122 @@
+#include "jobs/controller/job_writes.hpp"
+
+#include "jobs/workloads/typed_text.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+void add_to_list(std::string& list, const std::string& item) {
+  list += (list.empty() ? "" : ",") + item;
+}
+
+kube::Request patch_job(const Job& job, json patch, std::string_view subresource = {}) {
+  patch["metadata"]["uid"] = job.uid;
+  patch["metadata"]["resourceVersion"] = job.resource_version;
+  return kube::merge_patch(job.type->resource, job.name, patch, subresource);
+}
+
+json setting_hold(const Job& job, const FieldValue& value) {
+  json patch = json::object();
+  kube::set_path(patch, job.type->hold.path, to_json(value));
+  return patch;
+}
+
+/// Returns the patch that lets the Job run, or lets Kueue admit it.
+json letting_go(const Job& job) {
+  json patch = job.is_queued() ? json::object() : setting_hold(job, job.type->hold.start);
+  json& annotations = patch["metadata"]["annotations"];
+  if (job.is_queued() || !job.type->hold.ends_pods) annotations[running_annotation] = job.uid;
+  if (job.type->pods.nested) patch["metadata"]["labels"][run_label] = job.uid;
+  // Also if Kueue does not start this Job: its Pods may inherit the annotation, and Kueue would never admit them.
+  if (!job.holds_off_queue()) return patch;
+  auto others = split_list(job.annotation(admission_annotation));
+  std::erase(others, admission_name);
+  annotations[admission_annotation] = others.empty() ? json() : json(joined(others, ","));
+  return patch;
+}
+
+/// Gives a suspended Job these conditions, and keeps its other ones.
+kube::Request end_job(const Job& job, std::initializer_list<const char*> types, const core::PlanEvent& why,
+                      const std::string& time, json status) {
+  for (const char* type : types) {
+    status["conditions"].push_back({{"type", type},
+                                    {"status", "True"},
+                                    {"reason", why.reason},
+                                    {"message", why.message},
+                                    {"lastProbeTime", time},
+                                    {"lastTransitionTime", time}});
+  }
+  // The API server refuses a finished Job that has no startTime.
+  if (!job.was_started) status["startTime"] = time;
+  auto request = patch_job(job, {{"status", std::move(status)}}, "status");
+  request.content_type = "application/strategic-merge-patch+json";
+  return request;
+}
+
+}  // namespace
+
+kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms) {
+  std::string mark(job.annotation(started_annotation));
+  std::string tokens;
+  for (const auto& kept : claims) {
+    add_to_list(mark, kept.claim.metadata.uid);
+    if (kept.holds()) add_to_list(tokens, std::to_string(kept.claim.status.token));
+  }
+  // The mark differs at each start. The admission policy for Jobs tells by this who starts a Job.
+  if (claims.empty()) add_to_list(mark, "at-" + job.resource_version);
+  json patch = letting_go(job);
+  patch["metadata"]["annotations"].update(
+      {{started_annotation, mark}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}});
+  if (!job.type->is_batch_job() || tokens.empty()) return patch_job(job, std::move(patch));
+  // At an eviction Kueue puts back the template that it saw first.
+  if (!job.was_started && !job.is_queued())
+    patch["spec"]["template"]["metadata"]["annotations"][token_annotation] = tokens;
+  for (const auto& kept : claims) {
+    const auto& given = kept.claim.status.given;
+    if (!given.empty()) patch["spec"]["template"]["metadata"]["annotations"][prefix + kept.kind->given_word] = given;
+  }
+  // By default the Job controller replaces a Pod that is still terminating, and both would work under one claim.
+  if (!terms.keeps_replacement_policy) patch["spec"]["podReplacementPolicy"] = "Failed";
+  return patch_job(job, std::move(patch));
+}
+
+kube::Request hold_job(const Job& job) {
+  json patch = job.is_queued() ? json::object() : setting_hold(job, job.type->hold.value);
+  patch["metadata"]["annotations"][running_annotation] = nullptr;
+  return patch_job(job, std::move(patch));
+}
+
+kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
+  std::string mark(job.annotation(started_annotation));
+  add_to_list(mark, claim.claim.metadata.uid);
+  json annotations = {{started_annotation, mark}};
+  if (counts) annotations[gave_back_annotation] = std::to_string(times_given_back(job) + 1);
+  return patch_job(job, {{"metadata", {{"annotations", std::move(annotations)}}}});
+}
+
+kube::Request fail_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {
+  if (!job.type->is_batch_job()) return patch_job(job, setting_hold(job, job.type->hold.cancel));
+  return end_job(job, {failing_condition}, why, kube::to_rfc3339(now), json::object());
+}
+
+kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {
+  const std::string time = kube::to_rfc3339(now);
+  return end_job(job, {"SuccessCriteriaMet", "Complete"}, why, time, {{"completionTime", time}});
+}
+
+kube::Request note_on_job(const Job& job, const std::string& text) {
+  return patch_job(job, {{"metadata", {{"annotations", {{waiting_annotation, text.empty() ? json() : json(text)}}}}}});
+}
+
+std::int64_t times_given_back(const Job& job) {
+  return parse_integer(job.annotation(gave_back_annotation)).value_or(0);
+}
+
+}  // namespace konductor::jobs

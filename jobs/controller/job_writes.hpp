@@ -1,0 +1,36 @@
+#pragma once
+
+#include "core/model/plan.hpp"
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/terms.hpp"
+#include "jobs/workloads/job.hpp"
+#include "kube/values/request.hpp"
+
+#include <string>
+#include <vector>
+
+/// All writes of this program on Jobs. The API server refuses each if the Job has changed since it was read.
+namespace konductor::jobs {
+
+/// Lets the Job controller create the Job's Pods. In the same write the Job gets the started_annotation, and its Pods
+/// the token and the values of its grants.
+[[nodiscard]] kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms = {});
+/// Suspends a Job whose run is over, and removes its running_annotation. Kueue alone suspends the Jobs in its queues.
+[[nodiscard]] kube::Request hold_job(const Job& job);
+
+/// Makes sure that no other replica starts the Job with this claim. The Job stays suspended. `counts` says whether the
+/// gave_back_annotation grows.
+[[nodiscard]] kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts = false);
+/// Gives a suspended Job the condition FailureTarget. The Job controller then adds Failed, and never creates a Pod.
+/// Cancels a Job of another type.
+[[nodiscard]] kube::Request fail_job(const Job& job, const core::PlanEvent& why, kube::WallTime now);
+/// Makes a suspended Job complete. It never gets a Pod.
+[[nodiscard]] kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::WallTime now);
+
+/// Sets the waiting_annotation. An empty text removes it.
+[[nodiscard]] kube::Request note_on_job(const Job& job, const std::string& text);
+
+/// Returns the value of the gave_back_annotation.
+[[nodiscard]] std::int64_t times_given_back(const Job& job);
+
+}  // namespace konductor::jobs

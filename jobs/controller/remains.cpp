@@ -1,0 +1,114 @@
+#include "jobs/controller/remains.hpp"
+
+#include "core/model/running_pods.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <set>
+#include <utility>
+
+namespace konductor::jobs {
+
+namespace {
+
+/// Returns the selector of the Job's Pods and members, and of those of earlier and later objects of its name.
+std::string widest_selector(const KeptClaim& claim) {
+  const auto& pods = claim.type->pods;
+  std::string selector =
+      pods.name_label.empty() ? pods.uid_label + "=" + claim.job_uid : pods.name_label + "=" + claim.job_name;
+  for (const auto& [key, value] : pods.labels) selector.append(",").append(key).append("=").append(value);
+  return selector;
+}
+
+/// Returns the type of the objects in this list of nested objects. Null: they are Pods.
+const WorkloadType* type_in_nested_list(const KeptClaim& claim, std::size_t index) {
+  if (index == 0) return claim.type;
+  return index == 1 ? claim.type->pods.through.get() : nullptr;
+}
+
+}  // namespace
+
+std::optional<Result<nlohmann::json>> MemberPages::take(Result<nlohmann::json> page) {
+  if (!page && list_.reduce_after(page.error())) return std::nullopt;
+  const nlohmann::json* items = page ? kube::member(*page, "items") : nullptr;
+  if (items != nullptr && items->is_array()) {
+    if (!list_.take(*page)) {
+      clear();
+      return Result<nlohmann::json>(
+          Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list", 0});
+    }
+    if (!items_) items_ = std::make_shared<nlohmann::json>(nlohmann::json::value_t::array);
+    nlohmann::json& listed = (*page)["items"];
+    for (nlohmann::json& item : listed) items_->push_back(std::move(item));
+    if (list_.has_more()) return std::nullopt;
+    listed = std::move(*items_);
+  }
+  clear();
+  return std::make_optional(std::move(page));
+}
+
+void MemberPages::clear() {
+  list_ = list_.again();
+  items_.reset();
+}
+
+kube::Request list_members(const KeptClaim& claim, const MemberPages& pages) {
+  kube::ListOptions options;
+  options.label_selector = widest_selector(claim);
+  pages.list().ask_for_next(options);
+  return kube::list(claim.type->pods.through->resource, claim.claim.metadata.name.ns, options);
+}
+
+std::string selector_of_pods(const KeptClaim& claim, const nlohmann::json& members) {
+  const auto& pods = claim.type->pods;
+  const auto* items = kube::member(members, "items");
+  if (items == nullptr || !items->is_array()) return {};
+  std::set<std::string> others;  // UIDs of earlier and later objects of this name
+  for (const auto& item : *items) {
+    const auto member = parse_job(item, *pods.through);
+    if (!member) return {};
+    const auto uid = member->labels.find(pods.uid_label);
+    if (uid != member->labels.end() && uid->second != claim.job_uid) {
+      others.insert(uid->second);
+    } else if (!member->is_over() && !member->suspended) {
+      return {};
+    }
+  }
+  if (others.empty()) return widest_selector(claim);
+  return fmt::format("{},{} notin ({})", widest_selector(claim), pods.uid_label, fmt::join(others, ","));
+}
+
+std::string selector_of_pods(const KeptClaim& claim) {
+  return claim.type->pods.through == nullptr ? widest_selector(claim) : "";
+}
+
+std::size_t nested_lists(const KeptClaim& claim) {
+  const auto& pods = claim.type->pods;
+  if (!pods.nested) return 0;
+  return pods.through == nullptr ? 2 : 3;
+}
+
+kube::Request list_nested(const KeptClaim& claim, std::size_t index, const MemberPages& pages) {
+  const auto& ns = claim.claim.metadata.name.ns;
+  kube::ListOptions options;
+  options.label_selector = fmt::format("{}={}", run_label, claim.job_uid);
+  pages.list().ask_for_next(options);
+  const auto* type = type_in_nested_list(claim, index);
+  return type == nullptr ? core::list_running_pod(ns, options.label_selector) : kube::list(type->resource, ns, options);
+}
+
+bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohmann::json& list) {
+  const auto* type = type_in_nested_list(claim, index);
+  if (type == nullptr) return !core::shows_running_pod(list);
+  const auto* items = kube::member(list, "items");
+  return items != nullptr && items->is_array() && std::ranges::all_of(*items, [type](const nlohmann::json& item) {
+           const auto one = parse_job(item, *type);
+           return one && (one->is_over() || one->suspended);
+         });
+}
+
+}  // namespace konductor::jobs

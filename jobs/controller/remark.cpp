@@ -1,0 +1,176 @@
+#include "jobs/controller/remark.hpp"
+
+#include "core/model/readiness.hpp"
+#include "jobs/controller/failure.hpp"
+#include "jobs/workloads/typed_text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <string>
+
+namespace konductor::jobs {
+namespace {
+
+using core::Mode;
+using core::PlanEvent;
+
+bool was_started_with_any(const Job& job, const std::vector<KeptClaim>& claims) {
+  return std::ranges::any_of(claims, [&job](const KeptClaim& claim) { return was_started_with(job, claim); });
+}
+
+std::string words_for(const KeptClaim& claim) {
+  return primitive_of(claim) + ": " + (claim.message.empty() ? claim.claim.status.reason : claim.message);
+}
+
+PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs) {
+  const auto& type = *job.type;
+  const auto cure = fmt::format("Create such {}s with {}: {}", type.kind, type.hold.path, to_string(type.hold.value));
+  if (!was_started_with_any(job, claims)) {
+    const auto held = std::ranges::find_if(
+        needs.all, [](const Need& need) { return need.kind->mode == Mode::granted && !need.kind->consumes(); });
+    if (!claims.empty() || needs.all.empty()) return {};
+    if (held == needs.all.end()) {
+      if (job.has_annotation(started_annotation)) return {};
+      return {true, "StartedWithoutWaiting", fmt::format("the {} is running, and has not waited. {}", type.kind, cure)};
+    }
+    return {true, "StartedWithout" + held->kind->claim.kind,
+            fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held), cure)};
+  }
+  if (job.is_queued() && job.has_annotation(stop_annotation)) {
+    return {true, "AnnotationIgnored",
+            fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
+                        stop_annotation, type.kind)};
+  }
+  const auto holds = std::ranges::find_if(claims, &KeptClaim::holds);
+  if (job.is_held && !job.is_queued() && holds != claims.end()) {
+    return {false, "Paused",
+            fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",
+                        type.kind, primitive_of(*holds), stop_annotation)};
+  }
+  for (const auto& claim : claims) {
+    if (std::ranges::any_of(needs.all, [&claim](const Need& need) { return is_for(claim, need); })) continue;
+    return {true, "RequestChanged",
+            fmt::format("the {} keeps {} until it ends. Its new labels and annotations apply only if it is suspended "
+                        "and started again",
+                        type.kind, primitive_of(claim))};
+  }
+  return {};
+}
+
+Remark on_silence(const Need& need) {
+  return {{},
+          {true, "NoOperator",
+           fmt::format("no operator has answered for {}: check that the operator is running", to_string(need))}};
+}
+
+/// Says that the Job sees no such primitive. In another namespace it may exist.
+Remark on_absent(const Job& job, const Need& need) {
+  if (need.is_own()) return {};  // it is being made
+  const std::string fact = "there is no " + to_string(need);
+  if (need.ns.empty()) return {{false, waiting_reason, fact}, {true, "NotFound", fact}};
+  return {{true, core::not_available, to_string(need) + " " + core::unavailable_to(job.name.ns)}};
+}
+
+/// Says what the operator has answered on a claim that has not passed.
+Remark on_claim(const Need& need, const KeptClaim& kept) {
+  const auto& claim = kept.claim;
+  if (!claim.status.acknowledged) return on_silence(need);
+  if (claim.status.reason.empty()) return {};
+  if (is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit)
+    return {{true, claim.status.reason, words_for(kept)}};
+  const PlanEvent waits{false, waiting_reason, words_for(kept)};
+  if (claim.status.reason == core::not_available) return {waits, {true, claim.status.reason, waits.message}};
+  if (claim.status.reason.ends_with(core::not_found_suffix)) return {waits, {true, "NotFound", waits.message}};
+  return {waits};
+}
+
+PlanEvent on_closed(const Need& need) {
+  if (need.is_own())
+    return {false, waiting_reason, fmt::format("it waits for {}, by {}", joined(need.items), to_string(need))};
+  const std::string round = need.round > 0 ? "round " + std::to_string(need.round) + " of " : "";
+  return {false, waiting_reason, round + to_string(need) + " is not " + need.kind->wait.open_phase};
+}
+
+PlanEvent on_complaint(const Need& need, const Passage::Complaint& complaint) {
+  if (complaint.reason.empty()) return {};
+  return {true, complaint.reason, to_string(need) + ": " + complaint.message};
+}
+
+/// Says why the Job cannot pass a primitive that grants nothing.
+Remark on_passage(const Job& job, const Need& need, const KeptClaim* claim) {
+  if (claim != nullptr && is_terminal(claim->claim.status.phase)) return on_claim(need, *claim);
+  // The operator records the primitive on a claim that counts. Before that, nobody may learn whether it exists.
+  if (is_answered_on_claim(need))
+    return claim == nullptr || claim->claim.status.bound_uid.empty() ? Remark{} : Remark{on_closed(need)};
+  if (!need.is_current()) return on_absent(job, need);
+  const auto& state = need.passage->state;
+  if (state.is_unanswered) return on_silence(need);
+  if (need.is_open) return {};
+  if (!state.stalled.reason.empty()) return {on_complaint(need, state.stalled)};
+  const auto& words = need.passage->words;
+  return {on_closed(need), on_complaint(need, state.missing), words.empty() ? "" : ": " + words};
+}
+
+Remark on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
+  std::vector<std::string> grants;
+  for (const auto& need : needs.all) {
+    const auto* claim = claim_for(need, claims);
+    if (need.kind->mode != Mode::granted) {
+      if (!is_met(need, claims)) return on_passage(job, need, claim);
+      continue;
+    }
+    if (claim != nullptr && !claim->holds()) return on_claim(need, *claim);
+    grants.push_back(to_string(need));
+  }
+  if (is_first || std::ranges::any_of(claims, &KeptClaim::holds)) return {};
+  return {{false, waiting_reason, "it waits behind other Jobs that need " + joined(grants, " and ")}};
+}
+
+}  // namespace
+
+Remark remark_on(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+  if (job.is_over() || job.is_cancelled || job.must_be_held_again()) return {};
+  if (const auto* done = done_claim(claims, needs); done != nullptr && job.suspended) {
+    if (job.type->is_batch_job()) return {{false, core::done_already, words_for(*done)}};
+    return {{true, core::done_already, words_for(*done) + ". This " + job.type->kind + " is not started: delete it"}};
+  }
+  if (const auto failure = failure_of(job, claims, needs, situation.now)) return {failure->why};
+  if (!needs.remark.reason.empty()) return {job.suspended || needs.remark.warning ? needs.remark : PlanEvent{}};
+  if (!job.suspended) return {on_running(job, claims, needs)};
+  return was_started_with_any(job, claims) ? Remark{} : on_waiting(job, claims, needs, situation.is_first);
+}
+
+PlanEvent remark_on_ring(const std::vector<std::string>& ring) {
+  return {true, "Deadlock",
+          fmt::format("the Job waits for itself: {} > {}. Remove one of these dependencies", joined(ring, " > "),
+                      ring.front())};
+}
+
+std::vector<PlanEvent> doubts_about(const Needs& needs) {
+  std::vector<PlanEvent> doubts;
+  if (!needs.idle.empty()) {
+    doubts.push_back(
+        {true, "AnnotationIgnored",
+         fmt::format("{} has no effect, because none of the kinds that the Job names reads it", joined(needs.idle))});
+  }
+  for (const auto& need : needs.all) {
+    if (!need.is_current()) continue;
+    for (const auto* complaint : {&need.passage->state.outdated, &need.passage->state.guessed})
+      if (!complaint->reason.empty()) doubts.push_back(on_complaint(need, *complaint));
+  }
+  return doubts;
+}
+
+PlanEvent remark_on_start(const std::vector<KeptClaim>& claims) {
+  std::string held;
+  for (const auto& claim : claims) {
+    if (!claim.holds()) continue;
+    held +=
+        (held.empty() ? " with " : ", ") + primitive_of(claim) + " (token " + std::to_string(claim.claim.status.token);
+    if (!claim.claim.status.given.empty()) held += ", " + claim.kind->given_word + " " + claim.claim.status.given;
+    held += ')';
+  }
+  return {false, "Started", "started" + held};
+}
+
+}  // namespace konductor::jobs

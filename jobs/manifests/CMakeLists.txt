@@ -1,0 +1,20 @@
+konductor_library(jobs_manifests
+  SOURCES
+    job_guards.cpp
+    job_hints.cpp
+    job_manifests.cpp
+    job_roles.cpp
+    restore_rules.cpp
+    template_hints.cpp
+    workload_cel.cpp
+  HEADERS
+    job_guards.hpp
+    job_hints.hpp
+    job_manifests.hpp
+    job_roles.hpp
+    restore_rules.hpp
+    template_hints.hpp
+    workload_cel.hpp
+  LINK konductor::jobs_claims konductor::core_manifests
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

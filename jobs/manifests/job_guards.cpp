@@ -1,0 +1,278 @@
+#include "jobs/manifests/job_guards.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/workload_table.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+using Kinds = std::span<const core::KindDeclaration>;
+
+constexpr const char* suspend_policy = "konductor-jobs-suspend";
+constexpr const char* keep_policy = "konductor-jobs-keep";
+constexpr const char* restored_label = "velero.io/restore-name";  // Velero gives it to each object that it creates
+
+// The API server's type check knows no field of a CRD without a schema. With dyn() it does not warn of them.
+constexpr const char* new_object = "dyn(object)";
+constexpr const char* old_object = "dyn(oldObject)";
+
+json match(json rules) {
+  return {{"resourceRules", std::move(rules)}};
+}
+
+std::string has_key(const std::string& map, const char* key) {
+  return core::cel_text(key) + " in " + map;
+}
+
+std::string has_any(const std::string& labels, const std::vector<std::string>& keys) {
+  return core::cel_list(keys) + ".exists(l, l in " + labels + ")";
+}
+
+std::string new_note(const std::string& name) {
+  return "variables.notes[?" + core::cel_text(name) + "].orValue('')";
+}
+
+std::string old_note(const std::string& name) {
+  return "variables.oldNotes[?" + core::cel_text(name) + "].orValue('')";
+}
+
+bool is_given(const FieldValue& value) {
+  return !std::holds_alternative<std::monostate>(value);
+}
+
+/// CEL: the object creates no Pod, because it is held or cancelled.
+std::string is_idle(const std::string& object, const WorkloadType::Hold& hold) {
+  auto held = cel_has_value(object, hold.path, hold.value);
+  if (!is_given(hold.cancel)) return held;
+  return fmt::format("({} || {}{})", held, cel_has_value(object, hold.path, hold.cancel),
+                     hold.graceful.values.empty() ? "" : " || " + cel_ends_without_cleanup(object, hold));
+}
+
+json job_variables(Kinds kinds, const WorkloadType& type) {
+  // The template of a CronJob counts as a new Job.
+  const bool cron = type.is_batch_job();
+  std::string labelled = has_any("variables.labels", label_keys(kinds));
+  if (!type.skip_if_label.empty()) labelled += " && !" + has_any("variables.labels", type.skip_if_label);
+  std::string asks = "variables.labelled";
+  if (type.started_by_kueue) asks += " && !(" + has_key("variables.labels", queue_label) + ")";
+  return json::array(
+      {core::named("job", cron ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object),
+       core::named("isNew", std::string(cron ? "object.kind == 'CronJob' || " : "") + "request.operation == 'CREATE'"),
+       core::named("labels", "variables.job.?metadata.?labels.orValue({})"),
+       core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
+       core::named("oldNotes", "dyn(oldObject).metadata.?annotations.orValue({})"), core::named("labelled", labelled),
+       core::named("asks", asks), core::named("idle", is_idle("variables.job", type.hold)),
+       core::named("wasIdle", is_idle(old_object, type.hold)),
+       core::named("keepsClaims", old_note(running_annotation) + " == dyn(oldObject).metadata.uid"),
+       core::named("started", new_note(started_annotation) + " != " + old_note(started_annotation))});
+}
+
+json job_check(const std::string& all_is_well, std::string message) {
+  // The API server refuses a policy with a line break in a message.
+  std::ranges::replace_if(message, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  return {{"expression", all_is_well}, {"message", std::move(message)}};
+}
+
+std::string hold_setting(const WorkloadType& type) {
+  return type.hold.path + ": " + to_string(type.hold.value);
+}
+
+/// Returns the flags that turn the type on, with a space in front.
+std::string flags_for(const WorkloadType& type) {
+  if (is_always_on(type)) return {};
+  const bool is_built_in = std::ranges::count(built_in_types(), type.resource, &WorkloadType::resource) > 0;
+  return is_built_in ? " --workloads " + type.singular : " --workload-types FILE";
+}
+
+/// A new object has to wait, and must be able to.
+void check_creation(const WorkloadType& type, json& checks) {
+  const std::string other = "!variables.asks || !variables.isNew || ";
+  const auto advice = [&type](const char* prefix) {
+    return fmt::format(
+        "this {} has a label that makes it wait for its turn: set {}{}. Konductor starts it when its claims are "
+        "granted",
+        type.kind, prefix, hold_setting(type));
+  };
+  // The API server reports only the first check that fails.
+  checks.push_back(job_check(
+      fmt::format("{}variables.idle || !({})", other, has_key("variables.labels", restored_label)),
+      fmt::format("this {} was restored as it ran, and would start without waiting for its turn. Restore it with {}: "
+                  "give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests "
+                  "--jobs velero{}` prints. See docs/backup.md",
+                  type.kind, hold_setting(type), flags_for(type))));
+  checks.push_back(job_check(other + "variables.idle", advice("")));
+  if (type.is_batch_job()) {
+    checks.back()["messageExpression"] = "object.kind == 'CronJob' ? " + core::cel_text(advice("spec.jobTemplate.")) +
+                                         " : " + core::cel_text(advice(""));
+    checks.back().erase("message");
+  }
+  for (const auto& sign : type.required) {
+    checks.push_back(job_check(other + cel_shows_any("variables.job", {&sign, 1}),
+                               fmt::format("this {} cannot wait for its turn: {}", type.kind, requirement_of(sign))));
+  }
+}
+
+/// `konductor jobs` alone starts an object: in the same write it changes the annotation about the start.
+void check_start(const WorkloadType& type, json& checks) {
+  const auto& hold = type.hold;
+  const auto change = is_given(hold.start) ? hold.path + ": " + to_string(hold.start) : "this change of " + hold.path;
+  const std::string no_early_start =
+      "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || "
+      "variables.keepsClaims";
+  if (const auto& graceful = hold.graceful; !graceful.values.empty()) {
+    const Sign is_graceful{Sign::Source::field, hold.path, graceful.values};
+    checks.push_back(job_check(
+        no_early_start + " || !" + cel_shows_any("variables.job", {&is_graceful, 1}),
+        fmt::format("this {0} waits for its turn, and a graceful cancel would start it too early: its cleanup would "
+                    "run, in {1} or in what it refers to. To end it without a Pod, set {2}: {3}",
+                    type.kind, graceful.cleanup, hold.path, to_string(hold.cancel))));
+  }
+  checks.push_back(job_check(
+      no_early_start,
+      fmt::format("this {} waits for its turn, and {} would start it too early. Keep {} in your manifest. To start it "
+                  "at once, remove its label too",
+                  type.kind, change, hold_setting(type))));
+}
+
+/// `konductor jobs` alone removes its name from Kueue's annotation, and nobody adds it again.
+void check_queue(const WorkloadType& type, json& checks) {
+  if (!type.started_by_kueue) return;
+  checks.push_back(job_check(
+      fmt::format("!variables.labelled || variables.asks || variables.isNew || variables.started || !{} || {}",
+                  cel_kueue_waits("variables.oldNotes"), cel_kueue_waits("variables.notes")),
+      fmt::format("this {} waits for its turn, and this change would let Kueue start it too early. Keep {} in the "
+                  "annotation {}. To start it at once, remove its label of Konductor too",
+                  type.kind, admission_name, admission_annotation)));
+  // Kueue's webhook would refuse this next, but names no cure.
+  checks.push_back(job_check(
+      fmt::format("!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || {} || !{}",
+                  cel_kueue_waits("variables.oldNotes"), cel_kueue_waits("variables.notes")),
+      fmt::format("this {} has had its turn, so Konductor has removed {} from the annotation {}. Kueue allows no way "
+                  "back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md",
+                  type.kind, admission_name, admission_annotation)));
+}
+
+/// A manifest that is applied again still has the hold value.
+void check_stop(const WorkloadType& type, json& checks) {
+  if (!type.hold.ends_pods) return;
+  checks.push_back(job_check(
+      fmt::format("!variables.asks || variables.isNew || variables.wasIdle || !({}) || {} || {}",
+                  cel_has_value("variables.job", type.hold.path, type.hold.value),
+                  has_key("variables.notes", stop_annotation), cel_shows_any(old_object, type.finished)),
+      fmt::format("this {} is running, and {} would kill its Pods. If you mean it, also set the annotation {}",
+                  type.kind, hold_setting(type), stop_annotation)));
+}
+
+void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
+  const auto& count = type.pods.count;
+  const bool counts = !count.product.empty();
+  std::string for_each_pod = fmt::format("{}.contains('={}')", old_note(for_annotation), one_for_each_pod);
+  std::set<std::string> units;
+  for (const auto& kind : kinds)
+    if (!kind.units_field.empty()) units.insert(jobs::prefix + kind.units_field);
+  for (const auto& name : units) {
+    checks.push_back(job_check(
+        fmt::format("!variables.asks || !variables.isNew || variables.notes[?{}].orValue('1').matches('^({}{})$')",
+                    core::cel_text(name), "[1-9][0-9]{0,8}", counts ? std::string("|") + one_for_each_pod : ""),
+        fmt::format("annotation {} must be {}a whole number of at least 1, in quotes{}", name,
+                    counts ? "\"pods\" or " : "", counts ? "" : ". Konductor cannot count the Pods of this type")));
+    for_each_pod += " || " + old_note(name) + " == " + core::cel_text(one_for_each_pod);
+  }
+  if (!counts) return;
+  checks.push_back(job_check(
+      fmt::format("!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !({}) || "
+                  "{} <= {}",
+                  for_each_pod, cel_pod_count("variables.job", count), cel_pod_count(old_object, count)),
+      fmt::format("{} cannot be raised while this {} runs: it holds one unit for each Pod that it started with",
+                  fmt::join(count.product, " and "), type.kind)));
+}
+
+json suspending(const char* name, json operations, json conditions, const char* value) {
+  const auto& type = workload_types().front().resource;
+  const std::string object = std::string("Object{spec: Object.spec{suspend: ") + value + "}}";
+  return core::admission_object(
+      "MutatingAdmissionPolicy", name,
+      {{"matchConstraints", match(json::array({core::resource_rule(type, std::move(operations))}))},
+       {"matchConditions", std::move(conditions)},
+       {"failurePolicy", "Fail"},
+       {"reinvocationPolicy", "IfNeeded"},
+       {"mutations",
+        json::array({{{"patchType", "ApplyConfiguration"}, {"applyConfiguration", {{"expression", object}}}}})}});
+}
+
+}  // namespace
+
+std::vector<std::string> label_keys(Kinds kinds) {
+  std::vector<std::string> keys = {wait_label};
+  for (const auto& kind : kinds)
+    for (const auto& word : words_of(kind)) keys.push_back(jobs::prefix + word);
+  return keys;
+}
+
+json workload_rules(std::span<const WorkloadType> types) {
+  const json operations = {"CREATE", "UPDATE"};
+  json rules = json::array();
+  for (const auto& type : types) {
+    if (type.is_batch_job()) rules.push_back(core::resource_rule({"batch", "v1", "cronjobs"}, operations));
+    rules.push_back(core::resource_rule(type.resource, operations));
+  }
+  return match(std::move(rules));
+}
+
+std::string manifest_name(const WorkloadType& type) {
+  return type.is_batch_job() ? "konductor-jobs" : "konductor-jobs-" + kube::to_string(type.resource);
+}
+
+std::vector<json> job_guards(Kinds kinds, const WorkloadType& type) {
+  // The garbage collector changes the finalizers of objects that it deletes. Nothing may stop it.
+  json conditions = json::array({core::named("stays", "!dyn(object).metadata.?deletionTimestamp.hasValue()")});
+  json checks = json::array();
+  check_creation(type, checks);
+  check_start(type, checks);
+  check_queue(type, checks);
+  check_stop(type, checks);
+  check_units(kinds, type, checks);
+  const auto name = manifest_name(type);
+  return {core::admission_object("ValidatingAdmissionPolicy", name,
+                                 {{"failurePolicy", "Fail"},
+                                  {"matchConstraints", workload_rules({&type, 1})},
+                                  {"matchConditions", std::move(conditions)},
+                                  {"variables", job_variables(kinds, type)},
+                                  {"validations", std::move(checks)}}),
+          core::admission_object("ValidatingAdmissionPolicyBinding", name,
+                                 {{"policyName", name}, {"validationActions", json::array({"Deny"})}})};
+}
+
+std::vector<json> job_suspension(Kinds kinds) {
+  const std::string labels = "object.metadata.?labels.orValue({})";
+  const std::string queued = has_key(labels, queue_label);
+  const json new_jobs =
+      json::array({core::named("asks", has_any(labels, label_keys(kinds)) + " && !(" + queued + ")")});
+  // A manifest that is applied again still says `suspend: true`. It must not kill the Pods of a Job that runs.
+  const json running_jobs = json::array(
+      {core::named("started", has_key("oldObject.metadata.?annotations.orValue({})", started_annotation)),
+       core::named("again", "object.spec.?suspend.orValue(false) && !oldObject.spec.?suspend.orValue(false)"),
+       core::named("not-meant", "!(" + has_key("object.metadata.?annotations.orValue({})", stop_annotation) + ")"),
+       core::named("not-of-kueue", "!(" + queued + ")")});
+  std::vector<json> documents = {suspending(suspend_policy, json::array({"CREATE"}), new_jobs, "true"),
+                                 suspending(keep_policy, json::array({"UPDATE"}), running_jobs, "false")};
+  for (const auto* name : {suspend_policy, keep_policy})
+    documents.push_back(core::admission_object("MutatingAdmissionPolicyBinding", name, {{"policyName", name}}));
+  return documents;
+}
+
+}  // namespace konductor::jobs

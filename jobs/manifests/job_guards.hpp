@@ -1,0 +1,32 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "jobs/workloads/workload_type.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Returns the labels that make a Job wait.
+std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
+
+/// Matches new and changed objects of these types, and CronJobs together with Jobs. A rule about a type that the
+/// cluster lacks does no harm.
+nlohmann::json workload_rules(std::span<const WorkloadType> types);
+
+/// Returns the name of the type's admission policy, of its binding, and of its role.
+std::string manifest_name(const WorkloadType& type);
+
+/// Returns the admission policy for objects of this type that name a primitive of these kinds, and its binding. It
+/// refuses objects that would start before they have what they ask for, and changes that would kill running Pods.
+std::vector<nlohmann::json> job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
+
+/// Returns admission policies that set `spec.suspend` of batch/v1 Jobs, so that people can leave it out. They need
+/// Kubernetes 1.36.
+std::vector<nlohmann::json> job_suspension(std::span<const core::KindDeclaration> kinds);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,33 @@
+#include "jobs/manifests/job_manifests.hpp"
+
+#include "core/manifests/crd.hpp"
+#include "core/manifests/yaml_printer.hpp"
+#include "jobs/manifests/job_guards.hpp"
+#include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/restore_rules.hpp"
+#include "jobs/workloads/workload_table.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+#include <vector>
+
+namespace konductor::jobs {
+
+std::string job_manifests(std::span<const core::KindDeclaration> given, JobManifests which,
+                          std::span<const WorkloadType> types) {
+  const auto kinds = core::sorted_by_name(given);
+  if (kinds.empty()) return {};
+  if (which == JobManifests::suspension) return core::to_yaml_documents(job_suspension(kinds));
+  if (which == JobManifests::velero) return core::to_yaml(restore_rules(kinds, types));
+  const bool only_additions = which == JobManifests::workloads;
+  std::vector<nlohmann::json> documents;
+  if (!only_additions) documents.push_back(jobs_role(kinds, types));
+  for (const auto& type : types.subspan(only_additions ? workload_types().size() : 0)) {
+    if (only_additions) documents.push_back(workload_role(type));
+    for (auto& guard : job_guards(kinds, type)) documents.push_back(std::move(guard));
+  }
+  return core::to_yaml_documents(documents);
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "jobs/workloads/workload_type.hpp"
+
+#include <span>
+#include <string>
+
+namespace konductor::jobs {
+
+/// The sets of manifests for `konductor jobs`.
+enum class JobManifests {
+  role,        // its role, and a policy for each type
+  workloads,   // a role and a policy for each type that is not always on, as additions to `role` without these types
+  suspension,  // the policies that suspend new Jobs
+  velero       // the rules by which Velero restores Jobs suspended
+};
+
+/// Returns the output of `konductor manifests --jobs WHICH` as YAML documents. `types` is from jobs::chosen_types().
+std::string job_manifests(std::span<const core::KindDeclaration> kinds, JobManifests which,
+                          std::span<const WorkloadType> types);
+
+}  // namespace konductor::jobs

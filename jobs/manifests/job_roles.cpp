@@ -1,0 +1,75 @@
+#include "jobs/manifests/job_roles.hpp"
+
+#include "core/manifests/guards.hpp"
+#include "core/manifests/rbac.hpp"
+#include "core/manifests/role_rules.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/manifests/job_guards.hpp"
+#include "jobs/workloads/workload_table.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using core::KindDeclaration;
+using nlohmann::json;
+
+constexpr const char* jobs_installed_label = "sync.konductor.io/aggregate-to-jobs-installed";
+constexpr const char* jobs_workloads_label = "sync.konductor.io/aggregate-to-jobs-workloads";
+
+void allow_workload(json& rules, const WorkloadType& type) {
+  const auto& [group, version, plural] = type.resource;
+  core::allow(rules, group.c_str(), json::array({plural}), {"get", "list", "watch", "patch"});
+  if (type.is_batch_job()) core::allow(rules, group.c_str(), json::array({plural + "/status"}), json::array({"patch"}));
+  if (const auto& through = type.pods.through; through && !through->is_batch_job())
+    core::allow(rules, through->resource.group.c_str(), json::array({through->resource.plural}), json::array({"list"}));
+  if (is_always_on(type)) return;
+  // If the type is not served, its CRD says whether its objects are gone.
+  core::allow_named(rules, "apiextensions.k8s.io", "customresourcedefinitions",
+                    json::array({kube::to_string(type.resource)}), json::array({"get"}));
+}
+
+}  // namespace
+
+json jobs_role(std::span<const KindDeclaration> kinds, std::span<const WorkloadType> types) {
+  json rules = json::array();
+  // It makes claims for Jobs whose Pods do not exist yet, so it acts for others.
+  core::allow(rules, core::claim_resources(kinds),
+              {"get", "list", "watch", "create", "patch", "delete", core::act_for_others});
+  std::vector<KindDeclaration> passed;  // a Job waits for the state of their primitives, not for a grant
+  std::ranges::copy_if(kinds, std::back_inserter(passed),
+                       [](const auto& kind) { return kind.mode != core::Mode::granted; });
+  core::allow(rules, core::primitive_resources(passed), {"list", "watch"});
+  std::erase_if(passed, [](const auto& kind) { return kind.for_job.word.empty(); });
+  core::allow(rules, core::primitive_resources(passed), {"create", "patch"});
+  // A primitive that has no claims can choose by labels which namespaces may see it.
+  if (std::ranges::any_of(kinds, is_seen_elsewhere))
+    core::allow(rules, "", json::array({"namespaces"}), {"list", "watch"});
+  for (const auto& type : types) allow_workload(rules, type);
+  core::allow(rules, "", {"pods"}, json::array({"list"}));
+  core::allow(rules, "", {"events"}, json::array({"create"}));
+  core::allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
+  core::allow_named(rules, "coordination.k8s.io", "leases", json::array({core::jobs_lock_name}), {"get", "patch"});
+  auto made = core::cluster_role("konductor-jobs", std::move(rules));
+  made["metadata"]["labels"][jobs_installed_label] = "true";
+  return made;
+}
+
+json workload_role(const WorkloadType& type) {
+  json rules = json::array();
+  allow_workload(rules, type);
+  auto made = core::cluster_role(manifest_name(type).c_str(), std::move(rules));
+  for (const char* label : {jobs_installed_label, jobs_workloads_label}) made["metadata"]["labels"][label] = "true";
+  return made;
+}
+
+json jobs_installed_role() {
+  return core::aggregating_role(jobs_installed_name, jobs_installed_label);
+}
+
+}  // namespace konductor::jobs

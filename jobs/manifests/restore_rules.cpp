@@ -1,0 +1,72 @@
+#include "jobs/manifests/restore_rules.hpp"
+
+#include "jobs/manifests/job_guards.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <variant>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+json label_test(const std::string& key, const char* test) {
+  return {{"key", key}, {"operator", test}};
+}
+
+json patch_of_hold(const WorkloadType& type, const FieldValue& value) {
+  json patch = json::object();
+  kube::set_path(patch, type.hold.path, to_json(value));
+  return patch;
+}
+
+/// The rule applies if the labels pass all tests, and if the hold's field has the value `only_if`, unless that is
+/// absent.
+json modifier_rule(const WorkloadType& type, const json& labels, const FieldValue& only_if, const json& patch) {
+  json conditions = {{"groupResource", kube::to_string(type.resource)}};
+  if (!labels.empty()) conditions["labelSelector"]["matchExpressions"] = labels;
+  if (!std::holds_alternative<std::monostate>(only_if)) {
+    std::string pointer = "/" + type.hold.path;
+    std::ranges::replace(pointer, '.', '/');
+    conditions["matches"] = json::array({{{"path", pointer}, {"value", to_string(only_if)}}});
+  }
+  return {{"conditions", std::move(conditions)}, {"mergePatches", json::array({{{"patchData", patch.dump()}}})}};
+}
+
+void add_holding_rules(const WorkloadType& type, const std::string& key, json& rules) {
+  json labels = json::array({label_test(key, "Exists")});
+  for (const auto& of_child : type.skip_if_label) labels.push_back(label_test(of_child, "DoesNotExist"));
+  json patch = patch_of_hold(type, type.hold.value);
+  rules.push_back(modifier_rule(type, labels, {}, patch));
+  // Only an object that Kueue has started is known to have no other names in the annotation.
+  if (!type.started_by_kueue || std::holds_alternative<std::monostate>(type.hold.start)) return;
+  labels.push_back(label_test(queue_label, "Exists"));
+  patch = {{"metadata", {{"annotations", {{admission_annotation, admission_name}}}}}};
+  rules.push_back(modifier_rule(type, labels, type.hold.start, patch));
+}
+
+}  // namespace
+
+json restore_rules(std::span<const core::KindDeclaration> kinds, std::span<const WorkloadType> types) {
+  json rules = json::array();
+  for (const auto& type : types) {
+    // A label selector has no "or".
+    for (const auto& key : label_keys(kinds)) add_holding_rules(type, key, rules);
+    if (!type.can_be_cancelled()) continue;
+    // A cancelled object stays cancelled. Velero matches each rule against the object as it is in the backup.
+    const json cancel = patch_of_hold(type, type.hold.cancel);
+    rules.push_back(modifier_rule(type, json::array(), type.hold.cancel, cancel));
+    for (const auto& value : type.hold.graceful.values)
+      for (const auto& key : label_keys(kinds))
+        rules.push_back(modifier_rule(type, json::array({label_test(key, "Exists")}), value, cancel));
+  }
+  return {{"version", "v1"}, {"resourceModifierRules", std::move(rules)}};
+}
+
+}  // namespace konductor::jobs

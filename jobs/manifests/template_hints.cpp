@@ -1,0 +1,168 @@
+#include "jobs/manifests/template_hints.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "jobs/manifests/job_guards.hpp"
+#include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/keys.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* templates_policy = "konductor-template-hints";
+
+/// A way to write an object so that its work does not wait as its author means.
+struct Mistake {
+  std::vector<kube::Resource> types;
+  std::string is_made;  // CEL
+  std::string warning;
+  bool only_new = false;  // a controller changes the object all the time, and nobody would read its warnings
+};
+
+/// CEL: one of these maps has a label that makes a Job wait.
+std::string label_in(const std::vector<std::string>& paths) {
+  std::vector<std::string> tests;
+  tests.reserve(paths.size());
+  for (const auto& path : paths) tests.push_back(cel_has_any_key("dyn(object)", path, "variables.keys"));
+  return fmt::format("({})", fmt::join(tests, " || "));
+}
+
+std::string field_is(const char* path, const FieldValue& value) {
+  return "(" + cel_has_value("dyn(object)", path, value) + ")";
+}
+
+/// Tekton copies the labels of a Pipeline or Task to a run only after the start of that run.
+std::vector<Mistake> tekton_mistakes() {
+  const auto type = [](const char* plural) { return kube::Resource{"tekton.dev", "v1", plural}; };
+  const std::string one_task =
+      "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the "
+      "PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md";
+  return {{{type("pipelines")},
+           label_in({"metadata.labels"}),
+           "a label of Konductor on a Pipeline does not limit its runs. Put the label and spec.status: "
+           "PipelineRunPending on each PipelineRun, or into the TriggerTemplate"},
+          {{type("tasks")},
+           label_in({"metadata.labels"}),
+           "a label of Konductor on a Task does not limit its runs. Put the label and spec.status: TaskRunPending on "
+           "each TaskRun. For a task of a Pipeline, use kondctl in its step: see docs/frameworks/tekton.md"},
+          {{type("pipelines")},
+           label_in({"spec.tasks[].taskSpec.metadata.labels", "spec.finally[].taskSpec.metadata.labels"}),
+           one_task},
+          {{type("pipelineruns")},
+           label_in({"spec.pipelineSpec.tasks[].taskSpec.metadata.labels",
+                     "spec.pipelineSpec.finally[].taskSpec.metadata.labels", "spec.taskRunSpecs[].metadata.labels"}),
+           one_task,
+           true}};
+}
+
+/// Argo ignores `suspend` of a template. It applies `workflowMetadata` together with the first Pods of a Workflow.
+std::vector<Mistake> argo_mistakes() {
+  const auto type = [](const char* plural) { return kube::Resource{"argoproj.io", "v1alpha1", plural}; };
+  const std::vector templates = {type("workflowtemplates"), type("clusterworkflowtemplates")};
+  const auto for_runs = [](const std::string& spec) {
+    return label_in({spec + ".workflowMetadata.labels", spec + ".workflowMetadata.labelsFrom"});
+  };
+  const auto for_pods = [](const std::string& spec) {
+    return label_in({spec + ".podMetadata.labels", spec + ".templates[].metadata.labels"});
+  };
+  const std::string one_step =
+      "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in "
+      "the step's container: see docs/frameworks/argo.md";
+  const std::string scheduled = "(" + for_runs("spec") + " || " + for_runs("spec.workflowSpec") + ")";
+  return {{templates, label_in({"metadata.labels"}) + " || " + for_runs("spec"),
+           "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend "
+           "the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see "
+           "docs/frameworks/argo.md"},
+          {templates, for_pods("spec"), one_step},
+          {{type("workflows")}, for_pods("spec"), one_step, true},
+          {{type("cronworkflows")}, for_pods("spec.workflowSpec"), one_step},
+          {{type("workflows")},
+           for_runs("spec") + " && !" + field_is("spec.suspend", true),
+           "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to "
+           "metadata.labels, and set spec.suspend: true",
+           true},
+          {{type("cronworkflows")},
+           label_in({"metadata.labels"}) + " && !" + scheduled,
+           "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to "
+           "spec.workflowMetadata.labels, and set spec.workflowSpec.suspend: true"},
+          {{type("cronworkflows")},
+           scheduled + " && !" + field_is("spec.workflowSpec.suspend", true),
+           "the Workflows of this CronWorkflow cannot wait for their turn: set spec.workflowSpec.suspend: true"},
+          {{type("cronworkflows")},
+           scheduled + " && " + field_is("spec.concurrencyPolicy", std::string("Replace")),
+           "concurrencyPolicy: Replace ends a Workflow that still waits for its turn, and the next one waits at the "
+           "end of the line. So none may ever run. Write Forbid"}};
+}
+
+std::vector<Mistake> other_mistakes() {
+  const kube::Resource spark{"sparkoperator.k8s.io", "v1beta2", "scheduledsparkapplications"};
+  const std::string own_label = label_in({"metadata.labels"});
+  const std::string no_job =
+      "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use "
+      "kondctl in the Pod: see docs/run.md";
+  return {
+      {{{"batch", "v1", "cronjobs"}},
+       label_in({"spec.jobTemplate.metadata.labels"}) + " && " +
+           field_is("spec.concurrencyPolicy", std::string("Replace")),
+       "concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of "
+       "the line. So none may ever run. Write Forbid"},
+      {{spark},
+       own_label + " && !" + field_is("spec.template.suspend", true),
+       "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"},
+      {{spark},
+       "!" + own_label + " && " + label_in({"spec.template.driver.labels", "spec.template.executor.labels"}),
+       "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set "
+       "spec.template.suspend: true"},
+      {{spark},
+       fmt::format("dyn(object).metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{}'))", prefix),
+       "the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no "
+       "effect. Remove them, or create the applications with a CronJob"},
+      {{{"keda.sh", "v1alpha1", "scaledjobs"}},
+       "!" + own_label + " && " + label_in({"spec.jobTargetRef.template.metadata.labels"}),
+       "a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob"},
+      {{{"apps", "v1", "deployments"}, {"apps", "v1", "statefulsets"}, {"apps", "v1", "daemonsets"}},
+       label_in({"metadata.labels", "spec.template.metadata.labels"}),
+       no_job},
+      // A Pod with an owner has the label from that owner.
+      {{{"", "v1", "pods"}}, "!dyn(object).metadata.?ownerReferences.hasValue() && " + own_label, no_job, true}};
+}
+
+}  // namespace
+
+std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
+  json rules = json::array();
+  json checks = json::array();
+  std::set<std::string> matched;
+  for (const auto& mistakes : {tekton_mistakes(), argo_mistakes(), other_mistakes()}) {
+    for (const auto& mistake : mistakes) {
+      std::vector<std::string> plurals;
+      for (const auto& type : mistake.types) {
+        plurals.push_back(type.plural);
+        if (!matched.insert(type.plural).second) continue;
+        rules.push_back(
+            core::resource_rule(type, mistake.only_new ? json::array({"CREATE"}) : json{"CREATE", "UPDATE"}));
+      }
+      const auto all_is_well =
+          fmt::format("!(request.resource.resource in {}) || !({})", core::cel_list(plurals), mistake.is_made);
+      checks.push_back({{"expression", all_is_well}, {"message", mistake.warning}});
+    }
+  }
+  return {core::admission_object("ValidatingAdmissionPolicy", templates_policy,
+                                 {{"failurePolicy", "Ignore"},
+                                  {"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                                  {"variables", json::array({core::named("keys", core::cel_list(label_keys(kinds)))})},
+                                  {"validations", std::move(checks)}}),
+          core::admission_object("ValidatingAdmissionPolicyBinding", templates_policy,
+                                 {{"policyName", templates_policy}, {"validationActions", json::array({"Warn"})}})};
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,94 @@
+#include "jobs/manifests/workload_cel.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "jobs/workloads/keys.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <ranges>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace konductor::jobs {
+namespace {
+
+std::string cel_value(const FieldValue& value) {
+  if (const auto* text = std::get_if<std::string>(&value)) return core::cel_text(*text);
+  if (const auto* flag = std::get_if<bool>(&value)) return *flag ? "true" : "false";
+  return "null";
+}
+
+/// CEL: an optional value.
+std::string cel_field(std::string object, const std::string& path) {
+  for (const auto name : std::views::split(path, '.'))
+    object += "[?" + core::cel_text(std::string(name.begin(), name.end())) + "]";
+  return object;
+}
+
+/// Without dyn() the API server would take the type of `otherwise` for the type of the field.
+std::string cel_or(const std::string& field, const char* otherwise) {
+  return fmt::format("dyn({}.orValue({}))", field, otherwise);
+}
+
+/// A list literal cannot mix types in Kubernetes' CEL, so each value has its own comparison.
+std::string cel_is_one_of(const std::string& field, std::span<const FieldValue> values) {
+  std::vector<std::string> tests;
+  for (const auto& value : values) tests.push_back(cel_or(field, "null") + " == " + cel_value(value));
+  return tests.size() == 1 ? tests.front() : fmt::format("({})", fmt::join(tests, " || "));
+}
+
+std::string cel_shows(const std::string& object, const Sign& sign) {
+  if (sign.source == Sign::Source::field) return cel_is_one_of(cel_field(object, sign.name), sign.values);
+  if (sign.source == Sign::Source::label)
+    return cel_is_one_of(cel_field(object, "metadata.labels") + "[?" + core::cel_text(sign.name) + "]", sign.values);
+  return fmt::format("{}.exists(c, {} && {})", cel_or(cel_field(object, "status.conditions"), "[]"),
+                     cel_has_value("c", "type", sign.name), cel_is_one_of(cel_field("c", "status"), sign.values));
+}
+
+}  // namespace
+
+std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value) {
+  return cel_is_one_of(cel_field(object, path), {&value, 1});
+}
+
+std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold) {
+  const auto& path = hold.graceful.cleanup;
+  return fmt::format("({0} && {1}.hasValue() && ({2} == null || size({2}) == 0))",
+                     cel_is_one_of(cel_field(object, hold.path), hold.graceful.values),
+                     cel_field(object, path.substr(0, path.rfind('.'))), cel_or(cel_field(object, path), "null"));
+}
+
+std::string cel_has_any_key(const std::string& object, const std::string& path, const std::string& keys) {
+  const auto in_map = [&keys](const std::string& field) {
+    return fmt::format("{}.exists(k, k in {})", cel_or(field, "{}"), keys);
+  };
+  constexpr std::string_view each = "[].";
+  const auto list = path.find(each);
+  if (list == std::string::npos) return in_map(cel_field(object, path));
+  return fmt::format("{}.exists(e, {})", cel_or(cel_field(object, path.substr(0, list)), "[]"),
+                     in_map(cel_field("e", path.substr(list + each.size()))));
+}
+
+std::string cel_shows_any(const std::string& object, std::span<const Sign> signs) {
+  std::vector<std::string> tests;
+  for (const auto& sign : signs) tests.push_back(cel_shows(object, sign));
+  return fmt::format("({})", fmt::join(tests, " || "));
+}
+
+std::string cel_pod_count(const std::string& object, const WorkloadType::Count& count) {
+  std::vector<std::string> factors;
+  factors.reserve(count.product.size());
+  for (const auto& path : count.product)
+    factors.push_back("int(" + cel_or(cel_field(count.each.empty() ? object : "e", path), "1") + ")");
+  const auto product = fmt::format("{}", fmt::join(factors, " * "));
+  return count.each.empty() ? product
+                            : fmt::format("{}.map(e, {}).sum()", cel_or(cel_field(object, count.each), "[]"), product);
+}
+
+std::string cel_kueue_waits(const std::string& notes) {
+  return fmt::format("{}[?{}].orValue('').split(',').exists(n, n.trim() == {})", notes,
+                     core::cel_text(admission_annotation), core::cel_text(admission_name));
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "jobs/workloads/workload_type.hpp"
+
+#include <span>
+#include <string>
+
+/// Writes the parts of a row of the table of workload types as CEL. `object`, `labels` and `notes` are expressions.
+/// Names and values of the row appear only in string literals, so a field may be called `in` or `namespace`.
+namespace konductor::jobs {
+
+/// CEL: the field at this dotted path has the value. A field that is null counts as absent.
+std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value);
+
+/// CEL: the object is cancelled gracefully, and is known to have no cleanup. The hold must have such values.
+std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold);
+
+/// CEL: the map at this dotted path has one of the keys, which are an expression. One name in the path may end with
+/// "[]": it is a list, and any of its elements counts.
+std::string cel_has_any_key(const std::string& object, const std::string& path, const std::string& keys);
+
+/// CEL: the object shows at least one of the signs.
+std::string cel_shows_any(const std::string& object, std::span<const Sign> signs);
+
+/// CEL: the number of Pods that the object runs at once. The count must have a product.
+std::string cel_pod_count(const std::string& object, const WorkloadType::Count& count);
+
+/// CEL: these annotations make Kueue wait for `konductor jobs`.
+std::string cel_kueue_waits(const std::string& notes);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,14 @@
+konductor_library(jobs_program
+  SOURCES
+    job_metrics.cpp
+    job_runner.cpp
+    jobs_app.cpp
+    workloads.cpp
+  HEADERS
+    job_metrics.hpp
+    job_runner.hpp
+    jobs_app.hpp
+    workloads.hpp
+  LINK konductor::jobs_controller konductor::core_process
+  LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
+  PRECOMPILED_BY kube_os)

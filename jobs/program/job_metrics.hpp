@@ -1,0 +1,20 @@
+#pragma once
+
+#include "jobs/controller/job_view.hpp"
+
+#include <cstddef>
+#include <string>
+
+namespace konductor::jobs {
+
+struct JobNumbers {
+  std::size_t waiting = 0;  // suspended Jobs that wait for something
+  std::size_t holding = 0;  // Jobs with a claim that holds
+};
+
+[[nodiscard]] JobNumbers job_numbers(const JobView& view);
+
+/// Writes the metrics of `konductor jobs` in Prometheus' text exposition format 0.0.4.
+[[nodiscard]] std::string render(const JobNumbers& numbers, bool leading, bool synced);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "core/drivers/controller_options.hpp"
+#include "core/model/kind.hpp"
+#include "jobs/workloads/workload_type.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/error.hpp"
+
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// What `konductor jobs` has read at its start.
+struct Configuration {
+  std::vector<core::KindDeclaration> kinds;
+  std::vector<WorkloadType> types;
+  std::vector<std::string> type_files;  // paths; a change of one of these files is logged
+};
+
+/// Runs `konductor jobs` until SIGTERM or SIGINT. Returns an error if it cannot start.
+Result<void> run_jobs(const core::ControllerOptions& options, Configuration configuration,
+                      const kube::Environment& environment);
+
+}  // namespace konductor::jobs

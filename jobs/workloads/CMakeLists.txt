@@ -1,0 +1,22 @@
+konductor_library(jobs_workloads
+  SOURCES
+    job.cpp
+    typed_text.cpp
+    workload_rows.cpp
+    workload_table.cpp
+    workload_type.cpp
+  HEADERS
+    job.hpp
+    keys.hpp
+    typed_text.hpp
+    workload_rows.hpp
+    workload_table.hpp
+    workload_type.hpp
+  LINK konductor::core_model
+  LINK_PRIVATE konductor_yaml_cpp nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)
+
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS workload_types.yaml)
+file(READ workload_types.yaml rows)
+file(CONFIGURE OUTPUT embedded/workload_types.inc CONTENT "R\"yaml(@rows@)yaml\"\n" @ONLY)
+target_include_directories(konductor_jobs_workloads PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)

@@ -1,0 +1,363 @@
+#include "jobs/workloads/workload_rows.hpp"
+
+#include "kube/values/text.hpp"
+#include "kube/values/words.hpp"
+
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <initializer_list>
+#include <set>
+#include <sstream>
+#include <string_view>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using YAML::Node;
+
+/// Of the rows of a table, and of the elements of a list in a row. Aliases cannot multiply the work beyond that.
+constexpr std::size_t most_elements = 100;
+constexpr std::size_t most_documents = 1000;
+constexpr std::size_t longest_word = 317;  // bytes; a label's key can have as many
+
+class IgnoredEvents final : public YAML::EventHandler {
+  using Mark = YAML::Mark;
+  using Anchor = YAML::anchor_t;
+  using Style = YAML::EmitterStyle::value;
+  void OnDocumentStart(const Mark& /*at*/) override {}
+  void OnDocumentEnd() override {}
+  void OnNull(const Mark& /*at*/, Anchor /*anchor*/) override {}
+  void OnAlias(const Mark& /*at*/, Anchor /*anchor*/) override {}
+  void OnScalar(const Mark& /*at*/, const std::string& /*tag*/, Anchor /*anchor*/,
+                const std::string& /*text*/) override {}
+  void OnSequenceStart(const Mark& /*at*/, const std::string& /*tag*/, Anchor /*anchor*/, Style /*style*/) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(const Mark& /*at*/, const std::string& /*tag*/, Anchor /*anchor*/, Style /*style*/) override {}
+  void OnMapEnd() override {}
+};
+
+Result<std::vector<Node>> documents_of(const std::string& yaml) {
+  try {
+    // After a stray comma yaml-cpp finds empty documents without end, and LoadAll() would fill the memory with them.
+    std::istringstream stream(yaml);
+    YAML::Parser parser(stream);
+    IgnoredEvents ignored;
+    for (std::size_t count = 0; parser.HandleNextDocument(ignored);) {
+      if (++count > most_documents)
+        return Error{Errc::bad_config, fmt::format("it has a stray comma, or more than {} documents", most_documents)};
+    }
+    return YAML::LoadAll(yaml);
+  } catch (const YAML::Exception& error) {
+    return Error{Errc::bad_config,
+                 fmt::format("line {} is not YAML: {}", error.mark.line + 1, kube::one_line(error.msg))};
+  }
+}
+
+bool is_label_value(std::string_view text) {
+  const auto is_inner = [](char c) { return c == '-' || c == '_' || c == '.'; };
+  const auto is_allowed = [&](char c) {
+    return is_inner(c) || kube::is_digit(c) || ((c | 32) >= 'a' && (c | 32) <= 'z');
+  };
+  return !text.empty() && text.size() <= 63 && std::ranges::all_of(text, is_allowed) && !is_inner(text.front()) &&
+         !is_inner(text.back());
+}
+
+bool is_label_key(std::string_view text) {
+  const auto slash = text.find('/');
+  if (slash == std::string_view::npos) return is_label_value(text);
+  return kube::is_dns_subdomain(text.substr(0, slash)) && is_label_value(text.substr(slash + 1));
+}
+
+/// A rule for a text, and its name for people.
+struct Form {
+  bool (*fits)(std::string_view);
+  const char* name;
+};
+constexpr Form any_text{kube::is_text, "a text"};
+constexpr Form a_kind{kube::is_kind_word, "a kind such as Workflow"};
+constexpr Form a_path{kube::is_dotted_path, "a path such as spec.suspend"};
+constexpr Form a_label{is_label_key, "the key of a label"};
+constexpr Form a_label_value{is_label_value, "the value of a label"};
+
+/// A node of a row, and its path for messages. All places of a row share the first mistake that was found.
+class Place {
+ public:
+  Place(const Node& node, std::string path, std::string& mistake)
+      : node_(node), path_(std::move(path)), mistake_(&mistake) {}
+
+  [[nodiscard]] bool exists() const { return node_.IsDefined() && !node_.IsNull(); }
+
+  void refuse(std::string_view why) const {
+    if (mistake_->empty()) *mistake_ = fmt::format("{} {}", path_.empty() ? "it" : path_, why);
+  }
+
+  [[nodiscard]] Place operator[](const std::string& key) const {
+    return {exists() && node_.IsMap() ? node_[key] : Node(), (path_.empty() ? "" : path_ + ".") + kube::one_line(key),
+            *mistake_};
+  }
+
+  /// Returns the keys of a mapping.
+  [[nodiscard]] std::set<std::string> keys() const {
+    std::set<std::string> all;
+    if (!exists()) return all;
+    if (!node_.IsMap() || node_.size() > most_elements) refuse("must be a mapping of a few keys");
+    if (!mistake_->empty()) return all;
+    for (const auto& entry : node_) {
+      const std::string key = entry.first.Scalar().substr(0, longest_word + 1);
+      if (!all.insert(key).second) refuse(fmt::format("has the key {} twice", kube::quoted(key)));
+    }
+    return all;
+  }
+
+  void allow(std::initializer_list<std::string_view> known) const {
+    for (const auto& key : keys())
+      if (std::ranges::count(known, key) == 0)
+        refuse(fmt::format("has the unknown key {}. The keys are: {}", kube::quoted(key), fmt::join(known, ", ")));
+  }
+
+  /// Returns the elements of a list. A single value counts as a list of one.
+  [[nodiscard]] std::vector<Place> elements() const {
+    if (!exists() || !mistake_->empty()) return {};
+    if (!node_.IsSequence()) return {*this};
+    if (node_.size() > most_elements) refuse(fmt::format("has more than {} elements", most_elements));
+    std::vector<Place> all;
+    for (std::size_t i = 0; i < node_.size() && mistake_->empty(); ++i)
+      all.emplace_back(node_[i], fmt::format("{}[{}]", path_, i), *mistake_);
+    return all;
+  }
+
+  [[nodiscard]] std::string text(Form form) const {
+    if (!exists()) {
+      refuse(fmt::format("is missing: write {}", form.name));
+    } else if (!node_.IsScalar() || node_.Scalar().empty() || node_.Scalar().size() > longest_word) {
+      refuse(fmt::format("must be {} of 1 to {} bytes", form.name, longest_word));
+    } else if (!form.fits(node_.Scalar())) {
+      refuse(fmt::format("is {}: write {}", kube::quoted(node_.Scalar()), form.name));
+    } else {
+      return node_.Scalar();
+    }
+    return {};
+  }
+
+  [[nodiscard]] std::string optional_text(Form form) const { return exists() ? text(form) : ""; }
+
+  /// Reads a text or a boolean, as kubectl would.
+  [[nodiscard]] FieldValue value() const {
+    if (!exists()) return {};
+    bool flag = false;
+    double number = 0;
+    const bool is_plain = node_.Tag() != "!";
+    if (is_plain && YAML::convert<bool>::decode(node_, flag)) return flag;
+    if (is_plain && YAML::convert<double>::decode(node_, number)) refuse("is a number: write a text, true or false");
+    return text(any_text);
+  }
+
+  [[nodiscard]] bool flag(bool otherwise) const {
+    if (exists() && !YAML::convert<bool>::decode(node_, otherwise)) refuse("must be true or false");
+    return otherwise;
+  }
+
+ private:
+  Node node_;
+  std::string path_;
+  std::string* mistake_;
+};
+
+kube::Resource read_resource(const Place& place) {
+  const std::string text = place.text({kube::is_text, "GROUP/VERSION/PLURAL"});
+  std::istringstream parts(text);
+  kube::Resource resource;
+  std::getline(std::getline(std::getline(parts, resource.group, '/'), resource.version, '/'), resource.plural, '\0');
+  if (!kube::is_dns_name(resource.group) || !kube::is_resource_word(resource.version) ||
+      !kube::is_resource_word(resource.plural))
+    place.refuse(fmt::format("is {}: write GROUP/VERSION/PLURAL in lower case", kube::quoted(text)));
+  return resource;
+}
+
+WorkloadType::GracefulCancel read_graceful_cancel(const Place& place, const WorkloadType::Hold& hold) {
+  if (!place.exists()) return {};
+  place.allow({"values", "cleanup"});
+  WorkloadType::GracefulCancel graceful{{}, place["cleanup"].text(a_path)};
+  if (!graceful.cleanup.starts_with("spec.")) place["cleanup"].refuse("must begin with \"spec.\"");
+  for (const auto& element : place["values"].elements()) {
+    const auto& value = graceful.values.emplace_back(element.text(any_text));
+    if (value == hold.value || value == hold.start) element.refuse("must differ from value and start");
+  }
+  if (graceful.values.empty()) place["values"].refuse("is missing or empty: list the values that run the cleanup");
+  if (!std::holds_alternative<std::string>(hold.cancel)) place.refuse("needs a text in hold.cancel");
+  return graceful;
+}
+
+WorkloadType::Hold read_hold(const Place& place) {
+  if (!place.exists()) place.refuse("is missing: say which field keeps the object from creating Pods");
+  place.allow({"path", "value", "start", "cancel", "gracefulCancel", "endsPods"});
+  WorkloadType::Hold hold{place["path"].text(a_path), place["value"].value(), place["start"].value(),
+                          place["cancel"].value(), place["endsPods"].flag(true)};
+  if (!hold.path.starts_with("spec.")) place["path"].refuse("must begin with \"spec.\"");
+  if (!place["value"].exists()) place["value"].refuse("is missing: write the value that holds the object");
+  if (const auto* flag = std::get_if<bool>(&hold.value); flag != nullptr && !place["start"].exists())
+    hold.start = !*flag;
+  for (const char* key : {"start", "cancel"})
+    if (place[key].exists() && place[key].value().index() != hold.value.index())
+      place[key].refuse("must have the same type as the value that holds");
+  if (hold.start == hold.value || hold.cancel == hold.value || (place["cancel"].exists() && hold.cancel == hold.start))
+    place.refuse("has the same value twice: value, start and cancel must differ");
+  hold.graceful = read_graceful_cancel(place["gracefulCancel"], hold);
+  return hold;
+}
+
+FieldValue read_status(const Place& place) {
+  const std::string word = kube::in_lower_case(place.text(any_text));
+  for (const char* status : {"True", "False", "Unknown"})
+    if (word == kube::in_lower_case(status)) return std::string(status);
+  place.refuse("must be True, False or Unknown");
+  return {};
+}
+
+Sign read_sign(const Place& place) {
+  place.allow({"condition", "label", "path", "in"});
+  const auto keys = place.keys();
+  if (keys.size() - keys.count("in") != 1) place.refuse("must have exactly one of the keys condition, label and path");
+  const auto values = place["in"].elements();
+  Sign sign;
+  if (keys.contains("condition")) {
+    sign = {Sign::Source::condition, place["condition"].text(any_text), {}};
+    for (const auto& value : values) sign.values.push_back(read_status(value));
+    if (!keys.contains("in")) sign.values.emplace_back(std::string("True"));
+  } else if (keys.contains("label")) {
+    sign = {Sign::Source::label, place["label"].text(a_label), {}};
+    for (const auto& value : values) sign.values.emplace_back(value.text(a_label_value));
+  } else {
+    sign = {Sign::Source::field, place["path"].text(a_path), {}};
+    for (const auto& value : values) sign.values.push_back(value.exists() ? value.value() : value.text(any_text));
+  }
+  if (sign.values.empty()) place["in"].refuse("is missing or empty: list the values that count");
+  return sign;
+}
+
+std::vector<Sign> read_signs(const Place& place) {
+  std::vector<Sign> signs;
+  for (const auto& element : place.elements()) signs.push_back(read_sign(element));
+  return signs;
+}
+
+/// A success that is no end would keep its place for ever. Only signs with the same subject can be compared.
+void check_success(const WorkloadType& type, const Place& place) {
+  for (const auto& success : type.succeeded) {
+    std::vector<FieldValue> ends;
+    for (const auto& end : type.finished)
+      if (end.source == success.source && end.name == success.name)
+        ends.insert(ends.end(), end.values.begin(), end.values.end());
+    for (const auto& value : success.values)
+      if (!ends.empty() && std::ranges::count(ends, value) == 0)
+        place.refuse(
+            fmt::format("has the value {}, which finished lacks: add it there", kube::quoted(to_string(value))));
+  }
+}
+
+std::vector<std::string> read_texts(const Place& place, Form form) {
+  std::vector<std::string> texts;
+  for (const auto& element : place.elements()) texts.push_back(element.text(form));
+  return texts;
+}
+
+WorkloadType::Pods read_pods(const Place& place, std::span<const WorkloadType> earlier,
+                             std::span<const WorkloadType> others) {
+  place.allow({"uidLabel", "nameLabel", "labels", "through", "nested", "count"});
+  WorkloadType::Pods pods;
+  pods.uid_label = place["uidLabel"].optional_text(a_label);
+  pods.name_label = place["nameLabel"].optional_text(a_label);
+  if (pods.uid_label.empty() && pods.name_label.empty())
+    place.refuse("needs uidLabel or nameLabel: a place is free only when no Pod of the object runs");
+  for (const auto& key : place["labels"].keys()) {
+    if (!is_label_key(key)) place["labels"][key].refuse("is not the key of a label");
+    pods.labels[key] = place["labels"][key].text(a_label_value);
+  }
+  if (const auto name = place["through"].optional_text(any_text); !name.empty()) {
+    const auto* type = type_called(name, earlier);
+    if (type == nullptr) type = type_called(name, others);
+    if (type != nullptr) pods.through = std::make_shared<const WorkloadType>(*type);
+    if (type == nullptr)
+      place["through"].refuse(fmt::format("is {}: write the kind of a built-in or earlier row", kube::quoted(name)));
+  }
+  pods.nested = place["nested"].flag(false);
+  const Place count = place["count"];
+  count.allow({"each", "product"});
+  pods.count = {count["each"].optional_text(a_path), read_texts(count["product"], a_path)};
+  if (count.exists() && pods.count.product.empty()) count["product"].refuse("is missing: list the fields to multiply");
+  return pods;
+}
+
+WorkloadType read_row(const Place& row, std::span<const WorkloadType> earlier, std::span<const WorkloadType> others) {
+  row.allow({"kind", "resource", "hold", "finished", "succeeded", "pods", "skipIfLabel", "requires", "canRestart",
+             "startedByKueue"});
+  WorkloadType type;
+  type.kind = row["kind"].text(a_kind);
+  type.singular = kube::in_lower_case(type.kind);
+  type.resource = read_resource(row["resource"]);
+  const bool is_second = std::ranges::any_of(earlier, [&type](const WorkloadType& other) {
+    return other.resource.group == type.resource.group &&
+           (other.singular == type.singular || other.resource.plural == type.resource.plural);
+  });
+  if (is_second)
+    row.refuse(
+        fmt::format("is the second row for {}: an earlier or built-in row of that type is on. Remove one of them",
+                    to_string(type.resource)));
+  type.hold = read_hold(row["hold"]);
+  type.finished = read_signs(row["finished"]);
+  if (type.finished.empty())
+    row["finished"].refuse("is missing or empty: say which condition, label or field shows the object's end");
+  type.succeeded = read_signs(row["succeeded"]);
+  check_success(type, row["succeeded"]);
+  type.pods = read_pods(row["pods"], earlier, others);
+  type.skip_if_label = read_texts(row["skipIfLabel"], a_label);
+  type.required = read_signs(row["requires"]);
+  if (std::ranges::any_of(type.required, [](const Sign& sign) { return sign.source != Sign::Source::field; }))
+    row["requires"].refuse("can only have the keys path and in");
+  type.can_restart = row["canRestart"].flag(false);
+  type.started_by_kueue = row["startedByKueue"].flag(true);
+  return type;
+}
+
+}  // namespace
+
+Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier, const std::string& yaml,
+                                              std::span<const WorkloadType> others) {
+  const auto documents = documents_of(yaml);
+  if (!documents) return documents.error();
+  std::vector<Node> rows;
+  for (const auto& document : *documents) {
+    if (document.IsSequence()) {
+      for (const Node& row : document) rows.push_back(row);
+    } else if (!document.IsNull()) {
+      rows.push_back(document);
+    }
+  }
+  if (earlier.size() + rows.size() > most_elements)
+    return Error{Errc::bad_config,
+                 fmt::format("it has {} rows, and at most {} types can be on", rows.size(), most_elements)};
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    std::string mistake;
+    auto type = read_row({rows[i], "", mistake}, earlier, others);
+    if (!mistake.empty())
+      return Error{Errc::bad_config, fmt::format("row {} (line {}): {}", i + 1, rows[i].Mark().line + 1, mistake)};
+    earlier.push_back(std::move(type));
+  }
+  return earlier;
+}
+
+const WorkloadType* type_called(const std::string& name, std::span<const WorkloadType> types) {
+  const std::string word = kube::in_lower_case(name);
+  const auto found = std::ranges::find_if(types, [&word](const WorkloadType& type) {
+    const auto& resource = type.resource;
+    return word == type.singular || word == resource.plural || word == type.singular + "." + resource.group ||
+           word == to_string(resource);
+  });
+  return found == types.end() ? nullptr : &*found;
+}
+
+}  // namespace konductor::jobs

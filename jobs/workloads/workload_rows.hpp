@@ -1,0 +1,20 @@
+#pragma once
+
+#include "jobs/workloads/workload_type.hpp"
+#include "kube/values/error.hpp"
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Reads the rows of a YAML text, and returns them behind `earlier`. No type may have two rows. pods.through can name
+/// an earlier row, or one of `others`. The error names the row, its line and the cause.
+[[nodiscard]] Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier, const std::string& yaml,
+                                                            std::span<const WorkloadType> others = {});
+
+/// Returns the type with this kind or plural, with or without its group, in any letter case. Null if there is none.
+[[nodiscard]] const WorkloadType* type_called(const std::string& name, std::span<const WorkloadType> types);
+
+}  // namespace konductor::jobs

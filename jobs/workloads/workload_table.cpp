@@ -1,0 +1,67 @@
+#include "jobs/workloads/workload_table.hpp"
+
+#include "jobs/workloads/typed_text.hpp"
+#include "jobs/workloads/workload_rows.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+constexpr std::size_t rows_always_on = 2;
+constexpr const char* built_in_rows =
+#include "workload_types.inc"
+    ;
+
+Error no_such_type(const std::string& name) {
+  std::vector<std::string> names;
+  for (const auto& type : built_in_types()) names.push_back(type.singular);
+  return {Errc::bad_config,
+          fmt::format("--workloads: there is no built-in type {}. The types are: {}. --workload-types FILE adds others",
+                      kube::quoted(name), joined(names))};
+}
+
+}  // namespace
+
+std::span<const WorkloadType> built_in_types() {
+  static const auto types = append_rows({}, built_in_rows).value();
+  return types;
+}
+
+std::span<const WorkloadType> workload_types() {
+  return built_in_types().first(rows_always_on);
+}
+
+bool is_always_on(const WorkloadType& type) {
+  return std::ranges::count(workload_types(), type.resource, &WorkloadType::resource) > 0;
+}
+
+Result<std::vector<WorkloadType>> chosen_types(std::span<const std::string> names, std::span<const TypeFile> files) {
+  std::vector<const WorkloadType*> named;
+  for (const auto& list : names) {
+    for (const auto& name : split_list(list)) {
+      named.push_back(type_called(name, built_in_types()));
+      if (named.back() == nullptr) return no_such_type(name);
+    }
+  }
+  std::vector<WorkloadType> types;
+  for (const auto& type : built_in_types())
+    if (is_always_on(type) || std::ranges::count(named, &type) > 0) types.push_back(type);
+  for (const auto& file : files) {
+    const auto wrong = [&file](const std::string& why) {
+      return Error{Errc::bad_config, fmt::format("--workload-types {}: {}", kube::one_line(file.name), why)};
+    };
+    if (file.text.size() > largest_type_file) return wrong(fmt::format("it has more than {} bytes", largest_type_file));
+    const std::size_t before = types.size();
+    auto more = append_rows(std::move(types), file.text, built_in_types());
+    if (!more) return wrong(more.error().detail);
+    if (more->size() == before) return wrong("it has no row. Add one, or leave the flag out");
+    types = std::move(*more);
+  }
+  return types;
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "jobs/workloads/workload_type.hpp"
+#include "kube/values/error.hpp"
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Returns the rows of workload_types.yaml.
+[[nodiscard]] std::span<const WorkloadType> built_in_types();
+
+/// Returns the built-in types that are always on. The first one is the batch/v1 Job.
+[[nodiscard]] std::span<const WorkloadType> workload_types();
+
+[[nodiscard]] bool is_always_on(const WorkloadType& type);
+
+/// A file with rows of the user's own.
+struct TypeFile {
+  std::string name;  // for messages
+  std::string text;
+};
+
+inline constexpr std::size_t largest_type_file = std::size_t{256} * 1024;  // bytes
+
+/// Returns workload_types(), then the built-in types that `names` turns on, then the rows of the files. Each of `names`
+/// is a list as people type it. The error names the file, the row and the cause.
+[[nodiscard]] Result<std::vector<WorkloadType>> chosen_types(std::span<const std::string> names,
+                                                             std::span<const TypeFile> files);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,90 @@
+#include "kondctl/os/file.hpp"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fstream>
+#include <poll.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <system_error>
+#include <unistd.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+TellingFile::~TellingFile() {
+  if (file_ >= 0) close(file_);
+}
+
+Result<void> TellingFile::clear() const {
+  const int there = open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+  const bool taken = there >= 0 && flock(there, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+  Result<void> result;
+  if (taken) {
+    result = Error{
+        Errc::bad_config,
+        fmt::format("{} belongs to another process that is still running: give each process its own file", path_), 0};
+  } else if (unlink(path_.c_str()) != 0 && errno != ENOENT) {
+    result = Error{Errc::bad_config, "remove " + path_ + ": " + std::generic_category().message(errno), 0};
+  }
+  if (there >= 0) close(there);
+  return result;
+}
+
+Result<void> TellingFile::write(std::string_view text) {
+  const auto failed = [this] {
+    return Error{Errc::bad_config, "write " + path_ + ": " + std::generic_category().message(errno), 0};
+  };
+  if (file_ < 0) {
+    if (auto cleared = clear(); !cleared) return cleared;
+  }
+  std::string draft = path_ + ".XXXXXX";
+  constexpr int all_may_read = 0644;
+  const int file = mkostemp(draft.data(), O_CLOEXEC);
+  if (file < 0) return failed();
+  flock(file, LOCK_EX | LOCK_NB);  // if the file system cannot lock, no other process sees a lock either
+  const bool written =
+      fchmod(file, all_may_read) == 0 && ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+  if (!written || std::rename(draft.c_str(), path_.c_str()) != 0) {
+    Error error = failed();
+    close(file);
+    unlink(draft.c_str());
+    return error;
+  }
+  if (file_ >= 0) close(file_);
+  file_ = file;
+  return {};
+}
+
+void TellingFile::remove() {
+  if (file_ < 0) return;
+  struct stat ours{};
+  struct stat there{};
+  const bool same = fstat(file_, &ours) == 0 && stat(path_.c_str(), &there) == 0 && ours.st_dev == there.st_dev &&
+                    ours.st_ino == there.st_ino;
+  if (same) unlink(path_.c_str());
+  close(std::exchange(file_, -1));
+}
+
+std::error_code write_file(const std::string& path, std::string_view text) {
+  errno = 0;
+  std::ofstream out(path, std::ios::binary | std::ios::trunc);
+  out << text;
+  out.flush();
+  if (out.good()) return {};
+  return {errno == 0 ? EIO : errno, std::generic_category()};
+}
+
+bool is_terminal(StandardFile file) noexcept {
+  return isatty(static_cast<int>(file)) == 1;
+}
+
+bool has_room(StandardFile file, std::chrono::milliseconds longest) noexcept {
+  pollfd asked{static_cast<int>(file), POLLOUT, 0};
+  return poll(&asked, 1, static_cast<int>(longest.count())) != 0;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/signal_set.hpp>
+
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <termios.h>
+#include <vector>
+
+namespace konductor::kondctl {
+
+struct WindowSize {
+  std::size_t rows = 24;
+  std::size_t columns = 80;
+};
+/// Returns the size of the terminal at standard output, or the default if it does not say.
+[[nodiscard]] WindowSize window_size() noexcept;
+
+/// Takes over the terminal at standard output: its alternate screen, and keys without an echo. The terminal is as
+/// before when this is destroyed, and while Ctrl-Z suspends the process. Ctrl-C still sends its signal.
+class FullScreen {
+ public:
+  struct Hooks {
+    std::function<void(std::string_view bytes)> typed;
+    std::function<void()> exposed;  // the window has another size, or must be drawn again
+    std::function<void()> closed;   // the terminal is gone, or a signal asks the process to end
+  };
+
+  /// Returns whether standard output is a terminal that can move its cursor.
+  [[nodiscard]] static bool is_possible();
+
+  FullScreen(const boost::asio::any_io_executor& executor, Hooks hooks);
+  ~FullScreen();
+  FullScreen(const FullScreen&) = delete;
+  FullScreen& operator=(const FullScreen&) = delete;
+
+  /// Writes the lines that differ from the last ones. They must fit into the window.
+  void show(std::vector<std::string> lines);
+
+ private:
+  void enter();
+  void leave();
+  void read_keys();
+  void on_signal(int number);
+
+  Hooks hooks_;
+  boost::asio::posix::stream_descriptor keys_;
+  boost::asio::signal_set signals_;
+  std::optional<termios> before_;  // set while the terminal is ours
+  std::array<char, 4096> typed_{};
+  std::vector<std::string> shown_;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,134 @@
+#include "kondctl/why/graph/facts.hpp"
+
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/workload_rows.hpp"
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/claim/enclosing.hpp"
+#include "kondctl/commands/command_tree.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/object_meta.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using kube::text_at;
+using nlohmann::json;
+
+/// `map` is "metadata.labels" or "metadata.annotations", whose keys have dots.
+const std::string& entry_of(const json& object, std::string_view map, std::string_view key) {
+  static const std::string none;
+  const json* entries = kube::find_path(object, map);
+  const json* value = entries == nullptr ? nullptr : kube::member(*entries, key);
+  return value == nullptr ? none : text_at(*value, "");
+}
+
+std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catalogue) {
+  const std::string& name = entry_of(claim, "metadata.annotations", jobs::job_name_annotation);
+  const std::string& uid = entry_of(claim, "metadata.labels", jobs::job_uid_label);
+  if (name.empty() || uid.empty()) return std::nullopt;
+  const std::string& written = entry_of(claim, "metadata.annotations", jobs::job_kind_annotation);
+  const std::size_t dot = written.find('.');
+  const std::string type =
+      written.empty()
+          ? jobs::workload_types().front().singular
+          : type_word(written.substr(0, dot), dot == std::string::npos ? "" : written.substr(dot + 1), catalogue);
+  return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
+}
+
+std::string failure_of(const json& workload) {
+  const json* failed = kube::condition_of(workload, "Failed");
+  if (failed == nullptr) failed = kube::condition_of(workload, "Succeeded");
+  if (failed == nullptr) return text_at(workload, "status.message");
+  return text_at(*failed, text_at(*failed, "message").empty() ? "reason" : "message");
+}
+
+}  // namespace
+
+std::string type_word(const std::string& kind, const std::string& group, const Catalogue& catalogue) {
+  const std::string word = kube::in_lower_case(kind);
+  const std::string full = group.empty() ? word : word + "." + group;
+  if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->word();
+  if (const auto* type = jobs::type_called(full, catalogue.types)) return type->singular;
+  const bool is_taken =
+      kind_named(catalogue.kinds, word) != nullptr || jobs::type_called(word, catalogue.types) != nullptr;
+  return is_taken ? full : builtin_type(word).value_or(word);
+}
+
+std::optional<Incarnation> controller_of(const json& object, const Catalogue& catalogue) {
+  const auto meta = kube::parse_meta(object);
+  if (!meta) return std::nullopt;
+  const auto owner = std::ranges::find_if(meta->owner_references, &kube::OwnerReference::controller);
+  if (owner == meta->owner_references.end()) return std::nullopt;
+  // A Deployment names its ReplicaSets NAME-HASH, and gives their Pods the hash as a label.
+  const std::string suffix = "-" + entry_of(object, "metadata.labels", "pod-template-hash");
+  if (owner->kind == "ReplicaSet" && owner->name.ends_with(suffix))
+    return Incarnation{{"deployment", meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
+  const std::size_t slash = owner->api_version.find('/');
+  const std::string group = slash == std::string::npos ? "" : owner->api_version.substr(0, slash);
+  return Incarnation{{type_word(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
+}
+
+std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue) {
+  const auto label = [&pod](const std::string& key) { return entry_of(pod, "metadata.labels", key); };
+  const auto has = [&label](const auto& wanted) { return label(wanted.first) == wanted.second; };
+  std::vector<std::string> creators;
+  for (const jobs::WorkloadType& type : catalogue.types) {
+    if (std::string uid = label(type.pods.uid_label); !uid.empty()) {
+      creators.push_back(std::move(uid));
+    } else if (std::string name = label(type.pods.name_label);
+               !name.empty() && std::ranges::all_of(type.pods.labels, has)) {
+      creators.push_back(id_of({type.singular, text_at(pod, "metadata.namespace"), std::move(name)}));
+    }
+  }
+  return creators;
+}
+
+std::vector<core::Need> needs_of(const core::KindDeclaration& kind, const kube::NamespacedName& name,
+                                 const std::string& spec) {
+  if (kind.mode != core::Mode::observed || !kind.decide) return {};
+  core::Observation nothing_seen;
+  nothing_seen.ns = name.ns;
+  nothing_seen.name = name.name;
+  nothing_seen.generation = 1;
+  nothing_seen.spec = spec;
+  nothing_seen.state = "{}";
+  auto plan = kind.decide(nothing_seen);
+  return plan ? std::move(plan->needs) : std::vector<core::Need>{};
+}
+
+std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
+  auto primitive = core::parse_primitive(std::move(object));
+  if (!primitive) return std::nullopt;
+  auto needs = needs_of(kind, primitive->name, primitive->spec);
+  return PrimitiveFacts{std::move(*primitive), std::move(needs)};
+}
+
+std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclaration& kind,
+                                      const Catalogue& catalogue) {
+  auto view = view_of_claim(object, kind);
+  if (!view) return std::nullopt;
+  return ClaimRecord{std::move(*view), workload_of(object, catalogue),
+                     parse_enclosing(entry_of(object, "metadata.annotations", enclosing_annotation))};
+}
+
+std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,
+                                           const Catalogue& catalogue) {
+  auto job = jobs::parse_job(object, type);
+  if (!job) return std::nullopt;
+  auto needs = jobs::needs_of(*job, catalogue.kinds);
+  // Other tools keep whole manifests in annotations, and the inventory has every workload that exists.
+  std::erase_if(job->annotations, [](const auto& one) {
+    return !one.first.starts_with(jobs::prefix) && one.first != jobs::admission_annotation;
+  });
+  std::string failure = job->finished && !job->succeeded ? failure_of(object) : std::string{};
+  return WorkloadFacts{std::move(*job), std::move(needs), std::move(failure), controller_of(object, catalogue)};
+}
+
+}  // namespace konductor::kondctl

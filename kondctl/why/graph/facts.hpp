@@ -1,0 +1,66 @@
+#pragma once
+
+#include "core/model/primitive.hpp"
+#include "jobs/claims/needs.hpp"
+#include "kondctl/claim/claim_snapshot.hpp"
+#include "kondctl/why/graph/graph.hpp"
+#include "kondctl/why/graph/source.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+/// Objects of the API server, reduced to what the graph needs. Each is read once, when it changes.
+namespace konductor::kondctl {
+
+/// An object, with the UID that tells it from others of its name.
+struct Incarnation {
+  ObjectRef ref;
+  std::string uid;  // empty: any
+  bool operator==(const Incarnation&) const = default;
+};
+
+struct PrimitiveFacts {
+  core::Primitive primitive;
+  std::vector<core::Need> needs;  // the objects that a primitive of an observed kind looks at
+};
+
+struct ClaimRecord {
+  ClaimSnapshot view;
+  std::optional<Incarnation> workload;  // that `konductor jobs` keeps it for
+  std::vector<std::string> inside;      // UIDs of the claims that its process runs under
+};
+
+struct WorkloadFacts {
+  jobs::Job job;
+  jobs::Needs needs;
+  std::string failure;  // the message of its failure
+  std::optional<Incarnation> owner;
+};
+
+/// Returns the word for a type of Kubernetes: "job". It has the group if the kind alone means another type.
+[[nodiscard]] std::string type_word(const std::string& kind, const std::string& group, const Catalogue& catalogue);
+
+/// Returns the controller of a Pod or a workload. For the Pod of a Deployment that is the Deployment.
+[[nodiscard]] std::optional<Incarnation> controller_of(const nlohmann::json& object, const Catalogue& catalogue);
+
+/// Returns the workloads that may have created a Pod, by the Pod's labels. They stay if its owner is removed.
+/// Each is a UID, or the result of id_of if its type labels Pods only with a name.
+[[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
+
+/// Returns what a primitive with this spec would look at if it were new. That includes what is met by now.
+[[nodiscard]] std::vector<core::Need> needs_of(const core::KindDeclaration& kind, const kube::NamespacedName& name,
+                                               const std::string& spec);
+
+// These return nothing for an object that cannot be read.
+[[nodiscard]] std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const nlohmann::json> object,
+                                                           const core::KindDeclaration& kind);
+[[nodiscard]] std::optional<ClaimRecord> read_claim(const nlohmann::json& object, const core::KindDeclaration& kind,
+                                                    const Catalogue& catalogue);
+[[nodiscard]] std::optional<WorkloadFacts> read_workload(const nlohmann::json& object, const jobs::WorkloadType& type,
+                                                         const Catalogue& catalogue);
+
+}  // namespace konductor::kondctl

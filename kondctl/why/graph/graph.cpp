@@ -1,0 +1,96 @@
+#include "kondctl/why/graph/graph.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <fmt/format.h>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kondctl {
+
+std::string label_in(const std::string& home, const ObjectRef& ref) {
+  constexpr std::size_t longest = 330;  // a type, a namespace and the longest name
+  const bool is_near = ref.ns == home || ref.ns.empty() || ref.type == holder_type;
+  const std::string path = (is_near ? "" : "/" + ref.ns) + (ref.name.empty() ? "" : "/" + ref.name);
+  const bool is_unstored = ref.name.empty() && !ref.ns.empty();
+  return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), longest);
+}
+
+std::string kubectl_command(std::string_view verb, const ObjectRef& ref) {
+  return fmt::format("kubectl {} {} {} -n {}", verb, shell_word(ref.type), shell_word(ref.name), shell_word(ref.ns));
+}
+
+std::string status_command(const ObjectRef& primitive) {
+  return fmt::format("kondctl status {} {} -n {}", primitive.type, shell_word(primitive.name),
+                     shell_word(primitive.ns));
+}
+
+std::string Graph::subject(NodeId node) const {
+  std::string text = label(node);
+  if (const auto slash = text.find('/'); nodes[node].role == Node::Role::primitive && slash != std::string::npos)
+    text[slash] = ' ';
+  return text;
+}
+
+std::vector<LinkId> Graph::open_links(NodeId node, std::optional<Link::Kind> kind) const {
+  std::vector<LinkId> open;
+  std::ranges::copy_if(nodes[node].links, std::back_inserter(open),
+                       [&](LinkId id) { return (!kind || links[id].kind == kind) && !links[id].is_met; });
+  return open;
+}
+
+std::vector<LinkId> Graph::links_behind(const Link& link) const {
+  std::vector<LinkId> all = open_links(link.to);
+  const auto has_another_key = [&](LinkId id) { return links[id].key != link.key; };
+  if (link.kind == Link::Kind::waits && !link.is_plain && !link.key.empty() &&
+      !std::ranges::all_of(all, has_another_key))
+    std::erase_if(all, has_another_key);
+  return all;
+}
+
+bool Graph::concerns_home(NodeId primitive) const {
+  const Node& node = nodes[primitive];
+  const auto is_home = [this](NodeId id) { return nodes[id].ref.ns == home; };
+  return home.empty() || is_home(primitive) ||
+         std::ranges::any_of(node.queue, [&](LinkId id) { return is_home(links[id].from); }) ||
+         std::ranges::any_of(node.links, [&](LinkId id) { return is_home(links[id].to); });
+}
+
+std::string Graph::place_of(const Link& link) const {
+  return link.place == 0 ? std::string{} : fmt::format("{} of {}", link.place, nodes[link.to].places);
+}
+
+std::string Graph::why_of(const Link& link) const {
+  constexpr std::size_t most_named = 2;
+  const Node& primitive = nodes[link.to];
+  if (!link.message.empty() && primitive.presence != Node::Presence::missing) return link.message;
+  const std::vector<LinkId> lacked = open_links(link.to, Link::Kind::needs);
+  std::vector<std::string> named;
+  for (std::size_t i = 0; i < std::min(lacked.size(), most_named); ++i)
+    named.push_back(label_in(primitive.ref.ns, nodes[links[lacked[i]].to].ref));
+  return primitive.state + (named.empty() ? "" : ", waits for " + in_prose(std::move(named), lacked.size()));
+}
+
+std::string id_of(const ObjectRef& ref) {
+  return ref.type + "/" + ref.ns + "/" + ref.name;
+}
+
+std::optional<std::string> builtin_type(const std::string& word) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 6> types{{{pod_type, "po"},
+                                                                                {"deployment", "deploy"},
+                                                                                {"statefulset", "sts"},
+                                                                                {"daemonset", "ds"},
+                                                                                {"replicaset", "rs"},
+                                                                                {"cronjob", "cj"}}};
+  const std::string name = word.substr(0, word.find('.'));
+  const std::string group = word.substr(name.size());
+  if (group.size() > 1 && !group.ends_with(".apps") && !group.ends_with(".batch")) return std::nullopt;
+  for (const auto& [singular, short_name] : types)
+    if (name == singular || name == short_name || name == std::string(singular) + "s") return std::string(singular);
+  return std::nullopt;
+}
+
+}  // namespace konductor::kondctl

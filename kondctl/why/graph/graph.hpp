@@ -1,0 +1,149 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "kondctl/tables/colour.hpp"
+#include "kondctl/why/graph/leadership.hpp"
+#include "kondctl/why/graph/wording.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/time.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+/// Who holds what, and who waits for whom. Texts for people in it are safe for a terminal; ObjectRef and ids are not.
+namespace konductor::kondctl {
+
+using NodeId = std::size_t;
+using LinkId = std::size_t;
+
+inline constexpr const char* pod_type = "pod";
+inline constexpr const char* holder_type = "holder";  // a process outside of Pods
+
+struct ObjectRef {
+  std::string type;  // "job", or the word of a kind
+  std::string ns;
+  std::string name;
+  bool operator==(const ObjectRef&) const = default;
+};
+
+/// Returns "job/load", or "job/NAMESPACE/load" outside of the namespace `home`. `why` takes that.
+[[nodiscard]] std::string label_in(const std::string& home, const ObjectRef& ref);
+
+// These return a command that people can paste.
+[[nodiscard]] std::string kubectl_command(std::string_view verb, const ObjectRef& ref);
+[[nodiscard]] std::string status_command(const ObjectRef& primitive);
+
+/// Something that keeps work from going on.
+struct Cause {
+  std::string reason;
+  std::string message;
+  std::string advice;
+  kube::WallTime from{};  // it is normal before this time, for example that a new claim has no answer
+  bool operator==(const Cause&) const = default;
+};
+
+/// `from` cannot go on, or cannot end, before `to` does.
+struct Link {
+  enum class Kind {
+    waits,    // a worker for a primitive
+    held_by,  // a primitive by a worker
+    needs,    // a primitive another object
+    runs      // a worker a part of itself: a Job its Pod, or `run` a kondctl in its command
+  };
+  Kind kind = Kind::waits;
+  NodeId from = 0;
+  NodeId to = 0;
+  bool is_met = false;  // it is history, and only drawn
+  std::optional<kube::WallTime> since = {};
+  kube::NamespacedName claim = {};  // no name: there is no claim
+  std::int64_t units = 1;
+  std::size_t place = 0;  // in the queue, from 1; 0: it has none, or it is not known
+  std::string message = {};
+  bool is_plain = false;  // the message only says that it is not its turn
+  std::string key = {};   // the claim's identity_field with its value: "key eu"; empty: it has none
+  std::optional<Cause> cause = {};
+  bool may_end = false;    // it can end although `to` is stuck, for example if a Job gives a claim back
+  bool is_inside = false;  // it waits under a claim on the same primitive
+};
+
+struct Node {
+  enum class Role {
+    primitive,
+    worker,  // a workload, a Pod or a process
+    other    // an object that a primitive needs, and that kondctl does not read
+  };
+  enum class Presence { exists, missing, hidden, unknown };
+  Role role = Role::worker;
+  std::string id;  // the same in the next graph
+  ObjectRef ref;
+  Presence presence = Presence::unknown;
+  std::string state;  // "is running", "2 of 2 in use"
+  Colour tone = Colour::none;
+  std::optional<Cause> cause;
+  bool is_done = false;  // a worker has succeeded, or a primitive has opened
+  bool is_deadlocked = false;
+  std::vector<LinkId> links;  // that start here
+
+  // Only workers.
+  std::optional<kube::WallTime> since;  // when it began to wait
+  bool is_running = false;
+  bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims
+
+  // Only primitives.
+  const core::KindDeclaration* kind = nullptr;
+  std::vector<LinkId> queue;  // the unmet links `waits` that end here: those with a place first
+  std::int64_t used = 0;
+  std::optional<std::int64_t> capacity;
+  std::size_t places = 0;   // links of the queue that have a place
+  std::size_t waiting = 0;  // more than the queue has if claims are hidden
+};
+
+/// A claim that neither holds nor waits.
+struct IdleClaim {
+  const core::KindDeclaration* kind = nullptr;
+  kube::NamespacedName name;
+  std::string state;
+};
+
+struct Graph {
+  std::string home;  // the namespace that it is about; empty: all
+  std::vector<Node> nodes;
+  std::vector<Link> links;
+  std::unordered_map<std::string, NodeId> ids;
+  std::vector<IdleClaim> idle_claims;
+  std::vector<std::vector<NodeId>> deadlocks;
+  std::vector<std::string> hidden;  // sentences about the lists that the viewer may not read
+  Leadership operator_leader;
+  Leadership jobs_leader;
+  std::string operator_ns;
+
+  [[nodiscard]] std::string label(const ObjectRef& ref) const { return label_in(home, ref); }
+  [[nodiscard]] std::string label(NodeId node) const { return label(nodes[node].ref); }
+  /// Returns the label as sentences have it: "widget db" for a primitive.
+  [[nodiscard]] std::string subject(NodeId node) const;
+  /// Returns the unmet links that start at the node: all, or those of one kind.
+  [[nodiscard]] std::vector<LinkId> open_links(NodeId node, std::optional<Link::Kind> kind = {}) const;
+  /// Returns the links by which a chain goes on after this one. A claim that waits for its key waits only for the
+  /// holders of that key.
+  [[nodiscard]] std::vector<LinkId> links_behind(const Link& link) const;
+  /// Returns whether the worker, or a part of it, waits.
+  [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }
+  /// Returns whether views of `home` show this primitive: it is there, or somebody there holds it or waits for it.
+  [[nodiscard]] bool concerns_home(NodeId primitive) const;
+  /// Returns "3 of 7", or an empty text.
+  [[nodiscard]] std::string place_of(const Link& link) const;
+  /// Returns why a link `waits` is unmet, in a few words.
+  [[nodiscard]] std::string why_of(const Link& link) const;
+};
+
+/// Returns the id of the first node of this name.
+[[nodiscard]] std::string id_of(const ObjectRef& ref);
+
+/// Returns the singular of a type of Kubernetes that owns Pods, or of Pods, by any of the names that kubectl takes.
+[[nodiscard]] std::optional<std::string> builtin_type(const std::string& word);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,54 @@
+#include "kondctl/why/graph/leadership.hpp"
+
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+using State = Leadership::State;
+
+Election parse_election(const nlohmann::json& lease) {
+  // The leader and kondctl both know the server's time only to a second.
+  constexpr std::int64_t slack_s = 2;
+  constexpr std::int64_t longest_s = 3600;
+  const auto renewed = kube::parse_rfc3339(kube::text_at(lease, "spec.renewTime"));
+  if (!renewed) return {};
+  if (kube::text_at(lease, "spec.holderIdentity").empty()) return {*renewed};
+  const std::int64_t lasts_s = kube::integer_at(lease, "spec.leaseDurationSeconds").value_or(0);
+  return {*renewed, *renewed + std::chrono::seconds{std::clamp<std::int64_t>(lasts_s, 0, longest_s) + slack_s}};
+}
+
+Leadership leadership_by(const kube::NamespacedName& lease, const Result<Election>& election, kube::WallTime seen) {
+  const std::string name = "leases.coordination.k8s.io " + kube::to_string(lease);
+  if (election) {
+    if (seen <= election->ends) return {State::leads};
+    if (election->renewed == kube::WallTime{}) return {State::vacant, "nobody holds " + name};
+    return {State::vacant, fmt::format("{} was last written at {}", name, kube::to_rfc3339(election->renewed))};
+  }
+  switch (election.error().code) {
+    case Errc::not_found:
+      return {State::unknown, fmt::format("{} does not exist (another namespace: set {})", name, operator_ns_variable)};
+    case Errc::forbidden:
+      return {State::unknown, fmt::format("you may not get {} (it needs the Role konductor-elections; another "
+                                          "namespace: set {})",
+                                          name, operator_ns_variable)};
+    default: return {State::unknown, election.error().detail};
+  }
+}
+
+std::string note_on_operator(const Leadership& leadership) {
+  switch (leadership.state) {
+    case State::leads: return {};
+    case State::vacant: return "no operator leads, so nothing is granted and each status may be old: " + leadership.why;
+    case State::unknown: break;
+  }
+  return "whether an operator leads is not known: " + leadership.why;
+}
+
+}  // namespace konductor::kondctl

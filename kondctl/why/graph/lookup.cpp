@@ -1,0 +1,174 @@
+#include "kondctl/why/graph/lookup.hpp"
+
+#include "jobs/workloads/workload_rows.hpp"
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/commands/suggestion.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <set>
+
+namespace konductor::kondctl {
+namespace {
+
+const core::KindDeclaration* kind_of_claims(const std::string& word, const Catalogue& catalogue) {
+  const auto found = std::ranges::find_if(catalogue.kinds, [&word](const core::KindDeclaration& kind) {
+    const auto is_it = [&](const std::string& name) {
+      return !name.empty() && (word == name || word == name + "." + kind.group);
+    };
+    return is_it(kind.claim.singular) || is_it(kind.claim.plural) || is_it(kind.claim.short_name);
+  });
+  return found == catalogue.kinds.end() ? nullptr : &*found;
+}
+
+/// kubectl also takes PLURAL.VERSION.GROUP.
+std::string without_version(std::string word) {
+  const std::size_t dot = word.find('.');
+  const bool has_version =
+      dot != std::string::npos && word.size() > dot + 2 && word[dot + 1] == 'v' && kube::is_digit(word[dot + 2]);
+  return has_version ? word.erase(dot, word.find('.', dot + 1) - dot) : word;
+}
+
+void read_type(const std::string& word, const Catalogue& catalogue, Question& question) {
+  const bool is_primitive = kind_named(catalogue.kinds, word) != nullptr;
+  question.claim_of = is_primitive ? nullptr : kind_of_claims(word, catalogue);
+  question.ref.type = question.claim_of != nullptr ? question.claim_of->claim.singular : type_word(word, {}, catalogue);
+  question.is_known_type = is_primitive || question.claim_of != nullptr || word == holder_type || builtin_type(word) ||
+                           jobs::type_called(word, catalogue.types) != nullptr;
+}
+
+Error no_such_type(const std::string& word, const Catalogue& catalogue) {
+  std::vector<std::string> words = {pod_type, "deployment", "statefulset", "cronjob", holder_type};
+  for (const auto& type : catalogue.types) words.push_back(type.singular);
+  for (const auto& kind : catalogue.kinds) words.insert(words.end(), {kind.word(), kind.claim.singular});
+  std::erase(words, "");
+  const std::string near = did_you_mean(word, words);
+  const std::string others =
+      "; write job, pod, a kind or its claim. For a type of workloads of your own, add --workload-types FILE";
+  return {Errc::bad_config, fmt::format("why knows no type {}{}", kube::quoted(word), near.empty() ? others : near)};
+}
+
+/// Returns the listing that would have the object, or null if kondctl does not read its type.
+const Inventory::Listing* listing_for(const Question& question, const Inventory& inventory) {
+  for (const auto& [source, listing] : inventory.listings()) {
+    const std::string type = source.of == Source::Of::primitives ? source.kind->word()
+                             : source.of == Source::Of::claims   ? source.kind->claim.singular
+                             : source.type != nullptr            ? source.type->singular
+                             : source.of == Source::Of::pods     ? pod_type
+                                                                 : "";
+    if (type == question.ref.type && source.ns == question.ref.ns) return &listing;
+  }
+  return nullptr;
+}
+
+Subject add_lone(Graph& graph, const ObjectRef& ref, std::string state) {
+  Node& node = graph.nodes.emplace_back();
+  node.id = id_of(ref);
+  node.ref = ref;
+  node.state = std::move(state);
+  return {graph.nodes.size() - 1};
+}
+
+std::optional<Subject> find_claim(Graph& graph, const Question& question) {
+  const kube::NamespacedName name{question.ref.ns, question.ref.name};
+  for (LinkId id = 0; id < graph.links.size(); ++id) {
+    const Link& link = graph.links[id];
+    const bool holds = link.kind == Link::Kind::held_by;
+    if (link.claim == name && graph.nodes[holds ? link.from : link.to].kind == question.claim_of)
+      return Subject{holds ? link.to : link.from, id};
+  }
+  for (const IdleClaim& idle : graph.idle_claims)
+    if (idle.kind == question.claim_of && idle.name == name) return add_lone(graph, question.ref, idle.state);
+  return std::nullopt;
+}
+
+/// Of the nodes with one label, such as the processes of a user, one that waits is the most interesting.
+std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
+  std::vector<NodeId> found;
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const Node& node = graph.nodes[id];
+    const bool is_it = node.ref.name == wanted.name && node.ref.ns == wanted.ns &&
+                       (wanted.type.empty() || node.ref.type == wanted.type);
+    if (is_it && node.presence != Node::Presence::missing &&
+        (node.presence != Node::Presence::hidden || node.role == Node::Role::worker))
+      found.push_back(id);
+  }
+  std::ranges::stable_partition(found, [&graph](NodeId id) { return graph.waits(id); });
+  return found;
+}
+
+/// Returns a primitive that this worker holds, or null.
+const Node* primitive_held_by(const Graph& graph, const ObjectRef& worker) {
+  const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {
+    return one.kind == Link::Kind::held_by && graph.nodes[one.to].ref == worker;
+  });
+  return link == graph.links.end() ? nullptr : &graph.nodes[link->from];
+}
+
+/// kondctl knows the owners of Pods only by their Pods. `is_owner` says that `ref` is of such a type.
+Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
+  std::vector<std::string> names;
+  for (const Node& node : graph.nodes)
+    if (node.presence != Node::Presence::missing && (ref.type.empty() || node.ref.type == ref.type))
+      names.push_back(node.ref.name);
+  std::string text = fmt::format("{} {} {} in namespace {}", is_owner ? "no Pod or Job belongs to a" : "there is no",
+                                 ref.type.empty() ? "object" : ref.type, kube::quoted(ref.name), ref.ns);
+  if (const auto known = graph.ids.find(id_of(ref));
+      known != graph.ids.end() && !graph.nodes[known->second].queue.empty()) {
+    const std::vector<LinkId>& queue = graph.nodes[known->second].queue;
+    text +=
+        fmt::format(", but {} wait{} for it", in_prose({graph.label(graph.links[queue.front()].from)}, queue.size()),
+                    queue.size() == 1 ? "s" : "");
+  }
+  if (const Node* held = primitive_held_by(graph, ref))
+    return {Errc::not_found, fmt::format("{}. Its claim still holds a place; to see why, run `kondctl why {} -n {}`",
+                                         text, graph.label(held->ref), ref.ns)};
+  const std::string near = did_you_mean(ref.name, names);
+  return {Errc::not_found,
+          text + (near.empty() ? "; `kondctl status --waiting -A` lists what waits in all namespaces" : near)};
+}
+
+}  // namespace
+
+Result<Question> parse_question(std::string_view text, const std::string& ns, const Catalogue& catalogue) {
+  Question question{{{}, ns, std::string(kube::trimmed(text))}};
+  std::string& name = question.ref.name;
+  const auto cut_off = [&name] {
+    const std::string first = name.substr(0, name.find('/'));
+    name.erase(0, first.size() + 1);
+    return kube::in_lower_case(kube::trimmed(first));
+  };
+  if (name.find('/') != std::string::npos) read_type(without_version(cut_off()), catalogue, question);
+  if (question.ref.type != holder_type) {
+    if (name.find('/') != std::string::npos) question.ref.ns = cut_off();
+    name = kube::in_lower_case(kube::trimmed(name));
+  }
+  const bool is_name = question.ref.type == holder_type ? !name.empty() : kube::is_dns_subdomain(name);
+  if (is_name && kube::why_not_dns_label(question.ref.ns).empty()) return question;
+  return Error{
+      Errc::bad_config,
+      fmt::format("{} is no object: write TYPE/NAME or TYPE/NAMESPACE/NAME, as in job/report", kube::quoted(text))};
+}
+
+Result<Subject> look_up(Graph& graph, const Question& question, const Inventory& inventory) {
+  const ObjectRef& ref = question.ref;
+  if (question.claim_of != nullptr) {
+    if (const auto claim = find_claim(graph, question)) return *claim;
+  } else if (const auto found = nodes_called(graph, ref); !found.empty()) {
+    std::set<std::string> labels;
+    for (const NodeId id : found) labels.insert(graph.label(id));
+    if (labels.size() == 1) return Subject{found.front()};
+    return Error{Errc::bad_config, fmt::format("several objects have this name: write one of {}",
+                                               joined(std::vector(labels.begin(), labels.end())))};
+  }
+  if (!question.is_known_type) return no_such_type(ref.type, inventory.catalogue());
+  const Inventory::Listing* listing = ref.type.empty() ? nullptr : listing_for(question, inventory);
+  if (listing != nullptr && listing->refusal && listing->refusal->code != Errc::not_installed) return *listing->refusal;
+  const bool is_owner = listing == nullptr && !ref.type.empty() && ref.type != holder_type;
+  if (listing == nullptr && !graph.hidden.empty())
+    return Error{Errc::forbidden, graph.label(ref) + " was not found, but " + graph.hidden.back()};
+  return not_there(graph, ref, is_owner);
+}
+
+}  // namespace konductor::kondctl

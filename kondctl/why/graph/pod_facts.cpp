@@ -1,0 +1,168 @@
+#include "kondctl/why/graph/pod_facts.hpp"
+
+#include "kondctl/commands/command_line.hpp"
+#include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::Action;
+using kube::text_at;
+using nlohmann::json;
+
+constexpr const char* not_running = "PodNotRunning";
+
+const json& list_at(const json& object, std::string_view path) {
+  static const json none = json::array();
+  const json* list = kube::find_path(object, path);
+  return list != nullptr && list->is_array() ? *list : none;
+}
+
+/// Returns the arguments if the container's command is kondctl itself. Its image has kondctl as the entry point.
+std::optional<std::vector<std::string>> kondctl_arguments(const json& container) {
+  std::vector<std::string> words;
+  for (const char* list : {"command", "args"})
+    for (const json& word : list_at(container, list)) words.push_back(text_at(word, ""));
+  const bool has_command = !list_at(container, "command").empty();
+  const std::string& path = has_command ? words.front() : text_at(container, "image");
+  const std::string file = path.substr(path.rfind('/') + 1);
+  if (file.substr(0, file.find_first_of(":@")) != "kondctl") return std::nullopt;
+  if (has_command) words.erase(words.begin());
+  return words;
+}
+
+bool mentions_kondctl(const json& container) {
+  const auto has_it = [](const json& word) { return text_at(word, "").find("kondctl") != std::string::npos; };
+  return std::ranges::any_of(list_at(container, "command"), has_it) ||
+         std::ranges::any_of(list_at(container, "args"), has_it);
+}
+
+bool may_wait(const Invocation& typed) {
+  return typed.action == Action::wait_for_phase || typed.action == Action::evaluate || typed.claim.wait;
+}
+
+RunningClient client_of(const Invocation& typed, const json& pod, const json& status) {
+  RunningClient client;
+  client.container = text_at(status, "name");
+  client.since = time_at(status, "state.running.startedAt");
+  if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
+  client.kind = typed.kind;
+  const std::string& usual = typed.global.ns.empty() ? text_at(pod, "metadata.namespace") : typed.global.ns;
+  client.primitive = {typed.name_ns.empty() ? usual : typed.name_ns, typed.name};
+  client.round = typed.claim.round.value_or(0);
+  if (typed.name.empty())
+    client.needs = needs_of(*typed.kind, client.primitive, compose_change(typed.fields)["spec"].dump());
+  return client;
+}
+
+std::string about(const json& pod, std::string_view command) {
+  return fmt::format("kubectl {} {} -n {}", command, shell_word(text_at(pod, "metadata.name")),
+                     shell_word(text_at(pod, "metadata.namespace")));
+}
+
+/// The exit code of `run` may be that of its command.
+std::optional<Cause> failure_of_client(const json& pod, const json& status, bool runs_command) {
+  const json* end = kube::find_path(status, "state.terminated");
+  if (kube::find_path(status, "state.waiting") != nullptr) end = kube::find_path(status, "lastState.terminated");
+  const std::int64_t code = end == nullptr ? 0 : kube::integer_at(*end, "exitCode").value_or(0);
+  if (code == 0) return std::nullopt;
+  const std::string& container = text_at(status, "name");
+  const std::string& said = text_at(*end, "message");
+  const bool is_refused = code == static_cast<int>(ExitCode::refused) &&
+                          (said.empty() ? !runs_command : said.find("forbidden") != std::string::npos);
+  const std::string meaning = is_refused ? "it was refused, usually because its service account lacks a right" : "";
+  return Cause{is_refused ? "Forbidden" : not_running,
+               fmt::format("has a kondctl that exited with {}{}", code, after_colon(said.empty() ? meaning : said)),
+               fmt::format("Read its log: {} -c {}", about(pod, "logs"), shell_word(container))};
+}
+
+Cause cannot(const json& pod, std::string_view what, const json& state) {
+  return {
+      not_running,
+      fmt::format("cannot {}{}{}", what, after_colon(text_at(state, "reason")), after_colon(text_at(state, "message"))),
+      "Read its Events: " + about(pod, "describe pod")};
+}
+
+/// `deadline` is the end of the grace period.
+Cause still_terminating(const json& pod, kube::WallTime deadline) {
+  constexpr auto usual_delay = std::chrono::seconds{10};
+  const std::string& node = text_at(pod, "spec.nodeName");
+  return {"PodTerminating",
+          fmt::format("is still terminating{}, and its grace period has ended at {}",
+                      node.empty() ? "" : " on node " + kube::one_line(node), kube::to_rfc3339(deadline)),
+          "A lost node or a finalizer can keep it. If the node is lost for good, give it the taint "
+          "node.kubernetes.io/out-of-service. Look first: " +
+              (node.empty() ? about(pod, "describe pod") : "kubectl describe node " + shell_word(node)),
+          deadline + usual_delay};
+}
+
+}  // namespace
+
+PodFacts PodReader::read(const json& pod) {
+  PodFacts facts;
+  facts.uid = text_at(pod, "metadata.uid");
+  facts.phase = text_at(pod, "status.phase");
+  facts.owner = controller_of(pod, catalogue_);
+  if (!facts.owner) facts.orphan_of = creators_of(pod, catalogue_);
+  if (const auto deadline = time_at(pod, "metadata.deletionTimestamp"); deadline && !facts.has_ended()) {
+    facts.is_terminating = true;
+    facts.trouble = still_terminating(pod, *deadline);
+    return facts;
+  }
+  if (const json* scheduled = condition_with(pod, "PodScheduled", "False"))
+    facts.trouble = cannot(pod, "be scheduled", *scheduled);
+  for (const auto& [containers, statuses] : {std::pair("spec.initContainers", "status.initContainerStatuses"),
+                                             std::pair("spec.containers", "status.containerStatuses")}) {
+    for (const json& container : list_at(pod, containers))
+      for (const json& status : list_at(pod, statuses))
+        if (text_at(status, "name") == text_at(container, "name")) read_container(pod, container, status, facts);
+  }
+  return facts;
+}
+
+void PodReader::read_container(const json& pod, const json& container, const json& status, PodFacts& facts) {
+  if (const auto args = kondctl_arguments(container)) {
+    const std::optional<Invocation>& typed = invocation_of(*args);
+    auto failure = failure_of_client(pod, status, typed && typed->action == Action::run);
+    const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;
+    if (typed && may_wait(*typed) && (is_restarted || kube::find_path(status, "state.running") != nullptr))
+      facts.clients.push_back(client_of(*typed, pod, status));
+    if (failure && !facts.trouble) {
+      facts.trouble = std::move(failure);
+      facts.client_has_failed = true;
+    }
+  } else if (facts.phase == "Pending" && kube::find_path(status, "state.running") != nullptr &&
+             mentions_kondctl(container)) {
+    const std::string& name = text_at(status, "name");
+    facts.script = Cause{
+        "NotFollowed",
+        fmt::format("is in its init container {}, and kondctl cannot see what its script waits for", shell_word(name)),
+        fmt::format("Read its log: {} -c {}", about(pod, "logs"), shell_word(name))};
+  }
+  const std::string& reason = text_at(status, "state.waiting.reason");
+  if (facts.trouble || reason.empty() || reason == "PodInitializing" || reason == "ContainerCreating") return;
+  facts.trouble =
+      cannot(pod, "run its container " + kube::one_line(text_at(status, "name")), status["state"]["waiting"]);
+}
+
+const std::optional<Invocation>& PodReader::invocation_of(const std::vector<std::string>& args) {
+  constexpr std::size_t most_remembered = 1000;
+  if (const auto known = invocations_.find(args); known != invocations_.end()) return known->second;
+  if (invocations_.size() == most_remembered) invocations_.clear();
+  CommandLine line = parse_command_line(args, catalogue_.kinds);
+  auto* typed = std::get_if<Invocation>(&line);
+  const bool is_action = typed != nullptr && typed->purpose == Invocation::Purpose::action;
+  return invocations_[args] = is_action ? std::optional(std::move(*typed)) : std::nullopt;
+}
+
+}  // namespace konductor::kondctl

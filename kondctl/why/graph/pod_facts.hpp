@@ -1,0 +1,57 @@
+#pragma once
+
+#include "kondctl/commands/options.hpp"
+#include "kondctl/why/graph/facts.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// A container whose command is a kondctl that still runs, or that has failed and is started again.
+struct RunningClient {
+  std::string container;
+  std::optional<kube::WallTime> since;
+  const core::KindDeclaration* kind = nullptr;
+  kube::NamespacedName primitive;  // without a name: flags say what to wait for
+  std::int64_t round = 0;
+  std::vector<core::Need> needs;  // what those flags name
+  bool operator==(const RunningClient&) const = default;
+};
+
+struct PodFacts {
+  std::string uid;
+  std::string phase;  // empty: only its metadata was read
+  std::optional<Incarnation> owner;
+  std::vector<std::string> orphan_of;  // without an owner: see creators_of
+  bool is_terminating = false;
+  std::vector<RunningClient> clients;
+  std::optional<Cause> script;     // an init container runs a script that starts kondctl
+  std::optional<Cause> trouble;    // its message has no subject: "cannot be scheduled: ..."
+  bool client_has_failed = false;  // that is the trouble
+  bool operator==(const PodFacts&) const = default;
+
+  [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
+};
+
+/// Reads Pods. Many have the same command line, and that is slow to parse, so it remembers some.
+class PodReader {
+ public:
+  explicit PodReader(const Catalogue& catalogue) : catalogue_(catalogue) {}
+  [[nodiscard]] PodFacts read(const nlohmann::json& pod);
+
+ private:
+  void read_container(const nlohmann::json& pod, const nlohmann::json& container, const nlohmann::json& status,
+                      PodFacts& facts);
+  const std::optional<Invocation>& invocation_of(const std::vector<std::string>& args);
+
+  Catalogue catalogue_;
+  std::map<std::vector<std::string>, std::optional<Invocation>> invocations_;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,52 @@
+#include "kondctl/why/graph/source.hpp"
+
+#include "core/manifests/rbac.hpp"
+#include "kube/client/election_record.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+
+namespace konductor::kondctl {
+
+using Of = Source::Of;
+
+std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns) {
+  std::vector<Source> sources = {{Of::primitives, kind.primitive_resource(), ns, {}, &kind}};
+  if (!kind.claim.plural.empty()) sources.push_back({Of::claims, kind.claim_resource(), ns, {}, &kind});
+  return sources;
+}
+
+Source election_source(const kube::NamespacedName& lease) {
+  return {Of::election, kube::lease_resource(), lease.ns, lease.name};
+}
+
+std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
+                                  Pods pods) {
+  std::vector<Source> sources = {election_source({operator_ns, core::lock_name}),
+                                 election_source({operator_ns, core::jobs_lock_name})};
+  for (const auto& kind : catalogue.kinds) std::ranges::move(sources_of(kind, ns), std::back_inserter(sources));
+  for (const auto& type : catalogue.types) sources.push_back({Of::workloads, type.resource, ns, {}, nullptr, &type});
+  const kube::Resource of_pods{"", "v1", "pods"};
+  sources.push_back({pods == Pods::whole ? Of::pods : Of::pod_metadata, of_pods, ns});
+  if (pods == Pods::in_part) sources.push_back({Of::pending_pods, of_pods, ns});
+  return sources;
+}
+
+kube::WatchSettings watch_of(const Source& source) {
+  kube::WatchSettings watch;
+  watch.resource = source.resource;
+  watch.ns = source.ns;
+  watch.by_page = true;
+  watch.poll_every = std::chrono::seconds{5};
+  watch.object_name = source.name;
+  if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
+  if (source.of == Of::pending_pods) watch.field_selector = "status.phase=Pending";
+  if (source.of == Of::pod_metadata) {
+    watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";
+    watch.metadata_only = watch.whole_metadata = true;
+  }
+  return watch;
+}
+
+}  // namespace konductor::kondctl

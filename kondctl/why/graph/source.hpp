@@ -1,0 +1,56 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "jobs/workloads/workload_type.hpp"
+#include "kube/client/watch_machine.hpp"
+#include "kube/values/resource.hpp"
+
+#include <compare>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// The types of objects that kondctl knows. Both lists must outlive all that is made from them.
+struct Catalogue {
+  std::span<const core::KindDeclaration> kinds;
+  std::span<const jobs::WorkloadType> types;
+};
+
+/// One list of objects that the graph is built from.
+struct Source {
+  enum class Of {
+    election,  // the one Lease `name`
+    primitives,
+    claims,
+    workloads,
+    pods,          // all Pods, whole
+    pod_metadata,  // of the Pods that have not ended
+    pending_pods   // whole, because their init containers may wait
+  };
+  Of of = Of::primitives;
+  kube::Resource resource;
+  std::string ns;  // empty: all namespaces
+  std::string name = {};
+  const core::KindDeclaration* kind = nullptr;  // of primitives and claims
+  const jobs::WorkloadType* type = nullptr;     // of workloads
+
+  auto operator<=>(const Source&) const = default;
+};
+
+/// Returns the primitives of this kind, and their claims if it has some.
+[[nodiscard]] std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns);
+
+[[nodiscard]] Source election_source(const kube::NamespacedName& lease);
+
+/// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
+enum class Pods { whole, in_part };
+
+/// Returns what a graph of the namespace `ns` begins with. The Leases of the elections are in `operator_ns`.
+[[nodiscard]] std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns,
+                                                const std::string& operator_ns, Pods pods);
+
+[[nodiscard]] kube::WatchSettings watch_of(const Source& source);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,42 @@
+#include "kondctl/why/graph/wording.hpp"
+
+#include "kondctl/tables/table.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource.hpp"
+#include "kube/values/text.hpp"
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+
+std::string after_colon(std::string_view text) {
+  constexpr std::size_t longest = 600;
+  return text.empty() ? std::string{} : ": " + kube::one_line(text, longest);
+}
+
+std::string shell_word(std::string_view text) {
+  if (kube::is_dns_subdomain(text)) return std::string(text);
+  // kubectl would take a name that begins with a dash for a flag. No object has such a name.
+  std::string word = text.starts_with('-') ? "' " : "'";
+  for (const char c : kube::one_line(text)) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
+std::string in_prose(std::vector<std::string> first, std::size_t all) {
+  if (all > first.size()) first.push_back(fmt::format("{} more", all - first.size()));
+  std::string text;
+  for (std::size_t i = 0; i < first.size(); ++i)
+    text += (i == 0 ? "" : i + 1 == first.size() ? " and " : ", ") + first[i];
+  return text;
+}
+
+std::string age_of(const std::optional<kube::WallTime>& since, kube::WallTime now) {
+  return since ? human_duration(now - *since) : std::string{};
+}
+
+std::optional<kube::WallTime> time_at(const nlohmann::json& object, std::string_view path) {
+  const auto time = kube::parse_rfc3339(kube::text_at(object, path));
+  return time ? std::optional(*time) : std::nullopt;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,166 @@
+#include "kondctl/why/views/feed.hpp"
+
+#include "kondctl/why/graph/findings.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+
+namespace konductor::kondctl {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t most_holders = 100;
+constexpr std::size_t most_in_queue = 50;
+constexpr std::size_t most_removed = 20'000;
+
+std::string text_of(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+json milliseconds(const std::optional<kube::WallTime>& time) {
+  return time ? json(std::chrono::floor<std::chrono::milliseconds>(*time).time_since_epoch().count()) : json();
+}
+
+/// `words` has the enumerators in their order.
+template <class Enum>
+const char* word_for(Enum value, std::initializer_list<const char*> words) {
+  return words.begin()[static_cast<std::size_t>(value)];
+}
+
+json claim_of(const Graph& graph, const Link& link, NodeId worker) {
+  json claim;
+  claim["id"] = graph.nodes[worker].id;
+  claim["label"] = graph.label(worker);
+  claim["claim"] = kube::visible(link.claim.name);
+  claim["units"] = link.units;
+  claim["since"] = milliseconds(link.since);
+  return claim;
+}
+
+void describe_primitive(const Graph& graph, NodeId id, json& shown) {
+  const Node& node = graph.nodes[id];
+  const std::vector<LinkId> holders = graph.open_links(id, Link::Kind::held_by);
+  shown["mode"] = word_for(node.kind->mode, {"granted", "counted", "observed"});
+  shown["used"] = node.used;
+  shown["capacity"] = node.capacity ? json(*node.capacity) : json();
+  shown["holding"] = holders.size();
+  shown["waiting"] = node.waiting;
+  json& held = shown["holders"] = json::array();
+  for (std::size_t i = 0; i < std::min(holders.size(), most_holders); ++i)
+    held.push_back(claim_of(graph, graph.links[holders[i]], graph.links[holders[i]].to));
+  json& queue = shown["queue"] = json::array();
+  for (std::size_t i = 0; i < std::min(node.queue.size(), most_in_queue); ++i) {
+    const Link& link = graph.links[node.queue[i]];
+    json& line = queue.emplace_back(claim_of(graph, link, link.from));
+    line["place"] = link.place == 0 ? json() : json(link.place);
+    line["message"] = graph.why_of(link);
+  }
+}
+
+/// It has no ages and no places of workers, so that it changes seldom.
+json node_of(const Graph& graph, NodeId id) {
+  const Node& node = graph.nodes[id];
+  const bool waits = !graph.open_links(id, Link::Kind::waits).empty();
+  const bool has_cause = node.cause && node.cause->from == kube::WallTime{};
+  json shown;
+  shown["id"] = node.id;
+  shown["role"] = word_for(node.role, {"primitive", "worker", "other"});
+  shown["type"] = kube::visible(node.ref.type);
+  shown["namespace"] = kube::visible(node.ref.ns);
+  shown["name"] = kube::visible(node.ref.name);
+  shown["state"] = waits ? "waits" : node.state;
+  shown["tone"] = word_for(waits && node.tone == Colour::none ? Colour::attention : node.tone,
+                           {"none", "good", "attention", "bad"});
+  shown["deadlocked"] = node.is_deadlocked;
+  shown["cause"] = has_cause ? json{{"reason", node.cause->reason}, {"message", node.cause->message}} : json();
+  shown["since"] = milliseconds(node.since);
+  json& links = shown["links"] = json::array();
+  for (const LinkId one : node.links) {
+    const Link& link = graph.links[one];
+    if (link.kind == Link::Kind::held_by) continue;
+    json& line = links.emplace_back();
+    line["to"] = graph.nodes[link.to].id;
+    line["kind"] = word_for(link.kind, {"waits", "", "needs", "runs"});
+    line["met"] = link.is_met;
+  }
+  if (node.role == Node::Role::primitive) describe_primitive(graph, id, shown);
+  return shown;
+}
+
+/// Returns the primitives that concern the graph's home, the workers there, and all that they lead to.
+std::vector<NodeId> shown_nodes(const Graph& graph) {
+  std::vector<NodeId> shown;
+  std::vector<bool> is_shown(graph.nodes.size());
+  const auto show = [&](NodeId id) {
+    if (!is_shown[id]) shown.push_back(id);
+    is_shown[id] = true;
+  };
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    if (!graph.concerns_home(id)) continue;
+    show(id);
+    for (const LinkId link : graph.nodes[id].queue) show(graph.links[link].from);
+  }
+  for (std::size_t i = 0; i < shown.size(); ++i)  // NOLINT(modernize-loop-convert): it grows meanwhile
+    for (const LinkId link : graph.nodes[shown[i]].links) show(graph.links[link].to);
+  return shown;
+}
+
+json alerts_in(const Picture& picture) {
+  json alerts = json::array();
+  for (const auto& [cause, nodes] : alerts_of(picture.graph, picture.known_until())) {
+    json ids = json::array();
+    for (const NodeId id : nodes) ids.push_back(picture.graph.nodes[id].id);
+    alerts.push_back(
+        {{"reason", cause.reason}, {"message", cause.message}, {"advice", cause.advice}, {"objects", std::move(ids)}});
+  }
+  return alerts;
+}
+
+}  // namespace
+
+void Feed::take(const Graph& graph) {
+  ++version_;
+  for (const NodeId id : shown_nodes(graph)) {
+    Entry& entry = entries_[graph.nodes[id].id];
+    entry.seen = version_;
+    if (std::string text = text_of(node_of(graph, id)); text != entry.json)
+      entry = {std::move(text), version_, version_};
+  }
+  std::erase_if(entries_, [this](const auto& one) {
+    if (one.second.seen != version_) removed_.emplace_back(version_, one.first);
+    return one.second.seen != version_;
+  });
+  for (; removed_.size() > most_removed; removed_.pop_front()) complete_from_ = removed_.front().first;
+}
+
+std::string Feed::changes(std::uint64_t since, const Picture& picture) const {
+  const bool is_full = since < complete_from_ || since > version_;
+  json removed = json::array();
+  for (auto one = removed_.rbegin(); !is_full && one != removed_.rend() && one->first > since; ++one)
+    if (!entries_.contains(one->second)) removed.push_back(one->second);
+  const auto& stale = picture.stale;
+  std::string text =
+      text_of({{"version", version_},
+               {"now", milliseconds(picture.now)},
+               {"full", is_full},
+               {"server", server_},
+               {"namespace", picture.graph.home},
+               {"stale", stale ? json{{"since", milliseconds(stale->since)}, {"message", stale->message}} : json()},
+               {"alerts", alerts_in(picture)},
+               {"hidden", picture.graph.hidden},
+               {"removed", std::move(removed)}});
+  text.pop_back();  // the nodes are text already, and go before the closing brace
+  text += R"(,"nodes":[)";
+  if (is_full || since != version_) {
+    for (const auto& [id, entry] : entries_)
+      if (is_full || entry.changed > since) text.append(entry.json).append(",");
+  }
+  if (text.ends_with(',')) text.pop_back();
+  return text + "]}";
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,92 @@
+#include "kondctl/why/views/site.hpp"
+
+#include "kondctl/why/views/why_answer.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using Pair = std::pair<std::string_view, std::string_view>;
+
+/// The names and contents of the files in kondctl/why/dashboard.
+constexpr Pair files[] = {
+#include "dashboard_files.inc"
+};
+constexpr std::array<Pair, 4> content_types{{{".html", "text/html; charset=utf-8"},
+                                             {".css", "text/css; charset=utf-8"},
+                                             {".js", "text/javascript; charset=utf-8"},
+                                             {".svg", "image/svg+xml"}}};
+constexpr const char* json_type = "application/json";
+
+/// The port may be another one than ours, because of `ssh -L`.
+bool is_loopback(std::string_view header) {
+  const std::size_t colon = header.rfind(':');
+  const bool has_port =
+      colon != std::string_view::npos && std::ranges::all_of(header.substr(colon + 1), kube::is_digit);
+  const std::string host = kube::in_lower_case(has_port ? header.substr(0, colon) : header);
+  return host == "127.0.0.1" || host == "localhost" || host == "[::1]";
+}
+
+/// Takes the same time wherever the texts differ.
+bool is_secret(std::string_view given, std::string_view secret) {
+  if (given.size() != secret.size()) return false;
+  unsigned differences = 0;
+  for (std::size_t i = 0; i < secret.size(); ++i) differences |= static_cast<unsigned char>(given[i] ^ secret[i]);
+  return differences == 0;
+}
+
+/// Returns the decoded value if the query is `name=VALUE`.
+std::string value_in(std::string_view query, const std::string& name) {
+  if (!query.starts_with(name + "=")) return {};
+  query = query.substr(0, query.find('&')).substr(name.size() + 1);
+  std::string value;
+  for (std::size_t i = 0; i < query.size(); ++i) {
+    unsigned char byte = 0;
+    const char* digits = query.data() + i + 1;
+    const bool is_escape =
+        query[i] == '%' && i + 2 < query.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    value += is_escape ? static_cast<char>(byte) : query[i] == '+' ? ' ' : query[i];
+    if (is_escape) i += 2;
+  }
+  return value;
+}
+
+SiteAnswer why(const std::string& id, const Picture& picture) {
+  const Graph& graph = picture.graph;
+  const auto node = graph.ids.find(id);
+  if (node == graph.ids.end()) return {404, "this object is gone\n"};
+  const nlohmann::json answer = as_json(answer_for(graph, {node->second}, picture.known_until()), graph);
+  return {200, answer.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), json_type};
+}
+
+SiteAnswer file(std::string_view name) {
+  const auto* found = std::ranges::find(files, name, &Pair::first);
+  if (found == std::end(files)) return {404, "not found\n"};
+  const auto* type = std::ranges::find(content_types, name.substr(name.rfind('.')), &Pair::first);
+  return {200, std::string(found->second), std::string(type->second)};
+}
+
+}  // namespace
+
+SiteAnswer site_answer(const SiteRequest& request, std::string_view secret, const Feed& feed, const Picture& picture) {
+  if (!is_loopback(request.host)) return {403, "open this page as 127.0.0.1 or localhost\n"};
+  const std::size_t slash = request.path.find('/', 1);
+  if (slash == std::string_view::npos || !is_secret(request.path.substr(1, slash - 1), secret))
+    return {404, "open the whole address that `kondctl dashboard` has printed, with the slash at its end\n"};
+  const std::string_view name = request.path.substr(slash + 1);
+  if (name == "why") return why(value_in(request.query, "id"), picture);
+  if (name != "state") return file(name.empty() ? "index.html" : name);
+  const std::string digits = value_in(request.query, "since");
+  std::uint64_t since = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), since);
+  return {200, feed.changes(since, picture), json_type};
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "kondctl/why/views/feed.hpp"
+
+#include <string>
+#include <string_view>
+
+/// The web site of `dashboard`, without its sockets.
+namespace konductor::kondctl {
+
+struct SiteAnswer {
+  int status = 200;
+  std::string body;
+  std::string content_type = "text/plain; charset=utf-8";
+};
+
+/// Each answer has these headers. The page can load and send nothing but from and to kondctl, and cannot make HTML of
+/// a text.
+inline constexpr std::string_view site_headers =
+    "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+    "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'\r\n"
+    "Referrer-Policy: no-referrer\r\n"
+    "X-Content-Type-Options: nosniff\r\n"
+    "Cross-Origin-Resource-Policy: same-origin\r\n"
+    "Cache-Control: no-store\r\n";
+
+struct SiteRequest {
+  std::string_view host;  // the header
+  std::string_view path;
+  std::string_view query;
+};
+
+/// All paths begin with /SECRET/, which keeps other users of the machine out. The check of the host keeps out web pages
+/// whose DNS name was made to point to 127.0.0.1.
+[[nodiscard]] SiteAnswer site_answer(const SiteRequest& request, std::string_view secret, const Feed& feed,
+                                     const Picture& picture);
+
+}  // namespace konductor::kondctl

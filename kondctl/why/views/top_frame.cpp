@@ -1,0 +1,247 @@
+#include "kondctl/why/views/top_frame.hpp"
+
+#include "kondctl/tables/table.hpp"
+#include "kondctl/why/views/why_answer.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <limits>
+#include <span>
+
+namespace konductor::kondctl {
+namespace {
+
+using Lines = std::vector<std::string>;
+
+constexpr std::size_t bar_width = 10;
+constexpr std::size_t most_alerts = 3;
+constexpr std::size_t details_without_window = 42;
+constexpr std::size_t unlimited = std::numeric_limits<std::size_t>::max();
+
+bool continues_character(char byte) {
+  return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
+}
+
+void append(Lines& lines, std::string_view text) {
+  for (std::size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
+    lines.emplace_back(text.substr(0, end));
+    text.remove_prefix(end + 1);
+  }
+}
+
+/// Breaks lines at blanks. A command at the end of a sentence gets lines of its own, which a shell takes as they are.
+Lines wrapped(const Lines& lines, std::size_t columns) {
+  Lines all;
+  const auto add = [&](std::string_view line, std::string_view continued) {
+    const std::size_t most = columns - std::min(columns, continued.size());
+    for (std::size_t cut = line.rfind(' ', most); line.size() > columns && cut > 4 && cut <= most;
+         cut = line.rfind(' ', most)) {
+      all.push_back(std::string(line.substr(0, cut)).append(continued));
+      line.remove_prefix(cut);
+    }
+    all.emplace_back(line);
+  };
+  for (const std::string_view line : lines) {
+    const std::size_t colon =
+        line.size() > columns ? std::min(line.find(": kubectl "), line.find(": kondctl ")) : std::string_view::npos;
+    const bool is_advice = line.starts_with("  ") && colon != std::string_view::npos;
+    add(is_advice ? line.substr(0, colon + 1) : line, {});
+    if (is_advice) add(line.substr(colon + 1), " \\");
+  }
+  return all;
+}
+
+/// Something in use never looks empty, and something with room never looks full.
+std::string bar_of(const Node& node) {
+  const std::int64_t all = node.capacity.value_or(node.used);
+  std::size_t filled = node.used > 0 ? bar_width : 0;
+  if (node.used > 0 && node.used < all) {
+    const double part = static_cast<double>(node.used) / static_cast<double>(all);
+    filled = std::clamp<std::size_t>(static_cast<std::size_t>(part * bar_width), 1, bar_width - 1);
+  }
+  std::string bar;
+  for (std::size_t i = 0; i < bar_width; ++i) bar += i < filled ? "█" : "░";
+  return bar;
+}
+
+class Frame {
+ public:
+  Frame(const Picture& picture, const TopState& state, std::size_t columns, bool colours)
+      : picture_(picture),
+        graph_(picture.graph),
+        state_(state),
+        columns_(columns),
+        colours_(colours),
+        listed_(listed_primitives(graph_, state.filter)),
+        chosen_(chosen_index(state, graph_, listed_)) {}
+
+  [[nodiscard]] std::size_t list_height() const { return listed_.size() + 1; }
+
+  [[nodiscard]] Lines head() const {
+    std::size_t waiting = 0;
+    for (const NodeId id : listed_) waiting += graph_.nodes[id].waiting;
+    Lines lines;
+    if (const auto& stale = picture_.stale)
+      lines.push_back(in(Colour::bad, fmt::format("OLD DATA for {}{}", age_of(stale->since, picture_.now),
+                                                  after_colon(stale->message))));
+    lines.push_back(fmt::format("{}: {} primitive{}, {} waiting{}",
+                                graph_.home.empty() ? "all namespaces" : "namespace " + graph_.home, listed_.size(),
+                                listed_.size() == 1 ? "" : "s", waiting,
+                                state_.filter.empty() ? "" : ", filter " + kube::quoted(state_.filter)));
+    const std::vector<Finding> alerts = alerts_of(graph_, picture_.known_until());
+    for (std::size_t i = 0; i < std::min(alerts.size(), most_alerts); ++i)
+      lines.push_back(in(Colour::bad, "! " + alerts[i].cause.message));
+    const auto is_wrong = [](const Node& node) {
+      return node.since && node.cause && node.cause->reason == "InvalidRequest";
+    };
+    if (const auto wrong = std::ranges::find_if(graph_.nodes, is_wrong); wrong != graph_.nodes.end())
+      lines.push_back(in(Colour::attention, "! " + wrong->cause->message));
+    for (const std::string& hidden : graph_.hidden) lines.push_back(in(Colour::attention, "! " + hidden));
+    lines.emplace_back();
+    return lines;
+  }
+
+  [[nodiscard]] Lines list(std::size_t height) const {
+    if (listed_.empty())
+      return {state_.filter.empty() ? "no primitives here; -A is for all namespaces" : "nothing matches the filter"};
+    const std::size_t page = std::max<std::size_t>(height, 2) - 1;
+    const std::size_t first = chosen_ / page * page;
+    std::vector<Row> rows = {{"  NAME", "USE", "WAITING", "LONGEST", "STATE"}};
+    Tints tints;
+    for (std::size_t i = first; i < listed_.size() && i - first < page; ++i) {
+      const Node& node = graph_.nodes[listed_[i]];
+      if (colours_) tints[{rows.size(), 1}] = node.is_deadlocked ? Colour::bad : node.tone;
+      rows.push_back({(i == chosen_ ? "> " : "  ") + short_label(listed_[i]), bar_of(node),
+                      std::to_string(node.waiting), longest_wait(node), state_of(node)});
+    }
+    Lines lines;
+    append(lines, render_table(rows, tints));
+    return lines;
+  }
+
+  /// The holders get at most half of the room if others wait.
+  [[nodiscard]] Lines details(std::size_t height) const {
+    if (listed_.empty()) return {};
+    const NodeId id = listed_[chosen_];
+    const Node& node = graph_.nodes[id];
+    Lines lines = {""};
+    if (state_.shows_why) {
+      append(lines, as_text(answer_for(graph_, {id}, picture_.known_until()), graph_, false));
+      return wrapped(lines, columns_);
+    }
+    lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
+    const std::size_t room = height - std::min(height, lines.size());
+    const std::vector<LinkId> ahead = graph_.open_links(id);
+    const bool is_held = node.kind->mode == core::Mode::granted;
+    add_table(lines, is_held ? Row{"HELD BY", "UNITS", "AGE", ""} : Row{"WAITS FOR", "", "", ""}, ahead, ahead.size(),
+              std::max(room / 2, room - std::min(room, node.queue.size() + 2)), [&](const Link& link) -> Row {
+                const std::string& words =
+                    link.message.empty() && !is_held ? graph_.nodes[link.to].state : link.message;
+                if (!is_held) return {short_label(link.to), words};
+                return {short_label(link.to), std::to_string(link.units), age_of(link.since, picture_.now),
+                        graph_.waits(link.to) ? "waits itself" : words};
+              });
+    add_table(lines, {"WAITING", "PLACE", "AGE", "WHY"}, node.queue, node.waiting,
+              height - std::min(height, lines.size()), [this](const Link& link) -> Row {
+                return {short_label(link.from), link.place == 0 ? "-" : std::to_string(link.place),
+                        age_of(link.since, picture_.now), graph_.why_of(link)};
+              });
+    return lines;
+  }
+
+  [[nodiscard]] std::string help() const {
+    if (state_.edits_filter) return "filter: " + kube::visible(state_.filter) + "_";
+    return fmt::format("↑↓ choose ({} of {})   / filter   w {}   q quit", std::min(chosen_ + 1, listed_.size()),
+                       listed_.size(), state_.shows_why ? "queue" : "why");
+  }
+
+ private:
+  [[nodiscard]] std::string in(Colour colour, const std::string& text) const {
+    return colours_ ? painted(text, colour) : text;
+  }
+
+  [[nodiscard]] std::string short_label(NodeId id) const {
+    constexpr std::size_t least = 16;
+    return kube::one_line(graph_.label(id), std::max(least, columns_ * 2 / 5));
+  }
+
+  [[nodiscard]] static std::string state_of(const Node& node) {
+    if (node.is_deadlocked) return node.state + ", deadlock";
+    const bool adds = node.cause && node.presence == Node::Presence::exists && node.cause->from == kube::WallTime{} &&
+                      node.state.find(node.cause->reason) == std::string::npos;
+    return adds ? node.state + ", " + node.cause->reason : node.state;
+  }
+
+  [[nodiscard]] std::string longest_wait(const Node& node) const {
+    if (node.queue.empty()) return {};
+    const auto since = [this](LinkId id) { return graph_.links[id].since; };
+    return age_of(since(std::ranges::min(node.queue, {}, since)), picture_.now);
+  }
+
+  /// Appends an empty line and a table with as many of the links as fit into `height` lines, and counts the others.
+  template <class RowOf>
+  void add_table(Lines& lines, Row titles, std::span<const LinkId> links, std::size_t all, std::size_t height,
+                 const RowOf& row_of) const {
+    if (all == 0 || height == 0) return;
+    if (height < std::min<std::size_t>(all + 2, 4)) return lines.push_back(fmt::format("{}: {}", titles.front(), all));
+    const std::size_t shown = std::min(links.size(), all + 2 <= height ? all : height - 3);
+    std::vector<Row> rows = {std::move(titles)};
+    for (const LinkId id : links.first(shown)) rows.push_back(row_of(graph_.links[id]));
+    append(lines, "\n" + render_table(rows));
+    if (shown < all) lines.push_back(fmt::format("and {} more", all - shown));
+  }
+
+  const Picture& picture_;
+  const Graph& graph_;
+  const TopState& state_;
+  std::size_t columns_;
+  bool colours_;
+  std::vector<NodeId> listed_;
+  std::size_t chosen_;
+};
+
+}  // namespace
+
+Lines top_frame(const Picture& picture, const TopState& state, const std::optional<Window>& window, bool colours) {
+  constexpr std::size_t wide = 1000;
+  constexpr std::size_t small_room = 12;
+  const Frame frame(picture, state, window ? window->columns : wide, colours);
+  Lines lines = frame.head();
+  const auto add = [&lines](const Lines& more) { lines.insert(lines.end(), more.begin(), more.end()); };
+  if (!window) {
+    add(frame.list(unlimited));
+    add(frame.details(details_without_window));
+    return lines;
+  }
+  const std::size_t body = std::max<std::size_t>(window->rows, 1) - 1;
+  const std::size_t room = body - std::min(body, lines.size());
+  add(frame.list(std::min(frame.list_height(), state.shows_why || room < small_room ? room / 4 : room / 2)));
+  add(frame.details(body - std::min(body, lines.size())));
+  lines.resize(body);
+  lines.push_back(frame.help());
+  for (std::string& line : lines) line = clipped(line, window->columns);
+  return lines;
+}
+
+std::string clipped(std::string_view line, std::size_t columns) {
+  std::string kept;
+  std::size_t width = 0;
+  std::size_t last = 0;  // where the last character that fits begins in `kept`
+  std::size_t last_size = 0;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    if (line[i] == '\x1b') {
+      const std::size_t end = std::min(line.find('m', i), line.size() - 1);
+      kept += line.substr(i, end + 1 - i);
+      i = end;
+      continue;
+    }
+    if (!continues_character(line[i]) && ++width == columns) last = kept.size();
+    if (width == columns) ++last_size;
+    if (width <= columns) kept += line[i];
+  }
+  if (width > columns) kept.replace(last, last_size, "…");
+  return kept;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "kondctl/why/views/picture.hpp"
+#include "kondctl/why/views/top_state.hpp"
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace konductor::kondctl {
+
+struct Window {
+  std::size_t rows = 0;
+  std::size_t columns = 0;
+};
+
+/// Returns the lines of `top`, which fill the window exactly. Without a window it has all primitives, and no help.
+[[nodiscard]] std::vector<std::string> top_frame(const Picture& picture, const TopState& state,
+                                                 const std::optional<Window>& window, bool colours);
+
+/// Cuts a line to a width, and marks the cut. The line may have the sequences of painted().
+[[nodiscard]] std::string clipped(std::string_view line, std::size_t columns);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,86 @@
+#include "kondctl/why/views/top_state.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t longest_filter = 256;
+
+/// `wanted` is in lower case.
+bool matches(const Graph& graph, const Node& node, const std::string& wanted) {
+  const auto has_it = [&](const Node& one) {
+    const ObjectRef& ref = one.ref;
+    return kube::in_lower_case(ref.type + "/" + ref.name + " " + id_of(ref)).find(wanted) != std::string::npos;
+  };
+  return wanted.empty() || has_it(node) ||
+         std::ranges::any_of(node.links, [&](LinkId id) { return has_it(graph.nodes[graph.links[id].to]); }) ||
+         std::ranges::any_of(node.queue, [&](LinkId id) { return has_it(graph.nodes[graph.links[id].from]); });
+}
+
+void edit_filter(TopState& state, Key key) {
+  std::string& filter = state.filter;
+  if (key.kind == Key::Kind::enter || key.kind == Key::Kind::escape) state.edits_filter = false;
+  if (key.kind == Key::Kind::escape) filter.clear();
+  if (key.kind == Key::Kind::text && filter.size() < longest_filter) filter += key.byte;
+  if (key.kind == Key::Kind::backspace && !filter.empty()) filter = kube::cut_text(filter, filter.size() - 1);
+}
+
+/// Returns the index that a key moves to. It may be behind the last one.
+std::size_t moved(std::size_t index, Key key, std::size_t page, std::size_t count) {
+  if (key.kind == Key::Kind::up || key.byte == 'k') return index - std::min<std::size_t>(index, 1);
+  if (key.kind == Key::Kind::down || key.byte == 'j') return index + 1;
+  if (key.kind == Key::Kind::page_up) return index - std::min(index, page);
+  if (key.kind == Key::Kind::page_down) return index + page;
+  if (key.kind == Key::Kind::home) return 0;
+  return key.kind == Key::Kind::end ? count : index;
+}
+
+}  // namespace
+
+std::vector<NodeId> listed_primitives(const Graph& graph, const std::string& filter) {
+  const std::string wanted = kube::in_lower_case(kube::trimmed(filter));
+  std::vector<NodeId> listed;
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const Node& node = graph.nodes[id];
+    if (node.role == Node::Role::primitive && graph.concerns_home(id) && matches(graph, node, wanted))
+      listed.push_back(id);
+  }
+  const auto urgency = [&graph](NodeId id) {
+    const Node& node = graph.nodes[id];
+    return std::tuple(node.is_deadlocked, node.tone == Colour::bad && node.waiting > 0, node.waiting,
+                      !node.is_done && node.used > 0);
+  };
+  std::ranges::stable_sort(listed, std::greater{}, urgency);
+  return listed;
+}
+
+std::size_t chosen_index(const TopState& state, const Graph& graph, const std::vector<NodeId>& listed) {
+  const auto found =
+      std::ranges::find(listed, state.chosen, [&graph](NodeId id) -> const std::string& { return graph.nodes[id].id; });
+  return found == listed.end() ? 0 : static_cast<std::size_t>(found - listed.begin());
+}
+
+TopState after_key(TopState state, Key key, const Graph& graph, std::size_t page) {
+  const bool is_for_text = key.kind == Key::Kind::text || key.kind == Key::Kind::enter ||
+                           key.kind == Key::Kind::escape || key.kind == Key::Kind::backspace;
+  if (state.edits_filter && is_for_text) {
+    edit_filter(state, key);
+    return state;
+  }
+  const std::vector<NodeId> listed = listed_primitives(graph, state.filter);
+  if (!listed.empty()) {
+    const std::size_t index = moved(chosen_index(state, graph, listed), key, page, listed.size());
+    state.chosen = graph.nodes[listed[std::min(index, listed.size() - 1)]].id;
+  }
+  if (key.byte == 'q') state.quits = true;
+  if (key.byte == '/') state.edits_filter = true;
+  if (key.byte == 'w' || key.kind == Key::Kind::enter) state.shows_why = !state.shows_why;
+  if (key.kind == Key::Kind::escape && !std::exchange(state.shows_why, false)) state.filter.clear();
+  return state;
+}
+
+}  // namespace konductor::kondctl

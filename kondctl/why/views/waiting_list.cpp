@@ -1,0 +1,92 @@
+#include "kondctl/why/views/waiting_list.hpp"
+
+#include "kondctl/tables/table.hpp"
+#include "kondctl/why/views/why_answer.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+namespace konductor::kondctl {
+namespace {
+
+using nlohmann::json;
+
+std::string message_of(const Waiting& waiting, const Graph& graph) {
+  const Node& worker = graph.nodes[waiting.worker];
+  if (waiting.link) return graph.why_of(graph.links[*waiting.link]);
+  return worker.cause ? worker.cause->message : "`konductor jobs` has not started it yet";
+}
+
+const std::optional<kube::WallTime>& since_of(const Waiting& waiting, const Graph& graph) {
+  const Node& worker = graph.nodes[waiting.worker];
+  return waiting.link && !worker.needs_controller ? graph.links[*waiting.link].since : worker.since;
+}
+
+}  // namespace
+
+std::vector<Waiting> waiting_in(const Graph& graph, const ObjectRef& primitives) {
+  const auto is_home = [&graph](NodeId id) { return graph.home.empty() || graph.nodes[id].ref.ns == graph.home; };
+  std::vector<Waiting> all;
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const Node& node = graph.nodes[id];
+    const bool is_wanted =
+        primitives.name.empty() ? primitives.type.empty() || primitives.type == node.ref.type : primitives == node.ref;
+    if (!is_wanted) continue;
+    for (const LinkId link : node.queue)
+      if (is_home(id) || is_home(graph.links[link].from)) all.push_back({graph.links[link].from, link});
+    if (graph.waits(id) && is_home(id) && graph.open_links(id).empty()) all.push_back({id, std::nullopt});
+  }
+  std::ranges::stable_sort(all, {}, [&graph](const Waiting& one) {
+    const ObjectRef& ref = graph.nodes[one.link ? graph.links[*one.link].to : one.worker].ref;
+    return std::tie(ref.ns, ref.type, ref.name);
+  });
+  return all;
+}
+
+std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::WallTime now) {
+  std::vector<Row> rows = {{"NAMESPACE", "NAME", "WAITS FOR", "PLACE", "AGE", "WHY"}};
+  for (const Waiting& waiting : all) {
+    const Node& worker = graph.nodes[waiting.worker];
+    const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
+    const std::string& near = graph.home.empty() ? worker.ref.ns : graph.home;
+    rows.push_back({worker.ref.ns, label_in(near, worker.ref),
+                    link == nullptr ? "" : label_in(near, graph.nodes[link->to].ref),
+                    link == nullptr ? "" : graph.place_of(*link), age_of(since_of(waiting, graph), now),
+                    (worker.is_deadlocked ? "deadlock: " : "") + message_of(waiting, graph)});
+  }
+  if (!graph.home.empty())
+    for (Row& row : rows) row.erase(row.begin());
+  return render_table(rows);
+}
+
+json as_json(const std::vector<Waiting>& all, const Graph& graph) {
+  json items = json::array();
+  for (const Waiting& waiting : all) {
+    const Node& worker = graph.nodes[waiting.worker];
+    const Link* link = waiting.link ? &graph.links[*waiting.link] : nullptr;
+    const bool has_place = link != nullptr && link->place != 0;
+    const auto& since = since_of(waiting, graph);
+    items.push_back({{"object", object_of(worker)},
+                     {"waitsFor", link == nullptr ? json() : object_of(graph.nodes[link->to])},
+                     {"claim", link == nullptr || link->claim.name.empty() ? json() : json(link->claim.name)},
+                     {"place", has_place ? json(link->place) : json()},
+                     {"queueLength", has_place ? json(graph.nodes[link->to].places) : json()},
+                     {"since", since ? json(kube::to_rfc3339(*since)) : json()},
+                     {"message", message_of(waiting, graph)},
+                     {"deadlocked", worker.is_deadlocked}});
+  }
+  return {{"items", std::move(items)}, {"hidden", graph.hidden}};
+}
+
+std::string as_names(const std::vector<Waiting>& all, const Graph& graph) {
+  std::string names;
+  std::set<NodeId> seen;
+  for (const Waiting& waiting : all)
+    if (seen.insert(waiting.worker).second) names += graph.label(waiting.worker) + "\n";
+  return names;
+}
+
+}  // namespace konductor::kondctl

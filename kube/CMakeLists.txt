@@ -1,0 +1,5 @@
+add_subdirectory(values)
+add_subdirectory(config)
+add_subdirectory(client)
+add_subdirectory(os)
+add_subdirectory(http)

@@ -1,0 +1,35 @@
+#include "kube/client/answer_limit.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <string>
+
+namespace konductor::kube {
+namespace {
+
+constexpr std::string_view too_large_words = ": the answer is larger than the limit of ";
+
+/// Returns the parameter `limit` of a request's target, or 0. Values are percent-encoded, so none looks like a key.
+int objects_asked_for(std::string_view target) {
+  int objects = 0;
+  for (const std::string_view key : {"?limit=", "&limit="})
+    if (const std::size_t at = target.find(key); at != std::string_view::npos)
+      std::from_chars(target.data() + at + key.size(), target.data() + target.size(), objects);
+  return objects;
+}
+
+}  // namespace
+
+std::size_t answer_limit(const Request& request, std::size_t most) {
+  return objects_asked_for(request.target) > 1 ? std::min(most, most_page_bytes) : most;
+}
+
+Error answer_too_large(std::string_view origin, std::size_t limit) {
+  return {Errc::protocol_violation, std::string(origin).append(too_large_words) + std::to_string(limit) + " bytes"};
+}
+
+bool is_too_large(const Error& error) {
+  return error.code == Errc::protocol_violation && error.detail.find(too_large_words) != std::string::npos;
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,120 @@
+#include "kube/client/election_record.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+/// Longest leaseDurationSeconds of another holder that counts. A holder that wrote a year must not stop the election
+/// for a year.
+constexpr std::int64_t longest_claim_s = 3600;
+/// The API server stores leaseTransitions in 32 bits, and refuses a greater number.
+constexpr std::int64_t most_transitions = std::numeric_limits<std::int32_t>::max();
+
+std::int64_t whole_seconds(Duration duration) {
+  return std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::seconds>(duration).count());
+}
+
+}  // namespace
+
+std::string leader_version(const nlohmann::json& lease) {
+  const std::string& holder = text_at(lease, "spec.holderIdentity");
+  const nlohmann::json* annotations = find_path(lease, "metadata.annotations");
+  const nlohmann::json* signature = annotations == nullptr ? nullptr : member(*annotations, leader_annotation);
+  if (holder.empty() || signature == nullptr || !signature->is_string()) return {};
+  const auto text = signature->get<std::string>();
+  return text.starts_with(holder + "/") ? text.substr(holder.size() + 1) : std::string{};
+}
+
+const Resource& lease_resource() {
+  static const Resource resource{"coordination.k8s.io", "v1", "leases"};
+  return resource;
+}
+
+ElectionRecord::ElectionRecord(NamespacedName lease, std::string identity, const std::string& version,
+                               Duration duration)
+    : lease_(std::move(lease)),
+      identity_(std::move(identity)),
+      signature_(identity_ + "/" + version),
+      duration_(duration) {}
+
+void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
+  const std::string_view version = text_at(lease, "metadata.resourceVersion");
+  if (version != version_) unchanged_since_ = now;
+  version_ = version;
+  holder_ = text_at(lease, "spec.holderIdentity");
+  const std::int64_t transitions = integer_at(lease, "spec.leaseTransitions").value_or(0);
+  transitions_ = std::clamp<std::int64_t>(transitions, 0, most_transitions);
+  const std::int64_t claimed_s = integer_at(lease, "spec.leaseDurationSeconds").value_or(0);
+  claimed_ = std::chrono::seconds{std::clamp<std::int64_t>(claimed_s, 0, longest_claim_s)};
+}
+
+MonoTime ElectionRecord::free_at() const {
+  return unchanged_since_ + std::max(duration_, claimed_);
+}
+
+std::string ElectionRecord::doing(const std::string& verb) const {
+  return verb + " leases.coordination.k8s.io " + to_string(lease_);
+}
+
+Request ElectionRecord::get() const {
+  return kube::get(lease_resource(), lease_);
+}
+
+Request ElectionRecord::create(WallTime now) {
+  version_.clear();
+  nlohmann::json spec = next_spec(now);
+  spec["acquireTime"] = spec["renewTime"];
+  spec["leaseTransitions"] = 0;
+  const nlohmann::json record = {
+      {"apiVersion", "coordination.k8s.io/v1"},
+      {"kind", "Lease"},
+      {"metadata",
+       {{"name", lease_.name}, {"namespace", lease_.ns}, {"annotations", {{leader_annotation, signature_}}}}},
+      {"spec", std::move(spec)}};
+  return kube::create(lease_resource(), lease_.ns, record);
+}
+
+Request ElectionRecord::take_over(WallTime now) {
+  nlohmann::json spec = next_spec(now);
+  spec["acquireTime"] = spec["renewTime"];
+  spec["leaseTransitions"] = is_ours() ? transitions_ : std::min(transitions_ + 1, most_transitions);
+  return patch(spec);
+}
+
+Request ElectionRecord::renew(WallTime now) {
+  return patch(next_spec(now));
+}
+
+Request ElectionRecord::release(WallTime now) {
+  nlohmann::json spec = next_spec(now);
+  spec["holderIdentity"] = "";
+  spec["leaseDurationSeconds"] = 1;
+  return patch(spec);
+}
+
+/// Returns the fields that each write of a holder sets. The renewTime grows by at least a microsecond, because a patch
+/// that changes nothing makes no new resourceVersion. Others recognize a renewal by its new resourceVersion.
+nlohmann::json ElectionRecord::next_spec(WallTime now) {
+  written_ = std::max(now, written_ + std::chrono::microseconds{1});
+  return {{"holderIdentity", identity_},
+          {"leaseDurationSeconds", whole_seconds(duration_)},
+          {"renewTime", to_rfc3339_micro(written_)}};
+}
+
+Request ElectionRecord::patch(const nlohmann::json& spec) const {
+  return merge_patch(lease_resource(), lease_,
+                     {{"metadata", {{"resourceVersion", version_}, {"annotations", {{leader_annotation, signature_}}}}},
+                      {"spec", spec}});
+}
+
+}  // namespace konductor::kube

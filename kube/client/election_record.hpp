@@ -1,0 +1,64 @@
+#pragma once
+
+#include "kube/client/clock.hpp"
+#include "kube/values/request.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace konductor::kube {
+
+/// An annotation of the Lease: "IDENTITY/VERSION" of the program that wrote it last. VERSION is the leader's if
+/// IDENTITY is the holder of the Lease.
+inline constexpr const char* leader_annotation = "sync.konductor.io/leader";
+/// Returns the version of the program that leads by this Lease. Empty if no program leads, or if the leader did not
+/// write its version.
+[[nodiscard]] std::string leader_version(const nlohmann::json& lease);
+
+/// Returns the resource of the Lease.
+[[nodiscard]] const Resource& lease_resource();
+
+/// The coordination.k8s.io/v1 Lease of an election as this process last saw it, and the requests that read and write
+/// it.
+class ElectionRecord {
+ public:
+  /// `identity` names this process, and `version` is that of its program. It leads for `duration` without a renewal.
+  ElectionRecord(NamespacedName lease, std::string identity, const std::string& version, Duration duration);
+
+  void observe(const nlohmann::json& lease, MonoTime now);
+  /// Returns the identity of the holder. Empty: there is none.
+  [[nodiscard]] const std::string& holder() const { return holder_; }
+  [[nodiscard]] bool is_ours() const { return holder_ == identity_; }
+  /// Returns when the Lease is free if its holder does not renew it. That is the holder's lease duration, or ours if it
+  /// is longer, after this process saw the last change.
+  [[nodiscard]] MonoTime free_at() const;
+
+  /// Returns a text for messages, for example "get leases.coordination.k8s.io konductor/operator".
+  [[nodiscard]] std::string doing(const std::string& verb) const;
+
+  [[nodiscard]] Request get() const;
+  // These writes succeed only if the Lease has not changed since observe(). `now` becomes its renewTime.
+  [[nodiscard]] Request create(WallTime now);
+  [[nodiscard]] Request take_over(WallTime now);
+  [[nodiscard]] Request renew(WallTime now);
+  [[nodiscard]] Request release(WallTime now);
+
+ private:
+  nlohmann::json next_spec(WallTime now);
+  [[nodiscard]] Request patch(const nlohmann::json& spec) const;
+
+  NamespacedName lease_;
+  std::string identity_;
+  std::string signature_;  // value of leader_annotation
+  Duration duration_;
+  WallTime written_{};  // the last renewTime that this process wrote
+  std::string version_;
+  std::string holder_;
+  std::int64_t transitions_ = 0;
+  Duration claimed_{};          // the holder's own lease duration
+  MonoTime unchanged_since_{};  // by the clock of this process
+};
+
+}  // namespace konductor::kube

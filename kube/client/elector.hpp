@@ -1,0 +1,133 @@
+#pragma once
+
+#include "kube/client/clock.hpp"
+#include "kube/client/election_record.hpp"
+#include "kube/values/error.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/response.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace konductor::kube {
+
+/// With the default times, a standby takes over within 9 s after the leader was killed. It sees the leader's last
+/// renewal after at most `look_period`, and waits for `lease_duration` from then on. The leader stops 3 s before a
+/// standby may start, because a renewal may still be in flight. Its deadline has time for five attempts, which is
+/// longer than the restart of an API server behind a load balancer.
+struct ElectorSettings {
+  std::string ns;
+  std::string name;
+  std::string identity;                                   // unique to this process
+  std::string version = {};                               // version of this program, for people
+  Duration lease_duration = std::chrono::seconds{8};      // whole seconds, because the Lease stores seconds
+  Duration renew_deadline = std::chrono::seconds{5};      // below lease_duration
+  Duration retry_period = std::chrono::seconds{1};        // below renew_deadline; also between two renewals
+  Duration look_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
+};
+
+/// Leader election with a coordination.k8s.io/v1 Lease. It does no I/O: a driver carries out one action at a time, and
+/// resumes it with the result. Only the monotonic clock of this process counts. It measures the time since this process
+/// sent its last successful renewal, and the time since it saw a change of the Lease. The times in the Lease are for
+/// people.
+/// While a process is suspended, two processes can believe that they lead. The grant protocol is safe then too.
+class Elector {
+ public:
+  /// Send the request, and resume with Answered. If no answer has come at `until`, the answer is Errc::timeout.
+  struct Send {
+    Request request;
+    MonoTime until;
+  };
+  /// Resume with WaitOver at `until`.
+  struct Wait {
+    MonoTime until;
+  };
+  /// Do not resume again. This comes only after Shutdown.
+  struct Done {};
+  using Action = std::variant<Send, Wait, Done>;
+
+  struct Started {};
+  struct Answered {
+    Result<Response> answer;
+  };
+  struct WaitOver {};
+  /// Ends the election. It may come instead of any other event, and abandons a wait or a request. From then on this
+  /// process does not lead.
+  struct Shutdown {};
+  using Event = std::variant<Started, Answered, WaitOver, Shutdown>;
+
+  enum class State {
+    start,
+    reading,    // a GET is in flight, to see whether the Lease is free
+    acquiring,  // a create, or a patch that takes over the Lease, is in flight
+    waiting,    // another process leads, or the server failed
+    leading,    // between two renewals
+    renewing,   // a renewal is in flight; still leading
+    checking,   // a GET is in flight, because a renewal met a conflict; still leading
+    recalling,  // shutting down: a GET is in flight, because the Lease may be ours
+    releasing,  // shutting down: the release is in flight
+    done
+  };
+
+  explicit Elector(ElectorSettings settings);
+
+  Action resume(const Event& event, Now now);
+
+  /// Returns whether this process led at the last resume(). Call leading_at() before you act as the leader.
+  [[nodiscard]] bool leading() const { return leading_; }
+  /// Returns false once the renew deadline has passed since the last successful renewal was sent.
+  [[nodiscard]] bool leading_at(MonoTime time) const { return leading_ && time < deadline(); }
+
+  [[nodiscard]] State state() const { return state_; }
+  /// Returns the holder of the Lease when it was last read or written. Empty: there was none.
+  [[nodiscard]] const std::string& holder() const { return record_.holder(); }
+  /// Returns why the last request failed. Empty: it succeeded, or its failure was normal, for example a conflict.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  Action on(const Started& event, Now now);
+  Action on(const Answered& event, Now now);
+  Action on(const WaitOver& event, Now now);
+  Action on(const Shutdown& event, Now now);
+
+  Action on_read(const Result<nlohmann::json>& record, Now now);
+  Action on_acquired(const Result<nlohmann::json>& record, Now now);
+  Action on_renewed(const Result<nlohmann::json>& record, Now now);
+  Action on_checked(const Result<nlohmann::json>& record, Now now);
+  Action on_recalled(const Result<nlohmann::json>& record, Now now);
+  Action on_released(const Result<nlohmann::json>& record, Now now);
+
+  Action contend(Now now);
+  Action lead(Now now);
+  Action step_down(Now now);
+  Action on_failed_renewal(const Error& error, Now now);
+  Action renew(Now now);
+  Action release(Now now);
+  Action read(State next, Now now);
+  Action write(State next, std::string verb, Request request, Now now);
+  Action send(State next, Request request, Now now);
+  Action wait(State next, MonoTime until);
+  Action finish();
+
+  Result<nlohmann::json> take_answer(const Result<Response>& answer, MonoTime now);
+  [[nodiscard]] Duration pause_after(const Error& error) const;
+  [[nodiscard]] MonoTime deadline() const { return renewed_ + settings_.renew_deadline; }
+
+  ElectorSettings settings_;
+  ElectionRecord record_;
+  State state_ = State::start;
+  bool leading_ = false;
+  bool perhaps_ours_ = false;  // the Lease names us, or a request in flight may make it do so
+  bool recalled_ = false;      // the release met a conflict once
+  MonoTime sent_{};            // when the last request was sent
+  MonoTime renewed_{};         // when the last renewal or acquisition that succeeded was sent
+  std::string doing_;          // verb of the last request
+  std::string problem_;
+};
+
+}  // namespace konductor::kube

@@ -1,0 +1,107 @@
+#include "kube/client/transient_refusals.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+/// For so long after a sign of a restart, the first use of a verb counts as allowed too: a holder's only DELETE.
+constexpr Duration restart_lasts = std::chrono::minutes{1};
+
+/// Returns where the path ends after `count` more segments. `from` is the position of a slash.
+std::size_t after_segments(std::string_view path, std::size_t from, int count) {
+  for (; count > 0 && from < path.size(); --count) from = path.find('/', from + 1);
+  return std::min(from, path.size());
+}
+
+std::string name_in_selector(std::string_view query) {
+  constexpr std::string_view key = "fieldSelector=metadata.name%3D";
+  const std::size_t at = query.find(key);
+  if (at == std::string_view::npos) return {};
+  query.remove_prefix(at + key.size());
+  return std::string(query.substr(0, std::min(query.find('&'), query.find("%2C"))));
+}
+
+/// Returns whether a 403 comes from authorization, or from a proxy in front of the server, and not from admission.
+bool is_about_rights(const Error& error, const Response& response) {
+  return is_missing_right(error) || text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") != "Status";
+}
+
+/// Admission plugins say this until their caches are filled (WaitForReady in k8s.io/apiserver/pkg/admission).
+bool is_not_ready(const Error& error) {
+  return error.code == Errc::forbidden && error.detail.ends_with("is forbidden: not yet ready to handle request");
+}
+
+Error retryable(Error error) {
+  error.code = Errc::unavailable;
+  return error;
+}
+
+}  // namespace
+
+TransientRefusals::Access TransientRefusals::access_of(const Request& request) {
+  const std::string_view target = request.target;
+  const std::string_view path = target.substr(0, target.find('?'));
+  const std::string_view query = target.substr(path.size());
+  std::size_t end = after_segments(path, 0, path.starts_with("/apis/") ? 3 : 2);
+  const bool in_namespace = path.substr(end).starts_with("/namespaces/") && after_segments(path, end, 2) < path.size();
+  end = after_segments(path, end, in_namespace ? 3 : 1);
+  Access access{std::string(to_string(request.method)), std::string(path.substr(0, end)), {}};
+  if (end < path.size()) {
+    access.name = path.substr(end + 1);
+  } else if (request.method == Method::get) {
+    access.verb = query.starts_with("?watch=true") ? "WATCH" : "LIST";
+    access.name = name_in_selector(query);
+  }
+  return access;
+}
+
+std::optional<TransientRefusals::Refusal> TransientRefusals::on_answer(const Request& request, const Response& response,
+                                                                       MonoTime now) {
+  const int status = response.status;
+  // The server limits the load before it looks at rights, and a 5xx may come from a proxy.
+  if (status == 429 || status >= 500) {
+    on_disconnect(now);
+    return std::nullopt;
+  }
+  const Access access = access_of(request);
+  const Error error = status >= 400 ? classify(response, {}).error() : Error{};
+  const bool is_denied = status == 401 || (status == 403 && is_about_rights(error, response));
+  if (!is_denied) allow(access);
+  // A create has no resourceVersion. Its conflict is that of a ResourceQuota, whose status each create updates.
+  const bool is_quota_conflict = request.method == Method::post && error.code == Errc::conflict;
+  if (is_quota_conflict || is_not_ready(error)) return Refusal{retryable(error), {}};
+  if (!is_denied) return std::nullopt;
+
+  const bool may_pass = was_allowed(access, status, now);
+  Record& record = records_[access];
+  if (!record.refused_since) record = {may_pass, now};
+  if (!record.is_allowed || now - *record.refused_since >= patience) return std::nullopt;
+  on_disconnect(now);
+  return Refusal{retryable(error),
+                 "the API server refuses what it allowed before, as it does while it starts; trying again for up to " +
+                     kube::to_string(patience) + ": " + error.detail};
+}
+
+void TransientRefusals::allow(const Access& access) {
+  collections_.insert(access.collection);
+  records_[access] = {true, std::nullopt};
+  // A client reads the object when its watch has ended.
+  if (access.verb == "WATCH") records_.try_emplace({"GET", access.collection, access.name}, Record{true, std::nullopt});
+}
+
+bool TransientRefusals::was_allowed(const Access& access, int status, MonoTime now) const {
+  if (const auto known = records_.find(access); known != records_.end()) return known->second.is_allowed;
+  if (status == 401) return !collections_.empty();
+  return collections_.contains(access.collection) && disturbed_at_ && now - *disturbed_at_ < restart_lasts;
+}
+
+}  // namespace konductor::kube

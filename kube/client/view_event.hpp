@@ -1,0 +1,31 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <memory>
+#include <string>
+
+namespace konductor::kube {
+
+/// An event that a watch gives its consumer. A list is `begin`, one `apply` for each object, and `synced`: older
+/// objects without an `apply` in between are gone. After that `apply` and `remove` follow in the order of
+/// resourceVersions.
+struct ViewEvent {
+  enum class Kind {
+    begin,     // a list starts
+    apply,     // the object is there, as given
+    remove,    // the object is gone; `object` is its last state
+    synced,    // the list is complete up to resource_version
+    progress,  // nothing else changed up to resource_version (bookmark)
+    failed     // list or watch fails for now, and `message` says why; what the consumer knows may be out of date
+  };
+  Kind kind = Kind::begin;
+  std::shared_ptr<const nlohmann::json> object;  // only for apply and remove
+  std::string resource_version;                  // the object's; for synced and progress, the view is complete up to it
+  std::string message;                           // for failed; for synced, why the view polls and does not watch
+  Errc code = Errc::unavailable;                 // only for failed
+};
+
+}  // namespace konductor::kube

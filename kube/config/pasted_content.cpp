@@ -1,0 +1,59 @@
+#include "kube/config/pasted_content.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+
+namespace konductor::kube {
+
+namespace {
+
+constexpr std::string_view decimal_digits = "0123456789";
+constexpr std::string_view base64_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr std::string_view letters_and_digits = base64_alphabet.substr(0, 62);
+
+std::string_view file_name_in(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+/// Returns whether `text` has `length` or more characters of `alphabet` in a row, with a digit among them.
+bool has_random_run(std::string_view text, std::string_view alphabet, std::size_t length) {
+  while (!text.empty()) {
+    const std::string_view run = text.substr(0, text.find_first_not_of(alphabet));
+    if (run.size() >= length && run.find_first_of(decimal_digits) != std::string_view::npos) return true;
+    text.remove_prefix(std::min(run.size() + 1, text.size()));
+  }
+  return false;
+}
+
+}  // namespace
+
+bool looks_like_content(std::string_view path) {
+  // A line break at the end is a slip in a path, which the user has to see.
+  path = path.substr(0, path.find_last_not_of("\r\n") + 1);
+  // Lines, YAML, JSON, PEM, and the base64 of "-----BEGIN" and of "apiVersion".
+  constexpr std::array<std::string_view, 6> signs{"\n", ": ", "\":", "-----BEGIN", "LS0tLS1CRUdJT", "YXBpVmVyc2lvb"};
+  const auto is_in_path = [path](std::string_view sign) { return path.find(sign) != std::string_view::npos; };
+  constexpr std::size_t shortest_base64 = 200;  // slashes count, so this must be longer than paths are
+  return std::ranges::any_of(signs, is_in_path) || file_name_in(path).starts_with("eyJ") ||
+         has_random_run(path, base64_alphabet, shortest_base64);
+}
+
+bool looks_like_token(std::string_view path) {
+  constexpr std::size_t shortest_secret = 16;  // that of a bootstrap token
+  return has_random_run(file_name_in(path), letters_and_digits, shortest_secret);
+}
+
+bool has_kubeconfig_content(std::span<const std::string> args) {
+  constexpr std::string_view joined = "--kubeconfig=";
+  for (std::size_t i = 0; i < args.size() && args[i] != "--"; ++i) {
+    std::string_view value;
+    if (args[i].starts_with(joined)) value = std::string_view(args[i]).substr(joined.size());
+    if (args[i] == "--kubeconfig" && i + 1 < args.size()) value = args[i + 1];
+    const bool is_first_word = value.ends_with(':') || value == "{" || value == "---" || value.starts_with('#');
+    if (is_first_word || looks_like_content(value)) return true;
+  }
+  return false;
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,42 @@
+konductor_library(kube_http
+  SOURCES
+    config_loader.cpp
+    connection.cpp
+    connection_pool.cpp
+    credentials.cpp
+    dialer.cpp
+    elector_driver.cpp
+    exec_source.cpp
+    http_transport.cpp
+    kube_client.cpp
+    name_lookup.cpp
+    pem.cpp
+    probe_server.cpp
+    server.cpp
+    server_clock.cpp
+    server_source.cpp
+    tls.cpp
+    token_source.cpp
+    watch_driver.cpp
+  HEADERS
+    config_loader.hpp
+    connection.hpp
+    connection_pool.hpp
+    credentials.hpp
+    dialer.hpp
+    elector_driver.hpp
+    exec_source.hpp
+    http_transport.hpp
+    kube_client.hpp
+    name_lookup.hpp
+    pem.hpp
+    probe_server.hpp
+    server.hpp
+    server_clock.hpp
+    server_source.hpp
+    tls.hpp
+    token_source.hpp
+    watch_driver.hpp
+  LINK konductor::kube_os
+  LINK_PRIVATE OpenSSL::SSL OpenSSL::Crypto
+  PRECOMPILED_BY kube_os)

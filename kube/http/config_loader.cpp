@@ -1,0 +1,153 @@
+#include "kube/http/config_loader.hpp"
+
+#include "kube/config/pasted_content.hpp"
+
+#include <fmt/format.h>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace konductor::kube {
+
+namespace {
+
+const std::string service_account = "/var/run/secrets/kubernetes.io/serviceaccount/";
+
+Error content_error(std::string_view source) {
+  return {Errc::bad_config, fmt::format("{}: {}", source, content_is_no_path)};
+}
+
+Result<KubeconfigFile> read_kubeconfig(const std::string& path, const Environment& environment) {
+  auto text = environment.read_file(path);
+  if (!text) return Error{text.error().code, "kubeconfig: " + text.error().detail};
+  return parse_kubeconfig(*text, path);
+}
+
+/// The error is Errc::not_found if the files configure nothing at all and no context is asked for.
+Result<ClusterAccess> from_files(const std::vector<KubeconfigFile>& files, const std::string& context) {
+  const KubeconfigFile file = merge_kubeconfigs(files);
+  auto access = resolve(file, context);
+  const bool says_nothing = context.empty() && file.current_context.empty() && file.contexts.empty() &&
+                            file.clusters.empty() && file.users.empty();
+  if (says_nothing) return Error{Errc::not_found, access.error().detail};
+  return access;
+}
+
+Result<ClusterAccess> from_list(std::string_view list, const std::string& context, const Environment& environment) {
+  const std::string whole(list);
+  const bool is_content = looks_like_content(whole);
+  std::vector<KubeconfigFile> files;
+  while (!list.empty()) {
+    const auto colon = list.find(':');
+    const std::string path(list.substr(0, colon));
+    list.remove_prefix(colon == std::string_view::npos ? list.size() : colon + 1);
+    if (path.empty()) continue;
+    auto file = read_kubeconfig(path, environment);
+    if (file) {
+      files.push_back(std::move(*file));
+    } else if (file.error().code != Errc::not_found) {
+      return is_content ? content_error("KUBECONFIG") : file.error();
+    }
+  }
+  // This is not Errc::not_found: the user means a certain cluster, so a Pod must not use its own instead.
+  if (files.empty() && is_content) return content_error("KUBECONFIG");
+  if (files.empty()) return Error{Errc::not_found, "KUBECONFIG=" + whole + ": no such file"};
+  return from_files(files, context);
+}
+
+/// Like kubectl, prefers the upper-case name.
+std::string variable_of(const Environment& environment, const std::string& upper, const std::string& lower) {
+  const auto value = environment.variable(upper);
+  if (value && !value->empty()) return *value;
+  return environment.variable(lower).value_or("");
+}
+
+/// Returns the API server's URL that Kubernetes gives each Pod, or an empty text.
+std::string server_of_pod(const Environment& environment) {
+  const std::string host = environment.variable("KUBERNETES_SERVICE_HOST").value_or("");
+  const std::string port = environment.variable("KUBERNETES_SERVICE_PORT").value_or("");
+  return host.empty() || port.empty() ? "" : "https://" + with_brackets(host) + ":" + port;
+}
+
+Result<ClusterAccess> from_pod(const Environment& environment) {
+  auto server = parse_server_url(server_of_pod(environment), "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT");
+  if (!server) return server.error();
+  ClusterAccess access;
+  access.server = std::move(*server);
+  access.token_file = service_account + "token";
+  access.ca = {.data = {}, .file = service_account + "ca.crt", .field = "the service account of this pod"};
+  if (const auto token = environment.read_file(access.token_file); !token) {
+    return Error{Errc::bad_config, "this pod has no usable service account token: " + token.error().detail};
+  }
+  if (auto ns = environment.read_file(service_account + "namespace"); ns && !ns->empty()) {
+    while (!ns->empty() && (ns->back() == '\n' || ns->back() == ' ')) ns->pop_back();
+    access.ns = std::move(*ns);
+  }
+  return access;
+}
+
+/// Reads the files that count without --kubeconfig. The error is Errc::not_found if the Pod's service account should be
+/// used instead.
+Result<ClusterAccess> from_usual_files(const std::string& context, const Environment& environment) {
+  const auto list = environment.variable("KUBECONFIG");
+  if (list && !list->empty()) return from_list(*list, context, environment);
+  const auto home = environment.variable("HOME");
+  std::string tried = "~/.kube/config (HOME is not set)";
+  if (home && !home->empty()) {
+    const std::string path = *home + "/.kube/config";
+    auto file = read_kubeconfig(path, environment);
+    if (file) return from_files({std::move(*file)}, context);
+    if (file.error().code != Errc::not_found) return file.error();
+    tried = path + " (no such file)";
+  }
+  return Error{Errc::not_found,
+               "no Kubernetes cluster is configured. Tried: --kubeconfig (not given), KUBECONFIG (not set), " + tried +
+                   ", the service account of a pod" +
+                   (server_of_pod(environment).empty() ? " (KUBERNETES_SERVICE_HOST is not set)" : "")};
+}
+
+Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environment& environment) {
+  if (!options.kubeconfig.empty()) {
+    const auto file = read_kubeconfig(options.kubeconfig, environment);
+    if (!file && looks_like_content(options.kubeconfig)) return content_error("--kubeconfig");
+    if (!file && file.error().code == Errc::not_found) return Error{Errc::bad_config, file.error().detail};
+    if (!file) return file.error();
+    return resolve(*file, options.context);
+  }
+  auto access = from_usual_files(options.context, environment);
+  if (access || access.error().code != Errc::not_found) return access;
+  const std::string& nothing = access.error().detail;
+  if (server_of_pod(environment).empty()) return Error{Errc::bad_config, nothing};
+  if (!options.context.empty()) {
+    return Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)};
+  }
+  auto by_account = from_pod(environment);
+  if (!by_account) return Error{Errc::bad_config, nothing + "; " + by_account.error().detail};
+  return by_account;
+}
+
+/// Takes a proxy from the environment, unless the kubeconfig has a proxy-url.
+Result<void> add_proxy(ClusterAccess& access, const Environment& environment) {
+  if (access.proxy) return {};
+  ProxyVariables variables;
+  variables.http_proxy = variable_of(environment, "HTTP_PROXY", "http_proxy");
+  variables.https_proxy = variable_of(environment, "HTTPS_PROXY", "https_proxy");
+  variables.no_proxy = variable_of(environment, "NO_PROXY", "no_proxy");
+  variables.cgi = environment.variable("REQUEST_METHOD").has_value();
+  auto proxy = proxy_for(access.server, variables);
+  if (!proxy) return proxy.error();
+  access.proxy = std::move(*proxy);
+  return {};
+}
+
+}  // namespace
+
+Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment) {
+  auto access = find_cluster(options, environment);
+  if (!access) return access;
+  const auto proxied = add_proxy(*access, environment);
+  if (!proxied) return proxied.error();
+  return access;
+}
+
+}  // namespace konductor::kube

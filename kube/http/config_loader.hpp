@@ -1,0 +1,21 @@
+#pragma once
+
+#include "kube/config/kubeconfig.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/error.hpp"
+
+#include <string>
+
+namespace konductor::kube {
+
+struct ConfigOptions {
+  std::string kubeconfig;  // --kubeconfig; empty: not given
+  std::string context;     // --context; empty: the current one
+};
+
+/// Finds the cluster like kubectl: by --kubeconfig, else $KUBECONFIG, else ~/.kube/config. The files of $KUBECONFIG are
+/// merged, and missing ones are skipped. If the last two configure nothing, the Pod's service account counts. Then adds
+/// the proxy that the environment names, if any. The error says what was tried.
+Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment);
+
+}  // namespace konductor::kube

@@ -1,0 +1,193 @@
+#include "kube/http/connection_pool.hpp"
+
+#include "kube/os/clock.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace konductor::kube {
+
+namespace asio = boost::asio;
+
+namespace {
+
+/// Shorter than the idle limits of API servers and load balancers.
+constexpr Duration max_idle = std::chrono::seconds{30};
+constexpr std::size_t most_opening = 8;
+/// A request waits so much longer for a connection that is being opened. That attempt ends at the request's own
+/// deadline, and its error says more than a time-out here.
+constexpr Duration late_answer = std::chrono::seconds{1};
+constexpr Duration prepare_time = std::chrono::seconds{10};
+
+}  // namespace
+
+struct ConnectionPool::Waiter {
+  Waiter(const asio::any_io_executor& executor, MonoTime time) : until(time), timer(executor, time) {}
+
+  MonoTime until;
+  BootTimer timer;
+  bool has_opening = false;  // a connection is being opened for it, which reports its failure here
+  std::optional<Error> error;
+};
+
+ConnectionPool::Loan::Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection, bool counted)
+    : pool_(std::move(pool)), connection_(std::move(connection)), counted_(counted) {
+  pool_->in_use_.push_back(connection_.get());
+  if (counted_) ++pool_->lent_count_;
+}
+
+ConnectionPool::Loan::~Loan() {
+  if (!pool_) return;
+  if (connection_) pool_->forget(*connection_);
+  if (!counted_) return;
+  --pool_->lent_count_;
+  pool_->wake_first();
+}
+
+asio::awaitable<Result<void>> ConnectionPool::Loan::renew(MonoTime until) {
+  pool_->forget(*connection_);
+  connection_ = pool_->make_connection();
+  pool_->in_use_.push_back(connection_.get());
+  reused_ = false;
+  connection_->expire_at(until);
+  co_return co_await connection_->open(pool_->names_);
+}
+
+void ConnectionPool::Loan::give_back() {
+  pool_->forget(*connection_);
+  if (pool_->closed_ || connection_->server() != pool_->server_) return;
+  connection_->idle();
+  pool_->idle_.push_back({std::move(connection_), mono_now(), true});
+}
+
+ConnectionPool::ConnectionPool(asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t most)
+    : executor_(std::move(executor)),
+      server_(std::move(server)),
+      names_(executor_),
+      most_(std::max<std::size_t>(most, 1)) {}
+
+asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::borrow(MonoTime until) {
+  const auto self = shared_from_this();
+  const auto waiter = std::make_shared<Waiter>(executor_, until);
+  waiters_.push_back(waiter);
+  auto loan = co_await take_in_turn(*waiter);
+  std::erase(waiters_, waiter);
+  wake_first();
+  co_return loan;
+}
+
+asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::take_in_turn(Waiter& waiter) {
+  bool is_late = false;
+  while (!closed_ && !is_late) {
+    if (waiter.error) co_return std::move(*waiter.error);
+    auto loan = waiters_.front().get() == &waiter ? take_idle(true) : std::nullopt;
+    if (loan) co_return std::move(*loan);
+    open_more();
+    const auto [cancelled] = co_await waiter.timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    is_late = !cancelled && waiter.timer.expiry() <= mono_now();
+    const auto cancellation = co_await asio::this_coro::cancellation_state;
+    if (cancellation.cancelled() != asio::cancellation_type::none) break;
+  }
+  if (!is_late) co_return Error{Errc::cancelled, server_->origin + ": given up"};
+  const auto why = lent_count_ >= most_ ? "all " + std::to_string(most_) + " connections stayed busy"
+                                        : std::string("no connection could be opened in time");
+  co_return Error{Errc::timeout, server_->origin + ": " + why};
+}
+
+ConnectionPool::Loan ConnectionPool::extra(bool takes_idle) {
+  if (takes_idle && waiters_.empty()) {
+    if (auto idle = take_idle(false)) return std::move(*idle);
+  }
+  return {shared_from_this(), make_connection(), false};
+}
+
+void ConnectionPool::prepare() {
+  if (closed_ || !idle_.empty() || opening_ > 0) return;
+  start_opening(nullptr, mono_now() + prepare_time);
+}
+
+void ConnectionPool::use(std::shared_ptr<const Server> server) {
+  if (server == server_) return;
+  server_ = std::move(server);
+  idle_.clear();
+}
+
+void ConnectionPool::close() {
+  closed_ = true;
+  idle_.clear();
+  for (Connection* connection : in_use_) connection->close();
+  for (const auto& waiter : waiters_) waiter->timer.cancel();
+}
+
+std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counted) {
+  const auto oldest = mono_now() - max_idle;
+  std::erase_if(idle_, [oldest](const Idle& idle) { return idle.since < oldest || !idle.connection->usable(); });
+  if (closed_ || idle_.empty() || (counted && lent_count_ >= most_)) return std::nullopt;
+  Idle idle = std::move(idle_.back());
+  idle_.pop_back();
+  Loan loan(shared_from_this(), std::move(idle.connection), counted);
+  loan.reused_ = idle.kept;
+  return loan;
+}
+
+void ConnectionPool::wake_first() {
+  if (!waiters_.empty()) waiters_.front()->timer.cancel();
+}
+
+void ConnectionPool::open_more() {
+  bool takes_prepared = preparing_ != nullptr;
+  for (const auto& waiter : waiters_) {
+    if (closed_ || opening_ >= most_opening || lent_count_ + opening_ >= most_) return;
+    if (std::exchange(takes_prepared, false)) continue;
+    if (std::exchange(waiter->has_opening, true)) continue;
+    waiter->timer.expires_at(waiter->until + late_answer);
+    start_opening(waiter, waiter->until);
+  }
+}
+
+/// `whose` is the request that hears of a failure. It is null if the connection is for a later one.
+void ConnectionPool::start_opening(const std::shared_ptr<Waiter>& whose, MonoTime until) {
+  ++opening_;
+  auto made = make_connection();
+  in_use_.push_back(made.get());
+  made->expire_at(until);
+  if (!whose) preparing_ = made.get();
+  asio::co_spawn(executor_, open_one(shared_from_this(), std::move(made), whose), asio::detached);
+}
+
+asio::awaitable<void> ConnectionPool::open_one(std::shared_ptr<ConnectionPool> self, std::unique_ptr<Connection> made,
+                                               std::weak_ptr<Waiter> whose) {
+  const auto opened = co_await made->open(self->names_);
+  --self->opening_;
+  self->forget(*made);
+  if (self->preparing_ == made.get()) self->preparing_ = nullptr;
+  const auto waiter = whose.lock();
+  if (waiter) {
+    waiter->has_opening = false;
+    if (!opened) waiter->error = opened.error();
+    waiter->timer.expires_at(waiter->until);
+  }
+  if (opened && !self->closed_ && made->server() == self->server_) {
+    made->idle();
+    self->idle_.push_back({std::move(made), mono_now(), waiter == nullptr});
+  }
+  self->wake_first();
+}
+
+std::unique_ptr<Connection> ConnectionPool::make_connection() {
+  return std::make_unique<Connection>(executor_, server_);
+}
+
+void ConnectionPool::forget(const Connection& connection) {
+  std::erase(in_use_, &connection);
+}
+
+}  // namespace konductor::kube

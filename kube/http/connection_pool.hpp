@@ -1,0 +1,100 @@
+#pragma once
+
+#include "kube/client/clock.hpp"
+#include "kube/http/connection.hpp"
+#include "kube/http/name_lookup.hpp"
+#include "kube/values/error.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace konductor::kube {
+
+/// A limited number of connections to one server, which stay open between requests. If all are busy, requests wait in a
+/// queue: first come, first served.
+///
+/// No request waits for a particular connection. If one is missing, the pool opens it, and the first request in the
+/// queue takes the next free connection, as in Go's client. Only a few connections are opened at a time. After a pause,
+/// many requests may come at once. They would need as many handshakes, while an open connection serves several requests
+/// in the time of one handshake.
+class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
+ public:
+  /// A connection that was taken out of the pool. The destructor closes it, unless give_back() was called.
+  class Loan {
+   public:
+    Loan(std::shared_ptr<ConnectionPool> pool, std::unique_ptr<Connection> connection, bool counted);
+    Loan(Loan&& other) noexcept = default;
+    Loan& operator=(Loan&&) = delete;
+    ~Loan();
+
+    [[nodiscard]] Connection& connection() { return *connection_; }
+    /// Returns whether it was kept for this request. The server may have closed it since.
+    [[nodiscard]] bool reused() const { return reused_; }
+    /// Closes the connection, and opens a new one in its place.
+    boost::asio::awaitable<Result<void>> renew(MonoTime until);
+    /// Returns the connection to the pool, for the next request.
+    void give_back();
+
+   private:
+    friend class ConnectionPool;
+    std::shared_ptr<ConnectionPool> pool_;  // null after a move
+    std::unique_ptr<Connection> connection_;
+    bool counted_;
+    bool reused_ = false;
+  };
+
+  ConnectionPool(boost::asio::any_io_executor executor, std::shared_ptr<const Server> server, std::size_t most);
+
+  /// Waits for its turn, and returns an open connection.
+  boost::asio::awaitable<Result<Loan>> borrow(MonoTime until);
+  /// Returns a connection for a stream. It does not count towards the limit. If `takes_idle`, it may be one that is
+  /// open already (Connection::usable()). The caller opens any other with names().
+  Loan extra(bool takes_idle);
+  /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
+  /// one by itself, and reports the error.
+  void prepare();
+  [[nodiscard]] NameLookup& names() { return names_; }
+  /// New connections go to `server`: the same server, perhaps with other credentials. Older connections are closed when
+  /// their work is done.
+  void use(std::shared_ptr<const Server> server);
+  [[nodiscard]] const Server& server() const { return *server_; }
+  /// Ends every operation on every connection. All later ones fail.
+  void close();
+
+ private:
+  struct Waiter;
+  struct Idle {
+    std::unique_ptr<Connection> connection;
+    MonoTime since;
+    bool kept;  // for a later request
+  };
+  std::optional<Loan> take_idle(bool counted);
+  boost::asio::awaitable<Result<Loan>> take_in_turn(Waiter& waiter);
+  void wake_first();
+  void open_more();
+  void start_opening(const std::shared_ptr<Waiter>& whose, MonoTime until);
+  static boost::asio::awaitable<void> open_one(std::shared_ptr<ConnectionPool> self, std::unique_ptr<Connection> made,
+                                               std::weak_ptr<Waiter> whose);
+  std::unique_ptr<Connection> make_connection();
+  void forget(const Connection& connection);
+
+  boost::asio::any_io_executor executor_;
+  std::shared_ptr<const Server> server_;
+  NameLookup names_;
+  std::size_t most_;
+  std::size_t lent_count_ = 0;
+  std::size_t opening_ = 0;
+  bool closed_ = false;
+  std::vector<Idle> idle_;                       // the last used one is at the end
+  const Connection* preparing_ = nullptr;        // it is being opened for a later request; null: none is
+  std::vector<Connection*> in_use_;              // borrowed or being opened; close() closes them
+  std::deque<std::shared_ptr<Waiter>> waiters_;  // each stays until it has its connection, or gives up
+};
+
+}  // namespace konductor::kube

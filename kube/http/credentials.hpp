@@ -1,0 +1,58 @@
+#pragma once
+
+#include "kube/client/clock.hpp"
+#include "kube/config/kubeconfig.hpp"
+#include "kube/http/exec_source.hpp"
+#include "kube/http/server_source.hpp"
+#include "kube/http/token_source.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/error.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace konductor::kube {
+
+/// Our credentials for one API server. They are renewed when files change or a credential expires. Must outlive its
+/// calls.
+class Credentials {
+ public:
+  /// The credentials and the server of one request.
+  struct Pass {
+    std::string authorization;  // value of the header Authorization, or empty
+    std::shared_ptr<const Server> server;
+    ExecSource::Credential given;  // from an exec plugin, or null
+  };
+  /// The side that did not accept the credentials of the other.
+  enum class Refusal {
+    of_us,     // the server refused our token or certificate
+    of_server  // we refused the server's certificate
+  };
+
+  static Result<std::unique_ptr<Credentials>> load(const boost::asio::any_io_executor& executor,
+                                                   const ClusterAccess& access, const Environment& environment);
+
+  /// Returns the credentials for one request. It may run an exec plugin, and waits for it until `until`. `now` decides
+  /// whether its credential has expired.
+  boost::asio::awaitable<Result<Pass>> pass(MonoTime until, WallTime now);
+  /// Reads all files again. Returns true if there are now other credentials, which the caller should try once.
+  bool renew(const Pass& refused, Refusal why);
+  void close();
+  /// ExecSource::delay(), or empty without an exec plugin.
+  [[nodiscard]] std::string delay(MonoTime now) const { return exec_ ? exec_->delay(now) : std::string{}; }
+  [[nodiscard]] std::shared_ptr<const Server> server() const { return server_.current(); }
+
+ private:
+  Credentials(ServerSource server, TokenSource token);
+
+  ServerSource server_;
+  TokenSource token_;
+  std::optional<ExecPlugin> plugin_;
+  std::unique_ptr<ExecSource> exec_;
+};
+
+}  // namespace konductor::kube

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "kube/client/elector.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/os/clock.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+
+#include <functional>
+#include <string>
+
+namespace konductor::kube {
+
+/// Drives a kube::Elector: sends its requests and waits for its deadlines. The client must outlive it.
+class ElectorDriver {
+ public:
+  /// Called when `leading` changes, or Elector::problem(), which says why the last request failed (empty: it did not).
+  using OnChange = std::function<void(bool leading, const std::string& problem)>;
+
+  ElectorDriver(boost::asio::any_io_executor executor, KubeClient& client, ElectorSettings settings,
+                OnChange on_change);
+
+  /// Runs until stop() has given up the leadership, or until the client is closed, which it sees at the next request.
+  /// Call this once. The driver must live until it returns.
+  boost::asio::awaitable<void> run();
+  /// Cancels the request in flight and gives up the leadership, which can take a request or two. The callback comes
+  /// first.
+  void stop();
+
+  /// Returns whether this process leads now, by the clock too. Call it before you act as the leader.
+  [[nodiscard]] bool leading() const;
+  /// For the log and /readyz, which show who leads and why the last request failed.
+  [[nodiscard]] const Elector& elector() const { return elector_; }
+
+ private:
+  Elector::Action resume(const Elector::Event& event);
+  boost::asio::awaitable<Elector::Action> send(const Elector::Send& what);
+  boost::asio::awaitable<Elector::Action> wait(MonoTime until);
+  bool take_shutdown();
+
+  boost::asio::any_io_executor executor_;
+  KubeClient& client_;
+  Elector elector_;
+  OnChange on_change_;
+  BootTimer timer_;
+  boost::asio::cancellation_signal cancel_;
+  bool was_leading_ = false;
+  std::string last_problem_;
+  bool stop_asked_ = false;
+  bool shutting_down_ = false;  // the elector knows that it has to stop
+};
+
+}  // namespace konductor::kube

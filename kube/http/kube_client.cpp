@@ -1,0 +1,144 @@
+#include "kube/http/kube_client.hpp"
+
+#include "kube/client/exact_time.hpp"
+#include "kube/os/clock.hpp"
+
+#include <boost/asio/this_coro.hpp>
+
+#include <utility>
+
+namespace konductor::kube {
+
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr int opened = 200;
+constexpr int unauthorized = 401;
+
+}  // namespace
+
+Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_executor& executor,
+                                                       const ClusterAccess& access, const Environment& environment,
+                                                       TransportSettings settings) {
+  auto credentials = Credentials::load(executor, access, environment);
+  if (!credentials) return credentials.error();
+  settings.path_prefix = access.server.base_path;
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, std::move(*credentials), std::move(settings)));
+}
+
+std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor, std::size_t connections) const {
+  TransportSettings settings = settings_;
+  settings.max_connections = connections;
+  return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
+}
+
+KubeClient::KubeClient(const asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
+                       TransportSettings settings)
+    : transport_(std::make_unique<HttpTransport>(executor, credentials->server(), settings)),
+      credentials_(std::move(credentials)),
+      origin_(credentials_->server()->origin),
+      settings_(std::move(settings)) {}
+KubeClient::~KubeClient() = default;
+
+asio::awaitable<Result<Credentials::Pass>> KubeClient::pass(MonoTime until) {
+  auto pass = co_await credentials_->pass(until, now().server);
+  if (pass) transport_->use(pass->server);
+  co_return pass;
+}
+
+/// Returns whether the error is about a certificate and there are other credentials now.
+bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
+  if (error.code == Errc::unauthorized) return credentials_->renew(used, Credentials::Refusal::of_us);
+  return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Refusal::of_server);
+}
+
+/// Takes from an answer what is not for the caller alone: the server's time and its warnings.
+void KubeClient::learn(const Response& response) {
+  clock_.learn(response.date, mono_now());
+  if (!hear_warning_) return;
+  for (const std::string& warning : response.warnings) hear_warning_(warning);
+}
+
+std::optional<Error> KubeClient::transient_error(const Request& request, const Response& response) {
+  const auto refusal = refusals_ ? refusals_->on_answer(request, response, mono_now()) : std::nullopt;
+  if (!refusal) return std::nullopt;
+  if (hear_warning_ && !refusal->warning.empty()) hear_warning_(refusal->warning);
+  return refusal->error;
+}
+
+void KubeClient::on_disconnect() {
+  if (refusals_) refusals_->on_disconnect(mono_now());
+}
+
+asio::awaitable<void> KubeClient::log_in(MonoTime until) {
+  const auto given = co_await credentials_->pass(until, now().server);
+  static_cast<void>(given);
+}
+
+asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Duration deadline) {
+  co_await asio::this_coro::throw_if_cancelled(false);
+  const auto until = mono_now() + deadline;
+  for (bool again = false;; again = true) {
+    const auto used = co_await pass(until);
+    if (!used) co_return used.error();
+    auto response = co_await transport_->send(request, used->authorization, until - mono_now());
+    if (response) learn(*response);
+    const bool accepted = response && response->status != unauthorized;
+    const bool renewed =
+        !accepted && !again &&
+        (response ? credentials_->renew(*used, Credentials::Refusal::of_us) : renew(*used, response.error()));
+    if (renewed) continue;
+    if (!response) {
+      on_disconnect();
+    } else if (auto error = transient_error(request, *response)) {
+      response = std::move(*error);
+    }
+    co_return response;
+  }
+}
+
+asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const StreamSink& sink, Duration idle) {
+  co_await asio::this_coro::throw_if_cancelled(false);
+  for (bool again = false;; again = true) {
+    const auto used = co_await pass(mono_now() + idle);
+    if (!used) co_return used.error();
+    bool try_again = false;
+    int status = 0;  // 0: no answer came
+    std::optional<Error> transient;
+    StreamSink inner = sink;
+    inner.on_response = [&](const Response& response) {
+      status = response.status;
+      learn(response);
+      try_again = response.status == unauthorized && !again && credentials_->renew(*used, Credentials::Refusal::of_us);
+      if (!try_again) transient = transient_error(request, response);
+      if (!try_again && !transient) sink.on_response(response);
+    };
+    auto ended = co_await transport_->stream(request, used->authorization, inner, idle);
+    if (transient) co_return *transient;
+    const bool was_stopped = !ended && ended.error().code == Errc::cancelled;
+    if ((status == 0 || status == opened) && !was_stopped) on_disconnect();
+    if (!ended && status == 0 && !again) try_again = renew(*used, ended.error());
+    if (!try_again) co_return ended;
+  }
+}
+
+void KubeClient::close() {
+  credentials_->close();
+  transport_->close();
+}
+
+std::string KubeClient::delay() const {
+  return credentials_->delay(mono_now());
+}
+
+Now KubeClient::now() {
+  const auto mono = mono_now();
+  return {.mono = mono, .server = clock_.now(mono, wall_now())};
+}
+
+Now KubeClient::exact_now() {
+  return with_exact_time(now(), wall_now());
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace konductor::kube {
+
+enum class PemUse { certificates, key };
+
+/// Returns why `text` is not PEM for this use, or an empty text. It says what was found and what is needed. It looks
+/// only at the BEGIN and END lines, and shows none of the content, which may be a secret.
+std::string why_no_pem(std::string_view text, PemUse use);
+
+/// Returns whether both texts have a block in common, however their lines are broken.
+bool share_a_block(std::string_view left, std::string_view right);
+
+/// Lists the blocks in `text`, for people: "2 x CERTIFICATE", "PRIVATE KEY".
+std::string pem_blocks(std::string_view text);
+
+}  // namespace konductor::kube

@@ -1,0 +1,303 @@
+#include "kube/http/probe_server.hpp"
+
+#include "kube/os/asio_results.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/text.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/read_until.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <boost/asio/write.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <charconv>
+#include <chrono>
+#include <cstddef>
+#include <exception>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace konductor::kube {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+namespace {
+
+constexpr std::size_t max_request_head = std::size_t{8} << 10U;
+constexpr std::size_t max_head_of_browsers = std::size_t{256} << 10U;
+constexpr std::size_t max_connections = 32;
+constexpr Duration time_limit = std::chrono::seconds{5};
+constexpr Duration accept_pause = std::chrono::milliseconds{100};
+
+struct RequestLine {
+  std::string_view method;
+  ProbeRequest request;
+};
+
+std::string_view host_in(std::string_view head) {
+  constexpr std::string_view name = "\r\nhost:";
+  const std::string lower = in_lower_case(head);
+  const std::size_t at = lower.find(name);
+  if (at == std::string::npos || at != lower.rfind(name)) return {};
+  const std::string_view rest = head.substr(at + name.size());
+  return trimmed(rest.substr(0, rest.find("\r\n")));
+}
+
+std::optional<RequestLine> parse_request_line(std::string_view head) {
+  const std::string_view line = head.substr(0, head.find("\r\n"));
+  const auto first = line.find(' ');
+  const auto last = line.rfind(' ');
+  if (first == std::string_view::npos || last == first) return std::nullopt;
+  const std::string_view target = line.substr(first + 1, last - first - 1);
+  if (!line.substr(last + 1).starts_with("HTTP/1.") || !target.starts_with('/')) return std::nullopt;
+  if (target.find(' ') != std::string_view::npos) return std::nullopt;
+  const std::string_view path = target.substr(0, target.find('?'));
+  return RequestLine{line.substr(0, first),
+                     {path, target.substr(std::min(path.size() + 1, target.size())), host_in(head)}};
+}
+
+std::string_view reason_of(int status) {
+  switch (status) {
+    case 200: return "OK";
+    case 400: return "Bad Request";
+    case 403: return "Forbidden";
+    case 404: return "Not Found";
+    case 405: return "Method Not Allowed";
+    case 500: return "Internal Server Error";
+    case 503: return "Service Unavailable";
+    default: return "Status";
+  }
+}
+
+/// The body stays apart, because metrics can have several megabytes, and grants wait while they are copied.
+struct Reply {
+  std::string head;
+  std::string body;
+};
+
+Reply reply_of(ProbeAnswer answer, bool with_body) {
+  std::string head = "HTTP/1.1 " + std::to_string(answer.status) + " ";
+  head.append(reason_of(answer.status)).append("\r\nContent-Type: ").append(answer.content_type);
+  if (answer.status == 405) head += "\r\nAllow: GET, HEAD";
+  head += "\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\nConnection: close\r\n";
+  head.append(answer.headers).append("\r\n");
+  if (!with_body) answer.body.clear();
+  return {std::move(head), std::move(answer.body)};
+}
+
+// An address as the user gave it, and its flag.
+struct Given {
+  std::string_view text;
+  std::string_view flag;
+};
+
+Error bad_address(const Given& given, const std::string& why) {
+  const std::string flag(given.flag);
+  return {Errc::bad_config, flag + " " + quoted(given.text) + ": " + why +
+                                "; give IP:PORT, [IPv6]:PORT or :PORT, for example " + flag +
+                                " 127.0.0.1:9473, or \"off\""};
+}
+
+/// Parses "IP:PORT", "[IPv6]:PORT", "localhost:PORT" or ":PORT".
+Result<tcp::endpoint> parse_address(const Given& given) {
+  const std::string_view text = given.text;
+  const auto colon = text.rfind(':');
+  if (colon == std::string_view::npos) return bad_address(given, "it has no :PORT");
+  std::uint16_t port = 0;
+  const std::string_view digits = text.substr(colon + 1);
+  const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
+  if (failed != std::errc{} || end != digits.data() + digits.size()) {
+    return bad_address(given, quoted(digits) + " is not a port from 0 to 65535");
+  }
+  std::string host(text.substr(0, colon));
+  if (host.starts_with('[') && host.ends_with(']')) {
+    host = host.substr(1, host.size() - 2);
+  } else if (host.find(':') != std::string::npos) {
+    return bad_address(given, "an IPv6 address needs brackets, as in [::1]:9473");
+  }
+  if (host.empty()) return tcp::endpoint(tcp::v6(), port);
+  if (host == "localhost") host = "127.0.0.1";
+  error_code not_literal;
+  const auto address = asio::ip::make_address(host, not_literal);
+  if (not_literal) return bad_address(given, quoted(host) + " is not an IP address");
+  return tcp::endpoint(address, port);
+}
+
+error_code open_acceptor(tcp::acceptor& acceptor, const tcp::endpoint& endpoint) {
+  error_code failed;
+  acceptor.open(endpoint.protocol(), failed);
+  if (failed) return failed;
+  error_code ignored;
+  acceptor.set_option(asio::socket_base::reuse_address(true), ignored);
+  if (endpoint.address().is_v6() && endpoint.address().is_unspecified()) {
+    acceptor.set_option(asio::ip::v6_only(false), ignored);
+  }
+  acceptor.bind(endpoint, failed);
+  if (!failed) acceptor.listen(asio::socket_base::max_listen_connections, failed);
+  if (failed) acceptor.close(ignored);
+  return failed;
+}
+
+}  // namespace
+
+class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(const asio::any_io_executor& executor, RequestAnswerer answerer, std::size_t max_head)
+      : acceptor_(executor), pause_(executor), answerer_(std::move(answerer)), max_head_(max_head) {}
+
+  error_code open(const tcp::endpoint& endpoint);
+  void start() { asio::co_spawn(acceptor_.get_executor(), accept(shared_from_this()), asio::detached); }
+  void close();
+  [[nodiscard]] std::uint16_t port() const { return acceptor_.local_endpoint().port(); }
+
+ private:
+  struct Session;
+  asio::awaitable<void> accept(std::shared_ptr<Impl> self);
+  asio::awaitable<void> serve(std::shared_ptr<Impl> self, tcp::socket socket);
+  Reply answer(std::string_view head);
+  void make_room();
+  void forget(const Session* session) { std::erase(sessions_, session); }
+
+  tcp::acceptor acceptor_;
+  BootTimer pause_;
+  RequestAnswerer answerer_;
+  std::size_t max_head_;
+  std::vector<Session*> sessions_;  // open ones, the oldest first; each lives in its coroutine
+};
+
+struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
+  Session(Impl& owner, tcp::socket connected)
+      : server(owner), socket(std::move(connected)), timer(socket.get_executor(), mono_now() + time_limit) {
+    server.sessions_.push_back(this);
+  }
+  ~Session() { server.forget(this); }
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+  void limit_time() {
+    timer.async_wait([weak = weak_from_this()](const error_code& cancelled) {
+      if (const auto self = weak.lock(); self && !cancelled) self->close();
+    });
+  }
+  void close() {
+    server.forget(this);
+    error_code ignored;
+    socket.close(ignored);
+  }
+
+  Impl& server;
+  tcp::socket socket;
+  BootTimer timer;         // limits the time from its acceptance to its end
+  bool answering = false;  // the request has arrived
+};
+
+error_code ProbeServer::Impl::open(const tcp::endpoint& endpoint) {
+  const error_code failed = open_acceptor(acceptor_, endpoint);
+  // On a machine without IPv6, listen on all IPv4 addresses.
+  const bool any = endpoint.address().is_v6() && endpoint.address().is_unspecified();
+  if (failed == asio::error::address_family_not_supported && any) {
+    return open_acceptor(acceptor_, tcp::endpoint(tcp::v4(), endpoint.port()));
+  }
+  return failed;
+}
+
+void ProbeServer::Impl::close() {
+  error_code ignored;
+  acceptor_.close(ignored);
+  pause_.cancel();
+  while (!sessions_.empty()) sessions_.front()->close();
+}
+
+// Clients that connect and send nothing must not keep a probe out.
+void ProbeServer::Impl::make_room() {
+  if (sessions_.size() < max_connections) return;
+  const auto idle = std::ranges::find_if(sessions_, [](const Session* session) { return !session->answering; });
+  (idle == sessions_.end() ? sessions_.front() : *idle)->close();
+}
+
+asio::awaitable<void> ProbeServer::Impl::accept(std::shared_ptr<Impl> self) {
+  while (acceptor_.is_open()) {
+    auto [code, socket] = co_await acceptor_.async_accept(as_result);
+    if (code == asio::error::operation_aborted) break;
+    if (code) {  // probably no file descriptor is left
+      pause_.expires_after(accept_pause);
+      co_await pause_.async_wait(as_result);
+    } else {
+      make_room();
+      asio::co_spawn(acceptor_.get_executor(), serve(self, std::move(socket)), asio::detached);
+    }
+  }
+}
+
+Reply ProbeServer::Impl::answer(std::string_view head) {
+  const auto request = parse_request_line(head);
+  if (!request) return reply_of({.status = 400, .body = "not an HTTP/1 request\n"}, true);
+  const bool is_get = request->method == "GET";
+  if (!is_get && request->method != "HEAD") return reply_of({.status = 405, .body = "only GET and HEAD\n"}, true);
+  return reply_of(answerer_(request->request), is_get);
+}
+
+asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::socket socket) {
+  const auto session = std::make_shared<Session>(*self, std::move(socket));
+  session->limit_time();
+  std::string head;
+  auto buffer = asio::dynamic_buffer(head, max_head_);
+  const auto [failed, size] = co_await asio::async_read_until(session->socket, buffer, "\r\n\r\n", as_result);
+  // The connection was cut, was too slow, or was closed by us. A head over the limit gets an answer.
+  if (failed && failed != asio::error::not_found) co_return;
+  session->answering = true;
+  const std::string text = failed ? std::string() : head.substr(0, size);
+  const Reply reply = answer(text);
+  const std::array<asio::const_buffer, 2> bytes{asio::buffer(reply.head), asio::buffer(reply.body)};
+  co_await asio::async_write(session->socket, bytes, as_result);
+  error_code ignored;
+  session->socket.shutdown(tcp::socket::shutdown_send, ignored);
+  session->timer.cancel();
+}
+
+Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_executor& executor,
+                                                         std::string_view address, Answerer answerer,
+                                                         std::string_view flag) {
+  const Given given{address, flag};
+  const auto endpoint = parse_address(given);
+  if (!endpoint) return endpoint.error();
+  const auto by_path = [answerer = std::move(answerer)](const ProbeRequest& request) { return answerer(request.path); };
+  auto impl = std::make_shared<Impl>(executor, by_path, max_request_head);
+  if (const error_code failed = impl->open(*endpoint)) {
+    std::string words = failed.message();
+    if (!words.empty()) words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
+    return bad_address(given, "can't listen there: " + words);
+  }
+  impl->start();
+  return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));
+}
+
+Result<std::unique_ptr<ProbeServer>> ProbeServer::listen_for_browsers(const asio::any_io_executor& executor,
+                                                                      std::uint16_t port, RequestAnswerer answerer) {
+  auto impl = std::make_shared<Impl>(executor, std::move(answerer), max_head_of_browsers);
+  if (const error_code failed = impl->open({asio::ip::address_v4::loopback(), port})) {
+    return Error{Errc::bad_config, "can't listen at 127.0.0.1:" + std::to_string(port) + ": " +
+                                       in_lower_case(failed.message()) + "; choose another --port"};
+  }
+  impl->start();
+  return std::unique_ptr<ProbeServer>(new ProbeServer(std::move(impl)));
+}
+
+ProbeServer::ProbeServer(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+ProbeServer::~ProbeServer() {
+  impl_->close();
+}
+std::uint16_t ProbeServer::port() const {
+  return impl_->port();
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,57 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace konductor::kube {
+
+struct ProbeAnswer {
+  int status = 200;
+  std::string body;
+  std::string content_type = "text/plain; charset=utf-8";
+  std::string_view headers = {};  // more lines of the head, each with its CRLF
+};
+
+struct ProbeRequest {
+  std::string_view path;
+  std::string_view query;  // without the question mark
+  std::string_view host;   // empty unless the request has exactly one such header
+};
+
+/// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request, and lives
+/// for at most five seconds. At most 32 connections are open. The next one replaces the oldest that has not sent its
+/// request yet.
+class ProbeServer {
+ public:
+  /// Answers GET and HEAD. `path` has no query.
+  using Answerer = std::function<ProbeAnswer(std::string_view path)>;
+  using RequestAnswerer = std::function<ProbeAnswer(const ProbeRequest& request)>;
+
+  /// Serves until it is destroyed. `address` is "IP:PORT", "[IPv6]:PORT" or ":PORT" (all addresses); port 0 takes a
+  /// free one. An error names `flag`, which the address is from.
+  static Result<std::unique_ptr<ProbeServer>> listen(const boost::asio::any_io_executor& executor,
+                                                     std::string_view address, Answerer answerer,
+                                                     std::string_view flag = "--metrics-address");
+  /// Listens at 127.0.0.1. A browser sends the cookies of all programs on that host, so requests may be larger.
+  static Result<std::unique_ptr<ProbeServer>> listen_for_browsers(const boost::asio::any_io_executor& executor,
+                                                                  std::uint16_t port, RequestAnswerer answerer);
+  ~ProbeServer();
+  ProbeServer(const ProbeServer&) = delete;
+  ProbeServer& operator=(const ProbeServer&) = delete;
+
+  [[nodiscard]] std::uint16_t port() const;
+
+ private:
+  class Impl;
+  explicit ProbeServer(std::shared_ptr<Impl> impl);
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace konductor::kube

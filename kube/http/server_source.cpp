@@ -1,0 +1,86 @@
+#include "kube/http/server_source.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <initializer_list>
+#include <utility>
+
+namespace konductor::kube {
+
+namespace {
+
+/// A certificate and its key are two files. They do not match while only one of them has been replaced.
+constexpr std::chrono::seconds retry_interval{1};
+
+bool has_files(const ClusterAccess& access) {
+  return access.server.tls &&
+         std::ranges::any_of(std::initializer_list{&access.ca, &access.client_certificate, &access.client_key},
+                             [](const PemSource* source) { return !source->file.empty(); });
+}
+
+}  // namespace
+
+ServerSource::ServerSource(const ClusterAccess& access, const Environment& environment)
+    : access_(access), environment_(environment) {}
+
+Result<ServerSource> ServerSource::load(const ClusterAccess& access, const Environment& environment, MonoTime now) {
+  ServerSource source(access, environment);
+  const auto done = source.read(now);
+  if (!done) return done.error();
+  return source;
+}
+
+Result<void> ServerSource::read(MonoTime now) {
+  read_again_ = has_files(access_) ? now + retry_interval : MonoTime::max();
+  auto settings = read_tls_settings(access_, environment_);
+  if (!settings) return settings.error();
+  if (!given_certificate_.text.empty()) {
+    settings->certificate = given_certificate_;
+    settings->key = given_key_;
+  }
+  const auto taken = take(std::move(*settings));
+  if (taken && has_files(access_)) read_again_ = now + max_credential_age;
+  return taken;
+}
+
+Result<void> ServerSource::take(TlsSettings settings) {
+  if (server_ && settings == settings_) return {};
+  auto server = make_server(access_, settings);
+  if (!server) return server.error();
+  server_ = std::move(*server);
+  settings_ = std::move(settings);
+  return {};
+}
+
+std::shared_ptr<const Server> ServerSource::server(MonoTime now) {
+  // If the new files are unusable, the old ones stay in use. Their refusal by the server then shows the error.
+  if (now >= read_again_) static_cast<void>(read(now));
+  return server_;
+}
+
+bool ServerSource::renew(const std::shared_ptr<const Server>& refused, MonoTime now) {
+  if (has_files(access_)) static_cast<void>(read(now));
+  return server_ != refused;
+}
+
+Result<void> ServerSource::identify(const ExecCredential& credential, const ExecPlugin& plugin, MonoTime now) {
+  if (!access_.server.tls) return {};
+  if (credential.key.empty()) {
+    if (given_certificate_.text.empty()) return {};
+    given_certificate_ = {};
+    given_key_ = {};
+    return read(now);
+  }
+  TlsSettings settings = settings_;
+  settings.certificate = {credential.certificate, name_of(plugin) + ": clientCertificateData"};
+  settings.key = {credential.key, name_of(plugin) + ": clientKeyData"};
+  NamedPem certificate = settings.certificate;
+  NamedPem key = settings.key;
+  const auto taken = take(std::move(settings));
+  if (!taken) return taken.error();
+  given_certificate_ = std::move(certificate);
+  given_key_ = std::move(key);
+  return {};
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,44 @@
+#include "kube/http/token_source.hpp"
+
+#include "kube/config/pasted_content.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::kube {
+
+TokenSource::TokenSource(std::string token, std::string file, ReadFile read_file)
+    : token_(std::move(token)), file_(std::move(file)), read_file_(std::move(read_file)) {}
+
+Result<void> TokenSource::read(MonoTime now) {
+  auto text = read_file_(file_);
+  if (!text && (looks_like_content(file_) || looks_like_token(file_))) {
+    return Error{Errc::bad_config,
+                 "tokenFile: the file cannot be read. Its name looks like a token, so it is not shown. Put a token "
+                 "into the field token of the kubeconfig"};
+  }
+  if (!text) return Error{Errc::bad_config, "token: " + text.error().detail};
+  std::string token(trimmed(*text));
+  if (token.empty()) return Error{Errc::bad_config, "token: " + file_ + " is empty"};
+  token_ = std::move(token);
+  read_at_ = now;
+  was_read_ = true;
+  return {};
+}
+
+Result<std::string> TokenSource::authorization(MonoTime now) {
+  if (!file_.empty() && (!was_read_ || now - read_at_ >= max_credential_age)) {
+    const auto done = read(now);
+    if (!done && token_.empty()) return done.error();
+  }
+  return token_.empty() ? std::string() : "Bearer " + token_;
+}
+
+bool TokenSource::renew(const std::string& authorization, MonoTime now) {
+  if (file_.empty() || !read(now)) return false;
+  return "Bearer " + token_ != authorization;
+}
+
+}  // namespace konductor::kube

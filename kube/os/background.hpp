@@ -1,0 +1,23 @@
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/co_spawn.hpp>
+
+#include <exception>
+#include <utility>
+
+namespace konductor::kube {
+
+/// Lets the exception that a coroutine ended with, if any, end the event loop: main() prints it, and the process ends.
+/// With asio::detached, a watch could end unnoticed while /readyz still says ok.
+inline void end_loop_by(const std::exception_ptr& exception) {
+  if (exception) std::rethrow_exception(exception);
+}
+
+/// Starts a coroutine that nobody waits for. An exception that leaves it ends the event loop.
+inline void run_in_background(const boost::asio::any_io_executor& executor, boost::asio::awaitable<void> work) {
+  boost::asio::co_spawn(executor, std::move(work), end_loop_by);
+}
+
+}  // namespace konductor::kube

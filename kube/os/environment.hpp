@@ -1,0 +1,43 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace konductor::kube {
+
+/// Says whether a person can answer an exec plugin that asks for a login. By default there is nobody.
+struct Audience {
+  bool answers = false;  // the plugin may ask at standard input, which is a terminal
+  bool reads = false;    // our stderr is a terminal, and shows the plugin's stderr at once, such as a login code
+};
+
+/// Environment variables and files. Tests replace them.
+struct Environment {
+  std::function<std::optional<std::string>(const std::string& name)> variable;
+  /// Errc::not_found if there is no such file; any other failure is Errc::bad_config. Reads at most 1 MiB.
+  std::function<Result<std::string>(const std::string& path)> read_file;
+  Audience audience;
+};
+
+/// Files with tokens, certificates and keys are read again after this time.
+constexpr std::chrono::seconds max_credential_age{10};
+
+/// The environment variables and files of this process.
+Environment system_environment();
+
+/// The error names the file and the reason: "read PATH: permission denied". It does not repeat a `path` that looks like
+/// the content of a file.
+Result<std::string> read_file(const std::string& path);
+
+/// Returns the value of the variable USER, or else "uid" and the number of the user.
+[[nodiscard]] std::string user_name(const Environment& environment);
+
+/// Returns the name of this machine. In a container this is normally the name of the Pod. Returns "localhost" if it is
+/// unknown.
+[[nodiscard]] std::string host_name();
+
+}  // namespace konductor::kube

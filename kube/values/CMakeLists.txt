@@ -1,0 +1,44 @@
+konductor_library(kube_values
+  SOURCES
+    api_catalogue.cpp
+    base64.cpp
+    error.cpp
+    json_fields.cpp
+    json_path.cpp
+    json_path_parser.cpp
+    json_text.cpp
+    label_selector.cpp
+    line_splitter.cpp
+    missing_right.cpp
+    object_meta.cpp
+    request.cpp
+    resource.cpp
+    response.cpp
+    text.cpp
+    time.cpp
+    warning.cpp
+    watch_event.cpp
+    words.cpp
+  HEADERS
+    api_catalogue.hpp
+    base64.hpp
+    error.hpp
+    json_fields.hpp
+    json_path.hpp
+    json_text.hpp
+    label_selector.hpp
+    line_splitter.hpp
+    missing_right.hpp
+    object_meta.hpp
+    request.hpp
+    resource.hpp
+    resource_version.hpp
+    response.hpp
+    text.hpp
+    time.hpp
+    warning.hpp
+    watch_event.hpp
+    words.hpp
+  LINK Boost::headers konductor_fmt nlohmann_json::nlohmann_json
+  LINK_PRIVATE konductor::plugin_api
+  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)

@@ -1,0 +1,132 @@
+#include "kube/values/api_catalogue.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::string_view group_list = "APIGroupDiscoveryList";
+constexpr const char* accept_group_list = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+int rank_of(std::string_view group, std::string_view own_group) {
+  if (group == own_group) return 0;
+  return group.find('.') == std::string_view::npos || group.ends_with(".k8s.io") ? 1 : 2;
+}
+
+const json& list_at(const json& object, std::string_view key) {
+  static const json none = json::array();
+  const json* list = member(object, key);
+  return list != nullptr && list->is_array() ? *list : none;
+}
+
+bool has_verb(const json& resource, std::string_view verb) {
+  return std::ranges::any_of(list_at(resource, "verbs"), [&](const json& one) { return one == verb; });
+}
+
+bool has_status(const json& resource) {
+  return std::ranges::any_of(list_at(resource, "subresources"),
+                             [](const json& one) { return text_at(one, "subresource") == "status"; });
+}
+
+/// Returns "batch/v1", or "v1" for the core group.
+std::string api_version(const std::string& group, const std::string& version) {
+  return group.empty() ? version : group + '/' + version;
+}
+
+/// Splits "deployments.apps" or "deployments.v1.apps" in every way that it can be read. Returns nothing for a single
+/// word.
+std::vector<TypeName> taken_apart(const std::string& name) {
+  const auto dot = name.find('.');
+  if (dot == std::string::npos) return {};
+  const auto word = name.substr(0, dot);
+  const auto rest = name.substr(dot + 1);
+  std::vector<TypeName> all{{rest, {}, word}};
+  if (const auto next = rest.find('.'); next != std::string::npos)
+    all.push_back({rest.substr(next + 1), rest.substr(0, next), word});
+  return all;
+}
+
+}  // namespace
+
+std::vector<Request> ApiCatalogue::requests() {
+  std::vector<Request> all;
+  for (const char* target : {"/api", "/apis"}) {
+    Request request{.target = target, .body = {}, .content_type = {}};
+    request.accept = accept_group_list;
+    all.push_back(std::move(request));
+  }
+  return all;
+}
+
+Result<ApiCatalogue> ApiCatalogue::parse(const std::vector<json>& answers, std::string_view own_group) {
+  ApiCatalogue catalogue;
+  for (const auto& answer : answers) {
+    if (text_at(answer, "kind") != group_list) {
+      return Error{Errc::protocol_violation,
+                   "the API server does not list its types in one answer: Kubernetes 1.31 or later is needed", 0};
+    }
+    for (const auto& group : list_at(answer, "items")) catalogue.take_group(group, own_group);
+  }
+  // The server lists its preferred version first, and a stable sort keeps that.
+  for (auto& [name, entries] : catalogue.types_) std::ranges::stable_sort(entries, {}, &Entry::rank);
+  return catalogue;
+}
+
+void ApiCatalogue::take_group(const json& group, std::string_view own_group) {
+  const auto& name = text_at(group, "metadata.name");
+  for (const auto& version : list_at(group, "versions")) {
+    for (const auto& resource : list_at(version, "resources")) {
+      const Entry entry{{{name, text_at(version, "version"), text_at(resource, "resource")},
+                         text_at(resource, "responseKind.kind"),
+                         text_at(resource, "scope") == "Namespaced",
+                         has_verb(resource, "list") && has_verb(resource, "watch"),
+                         has_status(resource)},
+                        rank_of(name, own_group)};
+      if (entry.type.resource.plural.empty() || entry.type.resource.version.empty()) continue;
+      std::set<std::string> names{in_lower_case(entry.type.resource.plural), in_lower_case(entry.type.kind),
+                                  in_lower_case(text_at(resource, "singularResource"))};
+      for (const auto& short_name : list_at(resource, "shortNames"))
+        if (const auto* text = short_name.get_ptr<const std::string*>()) names.insert(in_lower_case(*text));
+      names.erase("");
+      for (const auto& one : names) types_[one].push_back(entry);
+    }
+  }
+}
+
+Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
+  const auto found = types_.find(in_lower_case(name.name));
+  if (found == types_.end()) {
+    for (const auto& part : taken_apart(in_lower_case(name.name)))
+      if (auto type = find(part)) return type;
+    return Error{Errc::not_installed, "the API server knows no kind " + quoted(name.name), 0};
+  }
+  const bool has_one_group = std::ranges::all_of(found->second, [&](const Entry& entry) {
+    return entry.type.resource.group == found->second.front().type.resource.group;
+  });
+  std::set<std::string> others;
+  for (const auto& [type, rank] : found->second) {
+    const auto& [group, version, plural] = type.resource;
+    const bool of_group = group == name.group && (name.version.empty() || version == name.version);
+    const bool any_group = name.group.empty() && name.version.empty();
+    if (any_group ? rank < 2 || has_one_group : of_group) return type;
+    others.insert(api_version(group, version));
+  }
+  std::string served;
+  for (const auto& one : others) served += (served.empty() ? "" : " and ") + one;
+  const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
+  return Error{Errc::not_installed,
+               "the API server has " + found->second.front().type.kind + " in " + served +
+                   (wanted.empty() ? ": name its group, as in KIND.GROUP" : ", not in " + quoted(wanted)),
+               0};
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/resource.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace konductor::kube {
+
+/// One type of objects that an API server serves, in one version.
+struct ServedType {
+  Resource resource;
+  std::string kind;
+  bool namespaced = false;
+  bool watchable = false;   // supports list and watch
+  bool has_status = false;  // has the subresource status
+};
+
+/// A type as people name it: "Job", "jobs", "job" or "deploy", in any letter case. Like kubectl it may also be
+/// "certificates.cert-manager.io" or "deployments.v1.apps".
+struct TypeName {
+  std::string group;
+  std::string version;  // if given, an empty group is the core group; otherwise it is any group
+  std::string name;
+};
+
+/// Finds the types that an API server serves by the names that people use. If no group is named, Konductor's own group
+/// comes first, and then the groups of Kubernetes itself, which have no dot or end in ".k8s.io". A type of another
+/// group needs its group only if a second group has that name too.
+class ApiCatalogue {
+ public:
+  /// Requests the aggregated discovery of Kubernetes 1.30 and later. Every authenticated user may read it.
+  static std::vector<Request> requests();
+
+  /// `answers` are the parsed answers to requests(). find() prefers the types of `own_group`.
+  static Result<ApiCatalogue> parse(const std::vector<nlohmann::json>& answers, std::string_view own_group);
+
+  /// Returns the version that the server prefers, unless `name` has one. If there is no such type, the error is
+  /// Errc::not_installed, and its detail says in which versions the server has the type.
+  [[nodiscard]] Result<ServedType> find(const TypeName& name) const;
+
+ private:
+  struct Entry {
+    ServedType type;
+    int rank = 0;  // 0: Konductor's own group, 1: a group of Kubernetes, 2: any other group
+  };
+  void take_group(const nlohmann::json& group, std::string_view own_group);
+
+  /// Keys are all names of a type, in lower case. Each list begins with the lowest rank.
+  std::unordered_map<std::string, std::vector<Entry>> types_;
+};
+
+}  // namespace konductor::kube

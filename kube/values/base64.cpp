@@ -1,0 +1,67 @@
+#include "kube/values/base64.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace konductor::kube {
+namespace {
+
+constexpr std::string_view standard = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr std::string_view url_safe = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+/// `text` has neither padding nor white space.
+std::optional<std::string> decode(std::string_view text, std::string_view alphabet) {
+  if (text.size() % 4 == 1) return std::nullopt;
+  std::string bytes;
+  bytes.reserve(text.size() * 3 / 4);
+  std::uint32_t bits = 0;
+  unsigned have = 0;
+  for (const char c : text) {
+    const std::size_t value = alphabet.find(c);
+    if (value == std::string_view::npos) return std::nullopt;
+    bits = (bits << 6U) | static_cast<std::uint32_t>(value);
+    have += 6;
+    if (have >= 8) {
+      have -= 8;
+      bytes += static_cast<char>((bits >> have) & 0xffU);
+    }
+  }
+  return bytes;
+}
+
+}  // namespace
+
+std::optional<std::string> decode_base64(std::string_view text) {
+  std::string dense;
+  dense.reserve(text.size());
+  for (const char c : text) {
+    if (c != '\n' && c != '\r' && c != ' ' && c != '\t') dense += c;
+  }
+  if (dense.size() % 4 != 0) return std::nullopt;
+  for (int padding = 0; padding < 2 && dense.ends_with('='); ++padding) dense.pop_back();
+  return decode(dense, standard);
+}
+
+std::string encode_base64(std::string_view bytes) {
+  std::string text;
+  text.reserve((bytes.size() + 2) / 3 * 4);
+  for (std::size_t at = 0; at < bytes.size(); at += 3) {
+    const std::size_t have = std::min<std::size_t>(bytes.size() - at, 3);
+    std::uint32_t bits = 0;
+    for (std::size_t i = 0; i < 3; ++i) {
+      bits = (bits << 8U) | (i < have ? static_cast<unsigned char>(bytes[at + i]) : 0U);
+    }
+    for (std::size_t i = 0; i < 4; ++i) text += i <= have ? standard[(bits >> (18 - 6 * i)) & 0x3fU] : '=';
+  }
+  return text;
+}
+
+std::optional<std::string> decode_base64url(std::string_view text) {
+  return decode(text, url_safe);
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,159 @@
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace konductor::kube {
+
+namespace {
+
+using nlohmann::json;
+
+const json* find_member(const json& object, std::string_view key) noexcept {
+  const auto* members = object.get_ptr<const json::object_t*>();
+  if (members == nullptr) return nullptr;
+  const auto found = members->find(key);
+  return found == members->end() ? nullptr : &found->second;
+}
+
+/// A member's name or an index, as it stands in a path.
+struct PathStep {
+  std::string_view text;
+  bool is_index = false;
+  bool has_escapes = false;
+};
+
+/// Takes the first step off `path`, which must not be empty.
+PathStep take_step(std::string_view& path) noexcept {
+  PathStep step;
+  std::size_t end = 0;
+  if (path.starts_with('[')) {
+    end = std::min(path.find(']'), path.size());
+    step = {path.substr(1, end - 1), true};
+    end = std::min(end + 1, path.size());
+  } else {
+    for (; end < path.size() && path[end] != '.' && path[end] != '['; ++end) {
+      if (path[end] != '\\' || end + 1 == path.size()) continue;
+      step.has_escapes = true;
+      ++end;
+    }
+    step.text = path.substr(0, end);
+  }
+  path.remove_prefix(end);
+  if (path.starts_with('.')) path.remove_prefix(1);
+  return step;
+}
+
+std::string unescaped(std::string_view name) {
+  std::string plain;
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    if (name[i] == '\\' && i + 1 < name.size()) ++i;
+    plain += name[i];
+  }
+  return plain;
+}
+
+const json* find_element(const json& array, std::string_view text) noexcept {
+  std::size_t index = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
+  if (error != std::errc{} || end != text.data() + text.size()) return nullptr;
+  const auto* elements = array.get_ptr<const json::array_t*>();
+  return elements != nullptr && index < elements->size() ? &(*elements)[index] : nullptr;
+}
+
+}  // namespace
+
+json parse_without_managed_fields(std::string_view text) {
+  int outside = 0;  // depth of the member "metadata" that the parser is in; 0: it is in none
+  const auto keep = [&](int depth, json::parse_event_t event, json& value) {
+    if (event != json::parse_event_t::key) return true;
+    const auto& key = value.get_ref<const std::string&>();
+    if (outside == 0 || depth <= outside) outside = key == "metadata" ? depth : 0;
+    return outside == 0 || depth != outside + 1 || key != "managedFields";
+  };
+  return json::parse(text, keep, false);
+}
+
+const json* member(const json& object, std::string_view key) noexcept {
+  const json* value = find_member(object, key);
+  return value == nullptr || value->is_null() ? nullptr : value;
+}
+
+const json* find_path(const json& object, std::string_view path) noexcept {
+  const json* at = &object;
+  while (at != nullptr && !path.empty()) {
+    const auto step = take_step(path);
+    if (step.is_index) {
+      at = find_element(*at, step.text);
+    } else {
+      at = step.has_escapes ? find_member(*at, unescaped(step.text)) : find_member(*at, step.text);
+    }
+  }
+  return at;
+}
+
+const json* find_column(const json& object, std::string_view json_path) noexcept {
+  return find_path(object, json_path.substr(json_path.starts_with('.') ? 1 : 0));
+}
+
+void set_path(json& object, std::string_view path, const json& value) {
+  if (path.starts_with('.')) path.remove_prefix(1);
+  json* at = &object;
+  while (!path.empty()) {
+    const auto step = take_step(path);
+    if (step.is_index) {
+      if (!at->is_array()) *at = json::array();
+      at = &at->emplace_back();
+    } else {
+      if (!at->is_object()) *at = json::object();
+      at = &(*at)[unescaped(step.text)];
+    }
+  }
+  *at = value;
+}
+
+const std::string& text_at(const json& object, std::string_view path) noexcept {
+  static const std::string none;
+  const json* value = find_path(object, path);
+  const auto* text = value == nullptr ? nullptr : value->get_ptr<const std::string*>();
+  return text == nullptr ? none : *text;
+}
+
+std::optional<std::int64_t> integer_at(const json& object, std::string_view path) noexcept {
+  const json* value = find_path(object, path);
+  if (value == nullptr || !value->is_number_integer()) return std::nullopt;
+  if (value->is_number_unsigned()) {
+    const auto number = *value->get_ptr<const std::uint64_t*>();
+    if (number > std::uint64_t{std::numeric_limits<std::int64_t>::max()}) return std::nullopt;
+    return static_cast<std::int64_t>(number);
+  }
+  return *value->get_ptr<const std::int64_t*>();
+}
+
+std::optional<bool> boolean_at(const json& object, std::string_view path) noexcept {
+  const json* value = find_path(object, path);
+  const auto* truth = value == nullptr ? nullptr : value->get_ptr<const bool*>();
+  return truth == nullptr ? std::nullopt : std::optional<bool>(*truth);
+}
+
+const nlohmann::json* find_condition(const nlohmann::json& conditions, std::string_view type) noexcept {
+  const auto* list = conditions.get_ptr<const nlohmann::json::array_t*>();
+  if (list == nullptr) return nullptr;
+  for (const auto& condition : *list)
+    if (text_at(condition, "type") == type) return &condition;
+  return nullptr;
+}
+
+const nlohmann::json* condition_of(const nlohmann::json& object, std::string_view type) noexcept {
+  const auto* conditions = find_path(object, "status.conditions");
+  return conditions == nullptr ? nullptr : find_condition(*conditions, type);
+}
+
+}  // namespace konductor::kube

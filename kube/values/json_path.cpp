@@ -1,0 +1,111 @@
+#include "kube/values/json_path.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <compare>
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+using nlohmann::json;
+using Values = std::vector<const json*>;
+
+Values follow(const std::vector<json_path::Step>& steps, const json& from);
+
+bool holds(json_path::Comparison comparison, std::partial_ordering order) {
+  switch (comparison) {
+    case json_path::Comparison::exists: return true;
+    case json_path::Comparison::equal: return order == 0;
+    case json_path::Comparison::unequal: return order != 0;
+    case json_path::Comparison::less: return order < 0;
+    case json_path::Comparison::at_most: return order <= 0;
+    case json_path::Comparison::greater: return order > 0;
+    case json_path::Comparison::at_least: return order >= 0;
+  }
+  return false;
+}
+
+/// Values of different types are neither equal nor unequal.
+bool matches(const json& value, const json_path::Filter& filter) {
+  if (const auto* text = std::get_if<std::string>(&filter.constant)) {
+    const auto* found = value.get_ptr<const std::string*>();
+    return found != nullptr && holds(filter.comparison, *found <=> *text);
+  }
+  if (const auto* truth = std::get_if<bool>(&filter.constant)) {
+    const auto* found = value.get_ptr<const bool*>();
+    return found != nullptr && holds(filter.comparison, *found <=> *truth);
+  }
+  return value.is_number() && holds(filter.comparison, value.get<double>() <=> std::get<double>(filter.constant));
+}
+
+void take(const json_path::All& /*all*/, const json& from, Values& found) {
+  if (!from.is_structured()) return;
+  for (const auto& value : from) found.push_back(&value);
+}
+
+/// Has no recursion, because the API server accepts objects that are nested 10,000 deep.
+void take(const json_path::Descent& /*descent*/, const json& from, Values& found) {
+  Values left{&from};
+  while (!left.empty()) {
+    const json* value = left.back();
+    left.pop_back();
+    if (!value->is_structured()) continue;
+    found.push_back(value);
+    for (auto inner = value->rbegin(); inner != value->rend(); ++inner) left.push_back(&*inner);
+  }
+}
+
+void take(const json_path::Member& member, const json& from, Values& found) {
+  const auto* members = from.get_ptr<const json::object_t*>();
+  if (members == nullptr) return;
+  if (const auto value = members->find(member.name); value != members->end()) found.push_back(&value->second);
+}
+
+void take(const json_path::Slice& slice, const json& from, Values& found) {
+  const auto* elements = from.get_ptr<const json::array_t*>();
+  if (elements == nullptr) return;
+  const auto size = static_cast<std::int64_t>(elements->size());
+  const auto counted = [size](std::int64_t index) { return index < 0 ? index + size : index; };
+  const auto end = std::min(slice.end ? counted(*slice.end) : size, size);
+  for (auto i = std::max<std::int64_t>(counted(slice.begin), 0); i < end; ++i)
+    found.push_back(&(*elements)[static_cast<std::size_t>(i)]);
+}
+
+void take(const json_path::Filter& filter, const json& from, Values& found) {
+  const auto* elements = from.get_ptr<const json::array_t*>();
+  if (elements == nullptr) return;
+  for (const auto& element : *elements) {
+    const auto values = follow(filter.path, element);
+    const bool exists = filter.comparison == json_path::Comparison::exists && !values.empty();
+    if (exists || (values.size() == 1 && matches(*values.front(), filter))) found.push_back(&element);
+  }
+}
+
+Values follow(const std::vector<json_path::Step>& steps, const json& from) {
+  Values values{&from};
+  for (const auto& step : steps) {
+    Values next;
+    for (const json* value : values) std::visit([&](const auto& what) { take(what, *value, next); }, step.what);
+    values = std::move(next);
+  }
+  return values;
+}
+
+}  // namespace
+
+JsonPath::JsonPath(std::vector<json_path::Step> steps) : steps_(std::move(steps)) {}
+
+JsonPath::Matches JsonPath::find_all(const json& object) const {
+  const Values values = follow(steps_, object);
+  std::string text = "[";
+  std::size_t taken = 0;
+  for (; taken < std::min(values.size(), most_matches) && text.size() < most_bytes; ++taken) {
+    if (taken > 0) text += ',';
+    text += values[taken]->dump(-1, ' ', false, json::error_handler_t::replace);
+  }
+  return {text + "]", taken < values.size()};
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,53 @@
+#include "kube/values/json_text.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+constexpr int max_depth = 64;
+
+bool too_deep(std::string_view text) {
+  int depth = 0;
+  bool quoted = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (quoted) {
+      if (c == '\\') ++i;
+      if (c == '"') quoted = false;
+    } else if (c == '"') {
+      quoted = true;
+    } else if ((c == '{' || c == '[') && ++depth > max_depth) {
+      return true;
+    } else if (c == '}' || c == ']') {
+      --depth;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Result<nlohmann::json> parse_object(std::string_view text, std::size_t max_bytes) {
+  if (text.size() > max_bytes) {
+    return Error{Errc::invalid,
+                 "has " + std::to_string(text.size()) + " bytes, more than " + std::to_string(max_bytes)};
+  }
+  // The parser's own message would quote these bytes, and end up in conditions and logs.
+  if (!is_text(text)) return Error{Errc::invalid, "is not JSON: it is not UTF-8 text"};
+  if (too_deep(text)) return Error{Errc::invalid, "is nested more than " + std::to_string(max_depth) + " deep"};
+  try {
+    auto parsed = nlohmann::json::parse(text);
+    if (!parsed.is_object())
+      return Error{Errc::invalid, std::string("is JSON of type ") + parsed.type_name() + ", expected an object"};
+    return Result<nlohmann::json>(boost::system::in_place_value, std::move(parsed));
+  } catch (const nlohmann::json::exception& e) {
+    return Error{Errc::invalid, std::string("is not JSON: ") + cut_text(e.what(), 200)};
+  }
+}
+
+}  // namespace konductor::kube

@@ -1,0 +1,86 @@
+#include "kube/values/label_selector.hpp"
+
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kube {
+namespace {
+
+using nlohmann::json;
+using Operator = LabelSelector::Operator;
+using Requirement = LabelSelector::Requirement;
+
+constexpr std::array<std::pair<std::string_view, Operator>, 4> operators{{{"In", Operator::in},
+                                                                          {"NotIn", Operator::not_in},
+                                                                          {"Exists", Operator::exists},
+                                                                          {"DoesNotExist", Operator::does_not_exist}}};
+
+bool holds_for(const Requirement& requirement, const Labels& labels) {
+  const auto label = labels.find(requirement.key);
+  const bool exists = label != labels.end();
+  const bool listed = exists && std::ranges::find(requirement.values, label->second) != requirement.values.end();
+  switch (requirement.op) {
+    case Operator::in: return listed;
+    case Operator::not_in: return !listed;
+    case Operator::exists: return exists;
+    case Operator::does_not_exist: return !exists;
+  }
+  return false;
+}
+
+std::optional<Requirement> parse_expression(const json& expression) {
+  const auto& word = text_at(expression, "operator");
+  const auto* const op = std::ranges::find(operators, word, &std::pair<std::string_view, Operator>::first);
+  Requirement requirement{.key = text_at(expression, "key"), .values = {}};
+  if (requirement.key.empty() || op == operators.end()) return std::nullopt;
+  requirement.op = op->second;
+  const json* values = member(expression, "values");
+  if (values != nullptr && !values->is_array()) return std::nullopt;
+  for (std::size_t i = 0; values != nullptr && i < values->size(); ++i) {
+    if (!(*values)[i].is_string()) return std::nullopt;
+    requirement.values.push_back((*values)[i].get<std::string>());
+  }
+  const bool needs_values = requirement.op == Operator::in || requirement.op == Operator::not_in;
+  if (needs_values == requirement.values.empty()) return std::nullopt;
+  return requirement;
+}
+
+Error malformed(const char* part) {
+  return Error{Errc::invalid, std::string("the label selector's ") + part + " is malformed", 0};
+}
+
+}  // namespace
+
+bool LabelSelector::matches(const Labels& labels) const {
+  return std::ranges::all_of(requirements, [&labels](const auto& one) { return holds_for(one, labels); });
+}
+
+Result<LabelSelector> parse_label_selector(const json& selector) {
+  if (!selector.is_object()) return malformed("value");
+  LabelSelector parsed;
+  if (const json* labels = member(selector, "matchLabels")) {
+    if (!labels->is_object()) return malformed("matchLabels");
+    for (const auto& [key, value] : labels->items()) {
+      if (!value.is_string()) return malformed("matchLabels");
+      parsed.requirements.push_back({key, Operator::in, {value.get<std::string>()}});
+    }
+  }
+  if (const json* expressions = member(selector, "matchExpressions")) {
+    if (!expressions->is_array()) return malformed("matchExpressions");
+    for (const auto& expression : *expressions) {
+      auto requirement = parse_expression(expression);
+      if (!requirement) return malformed("matchExpressions");
+      parsed.requirements.push_back(std::move(*requirement));
+    }
+  }
+  return parsed;
+}
+
+}  // namespace konductor::kube

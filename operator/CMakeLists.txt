@@ -1,0 +1,5 @@
+add_subdirectory(claims)
+add_subdirectory(primitives)
+add_subdirectory(policies)
+add_subdirectory(engine)
+add_subdirectory(program)

@@ -1,0 +1,12 @@
+konductor_library(operator_claims
+  SOURCES
+    claim_list.cpp
+    pod_tracker.cpp
+    statistics.cpp
+  HEADERS
+    claim_list.hpp
+    pod_tracker.hpp
+    statistics.hpp
+  LINK konductor::core_decision
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

@@ -1,0 +1,104 @@
+#include "operator/claims/pod_tracker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+constexpr auto lag_pause = std::chrono::seconds{1};  // pause while the watch lags behind the last answer
+
+bool is_over(core::PodState state) noexcept {
+  return state == core::PodState::succeeded || state == core::PodState::failed || state == core::PodState::gone;
+}
+
+}  // namespace
+
+void PodTracker::begin() {
+  listed_.clear();
+  listing_ = true;
+}
+
+bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
+  if (listing_) {
+    listed_.insert(uid);
+    return false;  // all Pods are looked at again after finish_list()
+  }
+  rv_ = std::max(rv_, rv);
+  return alive_.insert(uid).second;
+}
+
+void PodTracker::remove(const std::string& uid, std::uint64_t rv) {
+  rv_ = std::max(rv_, rv);
+  alive_.erase(uid);
+  learn(uid, core::PodState::gone, rv);
+}
+
+void PodTracker::finish_list(std::uint64_t rv) {
+  rv_ = std::max(rv_, rv);
+  alive_ = std::exchange(listed_, {});
+  listing_ = false;
+  synced_ = true;
+}
+
+void PodTracker::progress(std::uint64_t rv) noexcept {
+  rv_ = std::max(rv_, rv);
+}
+
+void PodTracker::refer(const std::string& uid, const std::string& claim_uid) {
+  if (!uid.empty() && pod_of_.emplace(claim_uid, uid).second) refer(uid);
+}
+
+void PodTracker::forget_claim(const std::string& claim_uid) {
+  const auto pod = pod_of_.extract(claim_uid);
+  if (!pod.empty()) forget(pod.mapped());
+}
+
+void PodTracker::refer(const std::string& uid) {
+  if (!uid.empty()) ++named_[uid].claims;
+}
+
+bool PodTracker::forget(const std::string& uid) {
+  const auto found = named_.find(uid);
+  if (found == named_.end() || --found->second.claims > 0) return false;
+  named_.erase(found);
+  return true;
+}
+
+void PodTracker::learn(const std::string& uid, core::PodState state, std::uint64_t rv) {
+  const auto found = named_.find(uid);
+  if (found == named_.end() || is_over(found->second.state)) return;
+  found->second.state = state;
+  found->second.at = std::max(found->second.at, rv);
+}
+
+kube::MonoTime PodTracker::next_question(const std::string& uid, kube::MonoTime now) const {
+  if (asked_.contains(uid)) return kube::MonoTime::max();
+  if (const auto found = named_.find(uid); found != named_.end() && now < found->second.retry.not_before)
+    return found->second.retry.not_before;
+  return wants_question(uid) ? now : now + lag_pause;
+}
+
+core::PodState PodTracker::state(const std::string& uid) const {
+  if (uid.empty()) return core::PodState::none;
+  const auto found = named_.find(uid);
+  // The end of a Pod is final, because its UID never comes back.
+  if (found != named_.end() && is_over(found->second.state)) return found->second.state;
+  if (alive_.contains(uid)) return core::PodState::alive;
+  return found == named_.end() ? core::PodState::unknown : found->second.state;
+}
+
+bool PodTracker::is_unresolved(const std::string& uid) const {
+  if (!synced_ || alive_.contains(uid)) return false;
+  const auto found = named_.find(uid);
+  return found != named_.end() && !is_over(found->second.state);
+}
+
+bool PodTracker::wants_question(const std::string& uid) const {
+  if (!is_unresolved(uid)) return false;
+  const auto found = named_.find(uid);
+  // If the Pod is alive by an answer that is newer than the watch, the watch only has to catch up.
+  return found->second.state == core::PodState::unknown || found->second.at <= rv_;
+}
+
+}  // namespace konductor::engine

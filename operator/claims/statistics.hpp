@@ -1,0 +1,121 @@
+#pragma once
+
+#include "core/model/claim.hpp"
+#include "core/model/plan.hpp"
+#include "core/model/primitive.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/resource.hpp"
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace konductor::engine {
+
+/// Counts durations in buckets.
+struct Histogram {
+  /// Upper limits of the buckets, in seconds. One more bucket counts longer durations.
+  static constexpr std::array<std::int64_t, 6> bounds{1, 10, 60, 600, 3600, 21600};
+
+  void add(kube::Duration time);
+
+  std::array<std::uint64_t, bounds.size() + 1> counts{};  // each bucket alone, not cumulative
+  kube::Duration sum{0};
+};
+
+/// Totals of the claims of an object. They count only what happened while this process led.
+struct ClaimTotals {
+  std::uint64_t grants = 0;
+  std::uint64_t denials = 0;
+  std::uint64_t expiries = 0;   // claims that were ended by their TTL or the end of their Pod
+  std::uint64_t unrenewed = 0;  // claims whose TTL expired while they held and their Pod was running
+  Histogram waited;             // from the request to the grant, for granted claims
+  Histogram held;               // from the grant to the end
+};
+
+/// The metrics of one object.
+struct ObjectNumbers {
+  const kube::NamespacedName* name = nullptr;  // null: these are the sums of all objects without metrics of their own
+  std::int64_t limit = 0;                      // in units; 0 if the kind has no scale
+  std::int64_t in_use = 0;                     // in units
+  std::size_t waiting = 0;                     // number of claims
+  kube::Duration oldest_wait{0};               // 0: no claim waits
+  const ClaimTotals* totals = nullptr;
+};
+
+/// Keeps the metrics of a kind's objects up to date, with each change of a claim or an object. So neither a round nor a
+/// scrape has to look at all claims.
+class Statistics {
+ public:
+  /// At most `most_objects` objects have metrics of their own. `kind` must outlive this object.
+  Statistics(const core::KindDeclaration& kind, std::size_t most_objects) : kind_(kind), most_objects_(most_objects) {}
+
+  /// Says whether this process leads. Totals count only while it does. Otherwise each replica would count the same
+  /// events.
+  void lead(bool leading) noexcept { leading_ = leading; }
+
+  /// Call this when the object is new or has changed.
+  void put(const core::Primitive& primitive);
+  void remove(const kube::NamespacedName& primitive);
+  /// Call this when the claim is new or has changed. `pod` is the state of the Pod that it names.
+  void put(const core::Claim& claim, core::PodState pod, kube::WallTime now);
+  /// Call this when the claim is gone, or when its primitive no longer needs it.
+  void forget_claim(const std::string& uid, kube::WallTime now);
+
+  /// Returns nothing if another replica leads. The result points into this object, so use it before the next change.
+  [[nodiscard]] std::vector<ObjectNumbers> numbers(kube::WallTime now) const;
+
+ private:
+  struct Counted;
+  struct Gauges {
+    void enter(const Counted& claim);
+    void leave(const Counted& claim);
+
+    std::int64_t limit = 0;
+    std::int64_t in_use = 0;
+    std::multiset<kube::WallTime> waiting;  // the time of each waiting claim's request
+  };
+  struct Object {
+    Gauges gauges;
+    bool exists = false;                  // false: only claims name this object
+    bool is_over = false;                 // the object has opened or failed, so its claims no longer wait
+    std::size_t claims = 0;               // number of claims that name the object
+    std::unique_ptr<ClaimTotals> totals;  // null: the object counts in the sum of all others
+  };
+  using Objects = std::map<kube::NamespacedName, Object>;
+  enum class Stage { waits, holds, ended };
+  struct Counted {
+    Objects::iterator object;
+    Stage stage = Stage::ended;
+    std::int64_t units = 0;  // units that the claim holds
+    kube::WallTime since{};  // time of the request; for a holder, time of the grant
+  };
+
+  static Stage stage_of(const core::Claim& claim);
+  void enter(const Counted& claim);
+  void leave(const Counted& claim);
+  void count(const Counted& before, const core::Claim& claim, core::PodState pod, kube::WallTime now);
+  [[nodiscard]] static bool is_summed(const Object& object);
+  void join_sum(const Object& object);
+  void leave_sum(const Object& object);
+  [[nodiscard]] ClaimTotals* totals_of(const Object& object);
+  void drop_unused(Objects::iterator object);
+
+  const core::KindDeclaration& kind_;
+  const std::size_t most_objects_;
+  bool leading_ = false;
+  Objects objects_;
+  std::map<kube::NamespacedName, const Object*> shown_;  // objects with totals of their own
+  std::unordered_map<std::string, Counted> claims_;      // by the UIDs of claims
+  Gauges sum_;                                           // of all objects without totals of their own
+  ClaimTotals sum_totals_;
+  bool has_sum_ = false;  // there was at least one object without totals of its own
+};
+
+}  // namespace konductor::engine

@@ -1,0 +1,16 @@
+konductor_library(operator_engine
+  SOURCES
+    access_keeper.cpp
+    claim_keeper.cpp
+    kind_machine.cpp
+    kind_machine_answers.cpp
+    pod_checker.cpp
+  HEADERS
+    access_keeper.hpp
+    claim_keeper.hpp
+    kind_machine.hpp
+    kind_machine_impl.hpp
+    pod_checker.hpp
+  LINK konductor::operator_policies
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

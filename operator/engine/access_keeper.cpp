@@ -1,0 +1,160 @@
+#include "operator/engine/access_keeper.hpp"
+
+#include "core/model/claim_writes.hpp"
+#include "core/model/readiness.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <optional>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+using nlohmann::json;
+
+constexpr auto shown_after = std::chrono::milliseconds{250};  // the claim then says why it waits, or is denied
+constexpr auto denied_after = std::chrono::seconds{30};       // if the claim waits
+
+/// Returns whether a primitive has served this claim, so that it may have waited for a long time.
+bool was_served(const core::Claim& claim) {
+  return !claim.status.bound_uid.empty() && claim.status.bound_uid != core::no_primitive;
+}
+
+core::Ending unavailable(const core::KindDeclaration& kind, const core::Claim& claim) {
+  return {core::Phase::denied, core::not_available,
+          kind.names.singular + " " + kube::to_string(claim.spec.primitive) + " " +
+              core::unavailable_to(claim.metadata.name.ns)};
+}
+
+}  // namespace
+
+bool AccessKeeper::enforce(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  if (is_outdated(entry, known.claim)) {
+    remove(entry, known, now);
+    return true;
+  }
+  note_access(entry, known, now);
+  const auto since = known.notes.shut_out_since;
+  if (!since) return false;
+  const core::Claim& claim = known.claim;
+  const auto shown_at = *since + shown_after;
+  const auto denied_at = claim.spec.wait ? *since + denied_after : shown_at;
+  const auto why = unavailable(use_.kind, claim);
+  if (now.mono >= shown_at && bind_after_conflict(entry, known, now)) return false;
+  if (now.mono < denied_at) {
+    entry.due.add(known, now.mono < shown_at ? shown_at : denied_at);
+    if (now.mono >= shown_at) explain(entry, known, why, now);
+    return false;
+  }
+  // The view lacks the namespaces before their first list, and for a moment each new one. The claim is due again when
+  // its namespace appears. The operator may never be allowed to read it, so a claim that does not wait is denied later.
+  const auto unseen_until = claim.spec.wait ? kube::MonoTime::max() : *since + denied_after;
+  if (now.mono < unseen_until && use_.namespaces.labels_of(claim.metadata.name.ns) == nullptr) {
+    if (!claim.spec.wait) entry.due.add(known, unseen_until);
+    explain(entry, known, why, now);
+    return false;
+  }
+  if (!confirm_primitive(entry, known, denied_at, now)) return false;
+  entry.defer(known, use_.writer.deny(entry, known, why, Urgency::tidy, now));
+  return true;
+}
+
+/// Returns whether the primitive that counted the claim seems to be gone.
+bool AccessKeeper::is_outdated(const Entry& entry, const core::Claim& claim) const {
+  const bool is_counted =
+      use_.kind.mode == core::Mode::counted && claim.status.phase == core::Phase::pending && !claim.metadata.deleting;
+  if (!is_counted || !claim.crosses_namespaces() || claim.status.bound_uid.empty()) return false;
+  return !entry.primitive || entry.primitive->uid != claim.status.bound_uid;
+}
+
+/// Deletes a claim, as the garbage collector does in the primitive's own namespace. The operator's view may lag behind
+/// the primitive that counted the claim, so a GET must confirm first that this one is gone.
+void AccessKeeper::remove(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  auto& since = known.notes.shut_out_since;
+  if (!since) since = now.mono;
+  if (confirm_primitive(entry, known, *since, now)) use_.writer.remove(entry, known, now);
+}
+
+/// Keeps `shut_out_since` up to date: it has a value while the claim waits and no primitive lets it in. The metrics do
+/// not count such a claim as waiting.
+void AccessKeeper::note_access(const Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  auto& since = known.notes.shut_out_since;
+  // This also concerns a claim that is being deleted: a finalizer may keep it, and the first grant waits until it is
+  // bound to no primitive.
+  if (claim.status.phase != core::Phase::pending ||
+      use_.terms.lets_in(claim, entry.primitive ? &*entry.primitive : nullptr)) {
+    if (std::exchange(since, std::nullopt)) use_.statistics.put(claim, known.notes.pod, now.server);
+    return;
+  }
+  if (!since) since = was_served(claim) ? now.mono : known.notes.first_seen;
+  use_.statistics.forget_claim(claim.metadata.uid, now.server);
+}
+
+/// Writes on the claim why it waits. This also binds it to no primitive: a suspended operator may still have a grant
+/// for it that a deleted primitive of this name had recorded.
+void AccessKeeper::explain(Entry& entry, core::KnownClaim& known, const core::Ending& why, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (use_.kind.mode == core::Mode::counted) return;  // such a claim has no status before it counts
+  if (claim.status.reason == why.reason && claim.status.bound_uid == core::no_primitive) return;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {core::acknowledge(use_.kind, claim, why.reason, why.message, core::no_primitive, now.server)};
+  };
+  entry.defer(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+}
+
+/// If somebody writes to the claim all the time, each write with its resourceVersion may meet a conflict. The first
+/// grant of the primitive would then wait for ever. So after a conflict this binds the claim to no primitive without
+/// it. Returns false if that is not necessary.
+bool AccessKeeper::bind_after_conflict(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const bool had_conflict = !known.notes.last_write.conflict_rv.empty();
+  if (use_.kind.mode == core::Mode::counted || !had_conflict || known.claim.status.bound_uid == core::no_primitive)
+    return false;
+  const auto write = [&]() -> Outbox::ClaimWrite { return {core::bind_to_none(use_.kind, known.claim)}; };
+  entry.defer(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+  return true;
+}
+
+/// Returns true if the API server has answered a GET of the primitive that was sent at `since` or later. Otherwise
+/// sends one, and the claim is due again after the answer.
+bool AccessKeeper::confirm_primitive(Entry& entry, core::KnownClaim& known, kube::MonoTime since, kube::Now now) {
+  auto& check = checks_[entry];
+  if (check.known_at && *check.known_at >= since) return true;
+  if (!check.asked_at) {
+    if (now.mono < check.retry.not_before) {
+      entry.due.add(known, check.retry.not_before);
+      return false;
+    }
+    const auto attempt = use_.outbox.try_send(Urgency::tidy, [&]() -> Outbox::Draft {
+      return {SentAccessCheck{entry.name}, kube::get(use_.kind.primitive_resource(), entry.name)};
+    });
+    if (!attempt.sent()) {
+      entry.defer(known, attempt);
+      return false;
+    }
+    check.asked_at = now.mono;
+  }
+  check.claims.push_back(known.claim.metadata.key);
+  return false;
+}
+
+std::shared_ptr<const json> AccessKeeper::on_answer(Entry& entry, const Result<kube::Response>& answer, kube::Now now) {
+  auto& check = checks_[entry];
+  const auto sent_at = std::exchange(check.asked_at, std::nullopt);
+  const auto object = kube::read_answer(answer, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));
+  if (object || object.error().code == Errc::not_found) {
+    check.known_at = sent_at;
+    check.retry = {};
+  } else {
+    use_.back_off.after(check.retry, object.error(), now);
+  }
+  for (const auto& key : std::exchange(check.claims, {})) {
+    auto* known = use_.claims.known(key);
+    if (known != nullptr && known->claim.spec.primitive == entry.name) entry.due.add(*known, now.mono);
+  }
+  return object ? std::make_shared<const json>(*object) : nullptr;
+}
+
+}  // namespace konductor::engine

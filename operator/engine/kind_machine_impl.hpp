@@ -1,0 +1,93 @@
+#pragma once
+
+#include "core/observe/shared_objects.hpp"
+#include "operator/claims/claim_list.hpp"
+#include "operator/engine/claim_keeper.hpp"
+#include "operator/engine/kind_machine.hpp"
+#include "operator/policies/withholding.hpp"
+#include "operator/primitives/decider.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::engine {
+
+/// The work for one kind. Events and answers say which primitives need a look. Each of these has its turn in a round,
+/// and then the requests go out.
+class KindMachine::Impl {
+ public:
+  Impl(core::KindDeclaration kind, KindSettings settings);
+
+  void on_primitive(const kube::ViewEvent& event, kube::Now now);
+  void on_claim(const kube::ViewEvent& event, kube::Now now);
+  void on_pod(const kube::ViewEvent& event, kube::Now now);
+  void on_namespace(const kube::ViewEvent& event, kube::Now now);
+  bool on_observed(const core::WatchTarget& target, const kube::ViewEvent& event);
+  void on_types(const Result<core::ObservedView::Types>& types);
+  void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void lead(bool leading, kube::Now now);
+  std::vector<Outgoing> work(kube::Now now);
+  [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
+  [[nodiscard]] bool synced() const;
+  [[nodiscard]] Counters counters() const;
+  [[nodiscard]] std::string missing_right() const;
+  [[nodiscard]] const Statistics& statistics() const { return statistics_; }
+  [[nodiscard]] const core::KindDeclaration& kind() const { return kind_; }
+  [[nodiscard]] const core::ObservedView& observed() const { return observed_; }
+  std::vector<LogLine> take_log() { return journal_.take(); }
+
+ private:
+  // In kind_machine.cpp: events, and a round of work.
+  [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
+  void note(const core::ClaimView::Change& change, kube::Now now);
+  void review_claims_of_pod(const std::string& uid, kube::Now now);
+  [[nodiscard]] bool can_decide() const;
+  void serve(Entry& entry, kube::Now now);
+  void reconcile(Entry& entry, kube::Now now);
+  void drop_unused();
+
+  // In kind_machine_answers.cpp: answers to requests.
+  void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer, kube::Now now);
+  [[nodiscard]] std::string missing_right_for(const Entry& entry) const;
+
+  // Each member uses only members above it.
+  const core::KindDeclaration kind_;
+  const KindSettings settings_;
+  bool leading_ = false;
+  kube::MonoTime led_since_{};  // when this process last became the leader
+  Withholding withholding_{settings_.withhold_grants};
+  Journal journal_{kind_.word()};
+  Statistics statistics_{kind_, settings_.metrics_objects};
+  Breaches breaches_;
+
+  // Views
+  core::ClaimView claims_;
+  std::optional<ClaimList> claim_list_;  // while its pages come
+  PodTracker pods_;
+  core::NamespaceView namespaces_;
+  core::SharedObjects shared_{settings_.shared_types, namespaces_};
+  core::ObservedView observed_{
+      {settings_.watches, kind_.min_host_minor >= 1, settings_.rule_place, {&shared_, settings_.cluster_types}}};
+  PrimitiveView primitives_{{claims_, statistics_, breaches_, journal_}};
+  ClaimTerms terms_{kind_, namespaces_, settings_.default_ttl};
+
+  // Requests
+  Outbox outbox_{settings_.parallel, kind_.mode};
+  BackOff back_off_{{settings_.retry_first, settings_.retry_most}, journal_};
+  Announcer announcer_{settings_.component, outbox_};
+  FreshReader reader_{{kind_, claims_, primitives_, outbox_, back_off_}};
+  ClaimWriter writer_{{kind_, pods_, outbox_, journal_}};
+  StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, announcer_, journal_}};
+
+  // The turn of a primitive
+  Decider decider_{{kind_, settings_, claims_, terms_, observed_, primitives_, breaches_, status_, outbox_, journal_}};
+  std::unique_ptr<ServingPolicy> policy_ = make_policy();
+  AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
+  PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
+  ClaimKeeper keeper_{
+      {kind_, settings_, claims_, pods_, terms_, *policy_, access_, checker_, writer_, outbox_, journal_}};
+};
+
+}  // namespace konductor::engine

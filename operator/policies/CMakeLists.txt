@@ -1,0 +1,20 @@
+konductor_library(operator_policies
+  SOURCES
+    binder.cpp
+    binding.cpp
+    counted_policy.cpp
+    granted_policy.cpp
+    namespace_keeper.cpp
+    participant_finder.cpp
+  HEADERS
+    binder.hpp
+    binding.hpp
+    counted_policy.hpp
+    granted_policy.hpp
+    namespace_keeper.hpp
+    participant_finder.hpp
+    serving_policy.hpp
+    withholding.hpp
+  LINK konductor::operator_primitives
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

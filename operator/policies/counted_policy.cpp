@@ -1,0 +1,209 @@
+#include "operator/policies/counted_policy.hpp"
+
+#include "core/model/claim_writes.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+/// No timeout expires for so long because a claim came in time, but does not count before a write has succeeded.
+constexpr auto longest_record = std::chrono::minutes{1};
+
+}  // namespace
+
+CountedPolicy::CountedPolicy(const Uses& uses)
+    : use_(uses),
+      finder_({uses.kind, uses.claims, uses.primitives, uses.led_since, uses.outbox, uses.journal, uses.back_off}) {}
+
+void CountedPolicy::serve(Entry& entry, kube::Now now) {
+  finder_.drop_resolved(entry);
+  std::erase_if(unrecorded_[entry], [this](const std::string& key) {
+    const auto* known = use_.claims.known(key);
+    return known == nullptr || known->is_ending() || !known->claim.status.bound_uid.empty();
+  });
+  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  auto& decider = use_.decider;
+  if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
+    return decider.hold_back(entry, nullptr, step, now);
+  const auto time = decision_time(entry, now);
+  const auto decision = decide(entry, time, now);
+  if (!decider.accept(entry, nullptr, decision, now)) return;
+  if (must_list(entry, *decision, now)) return list_claims(entry, std::max(time, now.server), now);
+  if (!decider.follow(entry, *decision, now)) return;
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry, now));
+  const bool state_changes = use_.status.record(entry, nullptr, *decision, std::move(shown), now);
+  answer(entry, *decision, state_changes, now);
+}
+
+Result<core::Decision> CountedPolicy::preview(const Entry& entry, kube::Now now) const {
+  return decide_at(core::plan_time(*entry.primitive, now.server), entry, now);
+}
+
+void CountedPolicy::forget(const kube::NamespacedName& primitive) {
+  finder_.forget(primitive);
+  unrecorded_.forget(primitive);
+}
+
+void CountedPolicy::begin_review(const Entry& entry) {
+  finder_.forget(entry.name);
+}
+
+bool CountedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (claim.crosses_namespaces()) record_primitive_on(entry, known, now);
+  // The claim may have been meant for an earlier primitive of this name. It has no owner that would show this, so it
+  // can never be counted.
+  if (entry.primitive && claim.status.phase == core::Phase::pending && !claim.metadata.deleting &&
+      claim.metadata.owner_uid.empty() && !claim.crosses_namespaces() &&
+      claim.metadata.created < entry.primitive->created) {
+    deny_as_too_old(entry, known, now);
+    return false;
+  }
+  if (core::is_unresolved(use_.kind, claim)) finder_.find(entry, known, now);
+  if (known.notes.discarded) discard(entry, known, now);
+  return true;
+}
+
+/// The record tells later whether the primitive that counted the claim is gone. So it is written before the claim
+/// counts.
+void CountedPolicy::record_primitive_on(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (!entry.is_served() || claim.status.phase != core::Phase::pending || claim.metadata.deleting) return;
+  if (!claim.status.bound_uid.empty() || !use_.terms.lets_in(claim, &*entry.primitive)) return;
+  unrecorded_[entry].insert(claim.metadata.key);
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {core::record_primitive(use_.kind, claim, entry.primitive->uid)};
+  };
+  entry.defer(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+}
+
+void CountedPolicy::deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Ending older{
+      core::Phase::denied, "Older",
+      fmt::format("this claim is older than {} {}, and may be meant for a deleted one of that name: "
+                  "delete the claim and create it again",
+                  use_.kind.names.singular, entry.name.name)};
+  entry.defer(known, use_.writer.deny(entry, known, older, Urgency::tidy, now));
+}
+
+/// Deletes a claim that its primitive no longer needs, once the operator has known it for `keep_terminal`.
+void CountedPolicy::discard(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const auto at = known.notes.first_seen + use_.settings.keep_terminal;
+  if (now.mono < at) return entry.due.add(known, at);
+  if (entry.primitive && !known.is_ending() && core::may_count(*entry.primitive, known.claim))
+    use_.writer.remove(entry, known, now);
+}
+
+void CountedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
+  finder_.on_answer(std::get<SentParticipantQuestion>(about), answer, now);
+}
+
+Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {
+  const core::Ledger none;
+  const auto is_for = [&entry](const core::Claim& claim) { return core::may_count(*entry.primitive, claim); };
+  return use_.decider.decide_at(time, entry, {none, is_for}, now);
+}
+
+kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) const {
+  auto time = finder_.decision_time(entry, now);
+  for (const auto& key : unrecorded_[entry]) {
+    const auto* known = use_.claims.known(key);
+    if (known == nullptr || now.mono >= known->notes.first_seen + longest_record) continue;
+    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.asked_at - 1}});
+  }
+  return core::plan_time(*entry.primitive, time);
+}
+
+/// If there are too many claims, the youngest are left out. The plugin then decides again as if no time had passed
+/// since the last stored state. So no timeout expires while it does not see all claims. Claims that it discards make
+/// room for the others.
+Result<core::Decision> CountedPolicy::decide(const Entry& entry, kube::WallTime time, kube::Now now) const {
+  auto decision = decide_at(time, entry, now);
+  if (!decision || decision->left_out == 0) return decision;
+  return decide_at(core::plan_time(*entry.primitive, kube::WallTime{kube::Duration{entry.primitive->created}}), entry,
+                   now);
+}
+
+/// A timeout concerns claims that have not come. But a claim that came in time may be missing in the view, because the
+/// watch may lag or this process may have been suspended. So if a timeout has expired since the last list, the claims
+/// are listed before the new state is stored. To find that timeout, the plugin decides with today's claims and the time
+/// of the last list. Its `look_again_at` is the next timeout after that list.
+bool CountedPolicy::must_list(const Entry& entry, const core::Decision& decision, kube::Now now) const {
+  if (use_.kind.mode != core::Mode::counted) return false;  // this kind has no claims
+  if (!decision.plan.state || !core::changes_state(*entry.primitive, *decision.plan.state)) return false;
+  // If the last list seems to be from the future, the server's clock was set back. Then that list does not count.
+  const auto listed_at = use_.reader.listed_at(entry);
+  const auto listed = listed_at <= std::max(decision.now, now.server) ? listed_at : kube::WallTime{};
+  const auto since =
+      core::plan_time(*entry.primitive, std::max(listed, kube::WallTime{kube::Duration{entry.primitive->created}}));
+  const auto earlier = decide_at(std::min(since, decision.now), entry, now);
+  if (!earlier || !earlier->plan.look_again_at) return false;
+  const auto moment = kube::WallTime{kube::Duration{*earlier->plan.look_again_at}};
+  return listed < moment && moment <= decision.now;
+}
+
+void CountedPolicy::list_claims(Entry& entry, kube::WallTime time, kube::Now now) {
+  if (const auto why = use_.reader.why_unlisted(entry); !why.empty()) {
+    auto message =
+        fmt::format("the timeout is over, but the operator cannot list the claims that arrived in time: {}", why);
+    use_.status.refuse(entry, nullptr, {"ClaimsNotListed", std::move(message)}, now);
+  }
+  use_.reader.list_claims(entry, time);
+}
+
+std::optional<core::PlanCondition> CountedPolicy::why_not_ready(const Entry& entry, kube::Now now) const {
+  if (auto refused = why_not_recorded(entry)) return refused;
+  return finder_.why_not_counted(entry, now);
+}
+
+std::optional<core::PlanCondition> CountedPolicy::why_not_recorded(const Entry& entry) const {
+  for (const auto& key : unrecorded_[entry]) {
+    const auto* known = use_.claims.known(key);
+    const auto why = known == nullptr ? std::string{} : use_.writer.why_unwritten(*known);
+    if (why.empty()) continue;
+    return core::PlanCondition{
+        "Ready", core::ConditionStatus::false_, "ClaimNotMarked",
+        fmt::format(
+            "{} is not counted until it is bound to the UID of this {}, and the API server refuses that write: {}", key,
+            use_.kind.names.singular, why)};
+  }
+  return std::nullopt;
+}
+
+/// Writes on the claims what was decided. `state_changes`: the decision has a state that is not stored yet.
+void CountedPolicy::answer(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now) {
+  for (const auto& [known, verdict] : decision.unserved) {
+    if (!core::is_refusal(verdict)) continue;
+    entry.postpone(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Urgency::end, now));
+  }
+  // The new state may never be stored. Until it is, no claim may be deleted because of it.
+  if (state_changes || use_.status.is_writing(entry)) return;
+  for (const auto& [known, verdict] : decision.unserved) {
+    const bool discarded = verdict != nullptr && verdict->kind == core::VerdictKind::discard;
+    if (discarded)
+      use_.statistics.forget_claim(known->claim.metadata.uid, now.server);  // a discarded claim no longer waits
+    if (std::exchange(known->notes.discarded, discarded) != discarded) entry.due.add(*known, now.mono);
+    if (known->claim.crosses_namespaces() && known->claim.status.served.empty()) publish_verdict_on(entry, *known, now);
+  }
+}
+
+/// Only the stored status counts: another operator could still decide in another way.
+void CountedPolicy::publish_verdict_on(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const auto& wait = use_.kind.wait;
+  if (wait.open_phase.empty()) return;
+  const auto& primitive = *entry.primitive->object;
+  const auto round = core::has_rounds(primitive, wait) ? core::Round(known.claim.spec.round) : core::Round();
+  const auto verdict = core::wait_verdict(primitive, wait, round);
+  if (verdict.kind == core::WaitVerdict::Kind::waiting) return;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {core::publish_verdict(use_.kind, known.claim, verdict, now.server)};
+  };
+  entry.postpone(known, use_.outbox.try_write(known, Urgency::end, write, now.mono));
+}
+
+}  // namespace konductor::engine

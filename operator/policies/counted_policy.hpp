@@ -1,0 +1,66 @@
+#pragma once
+
+#include "operator/policies/participant_finder.hpp"
+#include "operator/policies/serving_policy.hpp"
+#include "operator/primitives/claim_terms.hpp"
+#include "operator/primitives/claim_writer.hpp"
+#include "operator/primitives/decider.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+
+namespace konductor::engine {
+
+/// Serves kinds that only count their claims. One write of the primitive's status serves all claims, so there is no
+/// ledger. Kinds without claims use this policy too.
+class CountedPolicy final : public ServingPolicy {
+ public:
+  /// All of these must outlive this object.
+  struct Uses {
+    const core::KindDeclaration& kind;
+    const KindSettings& settings;
+    core::ClaimView& claims;
+    PrimitiveView& primitives;
+    const ClaimTerms& terms;
+    Statistics& statistics;
+    const kube::MonoTime& led_since;  // when this process last became the leader
+    FreshReader& reader;
+    Decider& decider;
+    StatusWriter& status;
+    ClaimWriter& writer;
+    Outbox& outbox;
+    Journal& journal;
+    BackOff back_off;
+  };
+  explicit CountedPolicy(const Uses& uses);
+
+  void begin_review(const Entry& entry) override;
+  bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
+  void serve(Entry& entry, kube::Now now) override;
+  [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
+  void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void forget(const kube::NamespacedName& primitive) override;
+
+ private:
+  [[nodiscard]] kube::WallTime decision_time(const Entry& entry, kube::Now now) const;
+  [[nodiscard]] Result<core::Decision> decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const;
+  [[nodiscard]] Result<core::Decision> decide(const Entry& entry, kube::WallTime time, kube::Now now) const;
+  [[nodiscard]] bool must_list(const Entry& entry, const core::Decision& decision, kube::Now now) const;
+  void list_claims(Entry& entry, kube::WallTime time, kube::Now now);
+  [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry, kube::Now now) const;
+  void answer(Entry& entry, const core::Decision& decision, bool state_changes, kube::Now now);
+  void record_primitive_on(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Returns the condition for a claim of another namespace that does not count, because it cannot be written.
+  [[nodiscard]] std::optional<core::PlanCondition> why_not_recorded(const Entry& entry) const;
+  void deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void publish_verdict_on(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
+
+  Uses use_;
+  ParticipantFinder finder_;
+  PerPrimitive<std::set<std::string>>
+      unrecorded_;  // keys of other namespaces' claims that wait for the primitive's UID
+};
+
+}  // namespace konductor::engine

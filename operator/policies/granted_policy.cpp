@@ -1,0 +1,348 @@
+#include "operator/policies/granted_policy.hpp"
+
+#include "core/decision/holder_lines.hpp"
+#include "core/decision/holder_reach.hpp"
+#include "core/decision/turns.hpp"
+#include "core/model/claim_writes.hpp"
+#include "core/model/readiness.hpp"
+#include "operator/policies/binding.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+constexpr auto blocked_time = std::chrono::milliseconds{100};     // if the view lags longer, the claims are listed
+constexpr auto explained_after = std::chrono::milliseconds{250};  // a waiting claim shows the reason after this time
+
+/// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
+bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive) {
+  return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
+}
+
+/// Returns the units that count as held although their claims were deleted, by "NAMESPACE/deleted".
+UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& entry, const core::Ledger& ledger) {
+  UnitsByNamespace holders;
+  for (const auto& [ns, units] : kept_units(ledger, held_elsewhere(claims, entry.name, ledger)))
+    holders.emplace(ns + "/deleted", units);
+  return holders;
+}
+
+}  // namespace
+
+GrantedPolicy::GrantedPolicy(const Uses& uses)
+    : use_(uses),
+      binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
+      namespaces_({uses.claims, uses.outbox, uses.back_off}) {}
+
+void GrantedPolicy::begin_review(const Entry& entry) {
+  binder_.forget(entry.name);
+}
+
+bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*now*/) {
+  binder_.add(entry, known.claim);
+  return true;
+}
+
+void GrantedPolicy::serve(Entry& entry, kube::Now now) {
+  if (!entry.primitive) return answer_orphans(entry, now);
+  if (!entry.is_served() || !use_.reader.reread_after_failure(entry, now)) return;
+  core::Ledger ledger = ledger_of(entry);
+  if (use_.withholding.is_active(now.mono)) entry.wake_by(use_.withholding.end());
+  // Holders learn of their grants before the next decision takes time.
+  if (publish_grants(entry, ledger, now)) return entry.ask_for_turn();
+  if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.wake_by(at);
+  const bool is_covered = covers_ledger(entry, ledger);
+  const auto& own = use_.status.own_ledger(entry);
+  if (!namespaces_.account(entry, ledger, {own && own == entry.primitive->ledger, is_covered}, now)) return;
+  const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
+  switch (step) {
+    case Step::rest:
+    case Step::wait_for_room:
+    case Step::say_stopped:
+    case Step::say_unreadable: return use_.decider.hold_back(entry, &ledger, step, now);
+    case Step::say_dropped:
+      entry.wake_by(use_.status.store_again(entry));
+      return use_.status.refuse(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
+    case Step::store_ledger: return use_.status.store_ledger(entry, ledger, now);
+    case Step::renew_view: return renew_view(entry, now);
+    case Step::bind_claims:
+    case Step::wait_for_answers:
+    case Step::decide: blocked_since_.forget(entry.name); break;
+  }
+  if (step == Step::wait_for_answers) return;
+  if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
+  decide(entry, ledger, now);
+}
+
+void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+  const auto decision = ask_plugin(entry, ledger, now);
+  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow(entry, *decision, now)) return;
+  const auto& primitive = *entry.primitive;
+  auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
+  if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry));
+  show_holders(entry, next, shown);
+  const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
+  answer(entry, *decision, now);
+  if (use_.kind.holders_report && !state_changes) conclude(entry, *decision, now);
+}
+
+Result<core::Decision> GrantedPolicy::ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
+  const auto& primitive = *entry.primitive;
+  const auto is_for = [&](const core::Claim& claim) {
+    return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
+  };
+  Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
+  scope.kept = deleted_holders(use_.claims, entry, ledger);
+  return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, scope, now);
+}
+
+Result<core::Decision> GrantedPolicy::preview(const Entry& entry, kube::Now now) const {
+  return ask_plugin(entry, ledger_of(entry), now);
+}
+
+void GrantedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
+  const auto& question = std::get<SentNamespaceQuestion>(about);
+  namespaces_.on_answer(use_.primitives.entry(question.primitive), question, answer, now);
+}
+
+void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
+  binder_.forget(primitive);
+  namespaces_.forget(primitive);
+  blocked_since_.forget(primitive);
+}
+
+/// Returns the primitive's ledger without the entries that are over, or its first one.
+core::Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
+  const auto& primitive = *entry.primitive;
+  return core::resolved(primitive.ledger.value_or(core::Ledger{0, primitive.resource_version, {}}),
+                        use_.reader.ledger_view(entry));
+}
+
+/// The view rule. `ledger` counts if the API server has none yet.
+bool GrantedPolicy::covers_ledger(const Entry& entry, const core::Ledger& ledger) const {
+  const auto rv = use_.reader.ledger_view(entry).rv;
+  const auto& stored = entry.primitive->ledger;
+  return stored ? core::covers(rv, *stored, use_.status.own_ledger(entry)) : core::covers(rv, ledger, std::nullopt);
+}
+
+void GrantedPolicy::renew_view(Entry& entry, kube::Now now) {
+  entry.wait_for_newer_view();
+  auto& since = blocked_since_[entry];
+  if (!since) since = now.mono;
+  if (const auto at = *since + blocked_time; now.mono < at) return entry.wake_by(at);
+  since = now.mono;
+  use_.reader.list_claims(entry, now.server);
+}
+
+/// Returns false if a decision has to wait until claims are bound.
+bool GrantedPolicy::bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+  if (binder_.bind_claims(entry, ledger, now)) return true;
+  if (const auto why = binder_.why_not_bound(entry, ledger)) use_.status.refuse(entry, &ledger, *why, now);
+  return false;
+}
+
+/// Publishes recorded grants on their claims. Returns true if it has sent a request.
+bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+  const auto& primitive = *entry.primitive;
+  if (!primitive.ledger_error.empty() || use_.withholding.is_active(now.mono)) return false;
+  bool has_sent = false;
+  for (const auto& grant : ledger.pending) {
+    auto* known = use_.claims.known(grant.claim, grant.uid);
+    if (known == nullptr) entry.wait_for_newer_view();
+    if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
+    if (!belongs_to(known->claim, primitive.uid, primitive.created)) continue;
+    const auto write = [&]() -> Outbox::ClaimWrite {
+      const auto term = use_.terms.term_of(known->claim, entry.primitive);
+      return {core::publish_grant(use_.kind, known->claim, grant, term, primitive.uid, now.server)};
+    };
+    const auto attempt = use_.outbox.try_write(*known, Urgency::grant, write, now.mono);
+    entry.postpone(*known, attempt);
+    has_sent = has_sent || attempt.sent();
+  }
+  return has_sent;
+}
+
+/// Says on waiting claims that their primitive does not exist. They go on waiting. Claims that do not wait are denied.
+/// The view of the primitives may lag, or the operator may not be allowed to read them. So only a GET that was sent
+/// after the operator saw the claim proves that the primitive does not exist.
+void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
+  if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
+  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+  const auto& names = use_.kind.names;
+  const core::Ending waits{core::Phase::pending, names.kind + core::not_found_suffix,
+                           "there is no " + names.singular + " " + kube::to_string(entry.name)};
+  for (auto* known : use_.claims.of(entry.name)) {
+    const core::Claim& claim = known->claim;
+    if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim, now))
+      finish(entry, *known, "the outcome is not recorded, because " + waits.message, now);
+    const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
+    if (claim.status.phase != core::Phase::pending || claim.metadata.deleting || is_explained ||
+        claim.crosses_namespaces())
+      continue;
+    const auto first_seen = known->notes.first_seen;
+    if (now.mono < first_seen + explained_after) {
+      entry.wake_by(first_seen + explained_after);
+    } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
+      return;
+    } else if (claim.spec.wait) {
+      explain_wait(entry, *known, waits, {}, now);
+    } else {
+      const core::Ending denial{core::Phase::denied, waits.reason, waits.message};
+      entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
+    }
+  }
+}
+
+Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,
+                                      kube::Now now) const {
+  const auto& primitive = *entry.primitive;
+  auto obstacles = use_.decider.obstacles_of(entry, now);
+  obstacles.no_ledger = !primitive.ledger;
+  // If the API server dropped the ledger of a former leader, this one first tries to store one without grants.
+  obstacles.ledger_dropped = use_.status.is_ledger_dropped(entry) ||
+                             (obstacles.no_ledger && core::stored_refusal(primitive, core::ledger_dropped));
+  obstacles.may_try_store = now.mono >= use_.status.store_again(entry);
+  obstacles.old_view = !is_covered;
+  obstacles.bindings_missing = binder_.has_claims(entry);
+  obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
+  return obstacles;
+}
+
+/// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
+/// ledger is more than half full, answers to published grants will soon make room for a larger batch.
+bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const {
+  const auto room = core::room_in(ledger, use_.settings.batch);
+  if (room == 0) return !use_.withholding.is_active(now.mono);
+  if (room >= use_.settings.batch / 2) return false;
+  return std::ranges::any_of(ledger.pending, [this](const core::PendingGrant& grant) {
+    const auto* known = use_.claims.known(grant.claim, grant.uid);
+    return known != nullptr && known->notes.busy;
+  });
+}
+
+/// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
+std::optional<core::PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry) const {
+  if (const auto& until = use_.withholding.announced())
+    return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grants_withheld,
+                               core::withheld_message(*until)};
+  return namespaces_.why_unknown(entry);
+}
+
+void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const {
+  const auto& claims = use_.claims.index(entry.name);
+  shown.with_holders = true;
+  // These come first. No claim shows them, so beside many holders nobody would see what takes the places.
+  for (const auto& [name, units] : deleted_holders(use_.claims, entry, ledger))
+    shown.holders.push_back({name, "Pods whose claims were deleted", units, {}});
+  const auto first = core::first_holders(claims.holders(), ledger, use_.reader.ledger_view(entry));
+  shown.holders.insert(shown.holders.end(), first.begin(), first.end());
+  if (shown.holders.size() > core::most_holder_lines) shown.holders.resize(core::most_holder_lines);
+  // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
+  // looked at.
+  if (core::says_true(*entry.primitive, core::holder_unreachable))
+    return core::show_holders(use_.kind, *entry.primitive, claims.all(), shown);
+  const auto& open = claims.open_claims();
+  core::show_holders(use_.kind, *entry.primitive, {open.begin(), open.end()}, shown);
+}
+
+/// Writes on the claims what was decided, except grants.
+void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::Now now) {
+  const auto& withheld_until = use_.withholding.announced();
+  for (const auto& [known, verdict] : decision.unserved) {
+    const core::Claim& claim = known->claim;
+    if (verdict != nullptr && verdict->kind == core::VerdictKind::satisfied) {
+      use_.claims.open(*known);
+    } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
+      use_.claims.open(*known);
+      // Whether a claim may have this field depends on the spec, which somebody may have changed just before.
+      if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !is_confirmed(entry, claim, now)) continue;
+      entry.postpone(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Urgency::end, now));
+    } else if (withheld_until && verdict == nullptr) {
+      explain_wait(entry, *known,
+                   {core::Phase::pending, core::grants_withheld, core::withheld_message(*withheld_until)},
+                   entry.primitive->uid, now);
+    } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
+      continue;  // the next decision may grant it
+    } else if (claim.status.acknowledged && claim.status.reason == core::reason_of(verdict)) {
+      if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
+    } else {
+      explain_wait(entry, *known, core::waiting_of(verdict), entry.primitive->uid, now);
+    }
+  }
+  ask_holders_back(entry, decision, now);
+}
+
+void GrantedPolicy::ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now) {
+  for (const auto& verdict : decision.plan.verdicts) {
+    auto* known = decision.claims[verdict.claim];
+    // A recorded grant must be published before it can be revoked. A holder that is already Revoking keeps the grace
+    // period that it was given.
+    if (verdict.kind == core::VerdictKind::revoke && known != nullptr &&
+        known->claim.status.phase == core::Phase::granted)
+      ask_back(entry, *known, verdict, now);
+  }
+}
+
+/// Ends holders that have reported, and waiting claims whose work is done. The state of the decision must be stored:
+/// after a crash before that, the holder and its outcome are still there, and the next decision records them.
+void GrantedPolicy::conclude(Entry& entry, const core::Decision& decision, kube::Now now) {
+  for (const auto& verdict : decision.plan.verdicts) {
+    auto* known = decision.claims[verdict.claim];
+    const bool concludes = verdict.kind == core::VerdictKind::finish || verdict.kind == core::VerdictKind::satisfied;
+    if (known == nullptr || !concludes || !is_confirmed(entry, known->claim, now)) continue;
+    if (verdict.kind == core::VerdictKind::finish) {
+      finish(entry, *known, "the outcome is recorded", now);
+      continue;
+    }
+    const core::Ending done{core::Phase::denied, core::done_already,
+                            verdict.message.empty() ? "the work is done already" : verdict.message};
+    entry.postpone(*known, use_.writer.end(entry, *known, done, Urgency::end, now));
+  }
+}
+
+/// Returns whether the primitive was read after the operator saw the claim. Otherwise sends that request: the watch of
+/// primitives may not show yet what the claim's owner has changed just before, such as a reset.
+bool GrantedPolicy::is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now) {
+  if (claim.metadata.rv <= use_.reader.confirmed(entry)) return true;
+  use_.reader.ask_for_primitive(entry, Urgency::end, now);
+  return false;
+}
+
+void GrantedPolicy::finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now) {
+  const core::Ending ending{core::Phase::finished, known.claim.spec.outcome, message};
+  entry.postpone(known, use_.writer.end(entry, known, ending, Urgency::grant, now));
+}
+
+/// Writes on a claim why it waits, but only after it has waited for a moment: most claims are granted sooner.
+void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits,
+                                 const std::string& primitive_uid, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (claim.status.acknowledged && claim.status.reason == waits.reason) return;
+  const auto at = known.notes.first_seen + explained_after;
+  if (now.mono < at) return entry.wake_by(at);
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {core::acknowledge(use_.kind, claim, waits.reason, waits.message, primitive_uid, now.server)};
+  };
+  entry.postpone(known, use_.outbox.try_write(known, Urgency::tidy, write, now.mono));
+}
+
+void GrantedPolicy::ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    const core::Revocation revocation{verdict.reason.empty() ? "Revoking" : verdict.reason, verdict.message,
+                                      kube::Duration{verdict.grace}};
+    return {core::revoke(use_.kind, claim, revocation, now.server),
+            false,
+            {{subject_of(use_.kind, claim), {true, revocation.reason, revocation.message}}}};
+  };
+  const auto attempt = use_.outbox.try_write(known, Urgency::end, write, now.mono);
+  entry.postpone(known, attempt);
+  if (attempt.sent())
+    use_.journal.log(Journal::Level::info, claim.metadata.key + " is asked to leave: " + verdict.message);
+}
+
+}  // namespace konductor::engine

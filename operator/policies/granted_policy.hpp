@@ -1,0 +1,71 @@
+#pragma once
+
+#include "operator/policies/binder.hpp"
+#include "operator/policies/namespace_keeper.hpp"
+#include "operator/policies/serving_policy.hpp"
+#include "operator/policies/withholding.hpp"
+#include "operator/primitives/decider.hpp"
+
+#include <optional>
+#include <string>
+
+namespace konductor::engine {
+
+/// Serves kinds that grant claims one by one. A ledger records the grants (docs/grant-protocol.md).
+class GrantedPolicy final : public ServingPolicy {
+ public:
+  /// All of these must outlive this object.
+  struct Uses {
+    const core::KindDeclaration& kind;
+    const KindSettings& settings;
+    core::ClaimView& claims;
+    PrimitiveView& primitives;
+    const ClaimTerms& terms;
+    const Withholding& withholding;
+    FreshReader& reader;
+    Decider& decider;
+    StatusWriter& status;
+    ClaimWriter& writer;
+    Outbox& outbox;
+    Journal& journal;
+    BackOff back_off;
+  };
+  explicit GrantedPolicy(const Uses& uses);
+
+  void begin_review(const Entry& entry) override;
+  bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
+  void serve(Entry& entry, kube::Now now) override;
+  [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
+  void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void forget(const kube::NamespacedName& primitive) override;
+
+ private:
+  void decide(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  [[nodiscard]] Result<core::Decision> ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] core::Ledger ledger_of(const Entry& entry) const;
+  [[nodiscard]] bool covers_ledger(const Entry& entry, const core::Ledger& ledger) const;
+  [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,
+                                       kube::Now now) const;
+  [[nodiscard]] bool is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const;
+  void renew_view(Entry& entry, kube::Now now);
+  bool bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  bool publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry) const;
+  void show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const;
+  void answer(Entry& entry, const core::Decision& decision, kube::Now now);
+  void ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now);
+  void conclude(Entry& entry, const core::Decision& decision, kube::Now now);
+  bool is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now);
+  void finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now);
+  void answer_orphans(Entry& entry, kube::Now now);
+  void explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits, const std::string& primitive_uid,
+                    kube::Now now);
+  void ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
+
+  Uses use_;
+  Binder binder_;
+  NamespaceKeeper namespaces_;
+  PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
+};
+
+}  // namespace konductor::engine

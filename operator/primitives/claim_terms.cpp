@@ -1,0 +1,27 @@
+#include "operator/primitives/claim_terms.hpp"
+
+#include "core/model/upkeep.hpp"
+
+#include <algorithm>
+
+namespace konductor::engine {
+
+core::GrantTerm ClaimTerms::term_of(const core::Claim& claim, const std::optional<core::Primitive>& primitive) const {
+  // A primitive that does not serve the waiting claim must not show in its TTL: that would reveal that it exists.
+  const bool is_known = primitive && (claim.status.phase != core::Phase::pending || lets_in(claim, &*primitive));
+  const bool offered = kind_.offers_lifetime() && is_known;
+  const auto lifetime = core::lifetime_of(claim, offered ? primitive->lifetime : core::ClaimLifetime::unsaid);
+  if (lifetime != core::ClaimLifetime::ttl) return {lifetime, core::longest_ttl};
+  return {lifetime, core::effective_ttl(claim, is_known ? primitive->ttl : 0, default_ttl_)};
+}
+
+bool ClaimTerms::lets_in(const core::Claim& claim, const core::Primitive* primitive) const {
+  if (!claim.crosses_namespaces()) return true;
+  if (kind_.mode == core::Mode::counted && !claim.status.bound_uid.empty()) return true;  // it is counted, and stays so
+  if (primitive == nullptr) return false;
+  if (primitive->allowed.includes(namespaces_.labels_of(claim.metadata.name.ns))) return true;
+  const auto is_recorded = [&claim](const core::PendingGrant& grant) { return grant.uid == claim.metadata.uid; };
+  return primitive->ledger && std::ranges::any_of(primitive->ledger->pending, is_recorded);
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "core/model/claim_lifetime.hpp"
+#include "core/model/claim_writes.hpp"
+#include "core/model/namespace_view.hpp"
+#include "core/model/primitive.hpp"
+
+#include <optional>
+
+namespace konductor::engine {
+
+/// The terms on which primitives serve claims.
+class ClaimTerms {
+ public:
+  /// `kind` and `namespaces` must outlive this object.
+  ClaimTerms(const core::KindDeclaration& kind, const core::NamespaceView& namespaces, kube::Duration default_ttl)
+      : kind_(kind), namespaces_(namespaces), default_ttl_(default_ttl) {}
+
+  /// Returns how long this claim holds, or would hold if it were granted now.
+  [[nodiscard]] core::GrantTerm term_of(const core::Claim& claim,
+                                        const std::optional<core::Primitive>& primitive) const;
+  /// Returns whether the primitive serves this claim, by the claim's namespace. `primitive` is null if it does not
+  /// exist. If spec.allowedNamespaces changes, claims that are already counted are still served, and so are claims with
+  /// a recorded grant.
+  [[nodiscard]] bool lets_in(const core::Claim& claim, const core::Primitive* primitive) const;
+
+ private:
+  const core::KindDeclaration& kind_;
+  const core::NamespaceView& namespaces_;
+  kube::Duration default_ttl_;
+};
+
+}  // namespace konductor::engine

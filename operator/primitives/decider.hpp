@@ -1,0 +1,95 @@
+#pragma once
+
+#include "core/decision/decision.hpp"
+#include "core/observe/observed_view.hpp"
+#include "core/observe/pending_needs.hpp"
+#include "operator/primitives/breaches.hpp"
+#include "operator/primitives/claim_terms.hpp"
+#include "operator/primitives/entry.hpp"
+#include "operator/primitives/kind_settings.hpp"
+#include "operator/primitives/next_step.hpp"
+#include "operator/primitives/primitive_view.hpp"
+#include "operator/primitives/status_writer.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace konductor::engine {
+
+/// Asks the plugin for decisions, and does what follows from each, whether claims are granted or counted. `ledger` is
+/// null for kinds that have none.
+class Decider {
+ public:
+  /// What a ServingPolicy adds to the input of a decision.
+  struct Scope {
+    const core::Ledger& ledger;
+    std::function<bool(const core::Claim&)> is_for;  // whether this very primitive may serve the waiting claim
+    bool withholds_grants = false;
+    std::map<std::string, std::int64_t> kept = {};  // see DecisionInput
+  };
+  /// The numbers of claims by the last decision.
+  struct Counts {
+    std::size_t holding = 0;
+    std::size_t waiting = 0;
+  };
+
+  /// All of these must outlive this object.
+  struct Uses {
+    const core::KindDeclaration& kind;
+    const KindSettings& settings;
+    const core::ClaimView& claims;
+    const ClaimTerms& terms;
+    core::ObservedView& observed;
+    PrimitiveView& primitives;
+    Breaches& breaches;
+    StatusWriter& status;
+    const Outbox& outbox;
+    Journal& journal;
+  };
+  explicit Decider(const Uses& uses) : use_(uses) {}
+
+  /// Returns the obstacles that all kinds know.
+  [[nodiscard]] Obstacles obstacles_of(const Entry& entry, kube::Now now) const;
+  /// Takes the step that next_step() gives for one of these obstacles.
+  void hold_back(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now);
+  /// Asks the plugin what it decides at `time`.
+  [[nodiscard]] Result<core::Decision> decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
+                                                 kube::Now now) const;
+  /// Counts a decision. If the plugin gave none, says why and returns false.
+  bool accept(Entry& entry, const core::Ledger* ledger, const Result<core::Decision>& decision, kube::Now now);
+  /// Watches the objects that the plan asks for, and arranges the next decision. Returns false if some of these objects
+  /// are not known yet. The plan must then not be carried out, and the plugin decides again once they are known.
+  bool follow(Entry& entry, const core::Decision& decision, kube::Now now);
+  /// Call this in each turn of a primitive that is gone or being deleted.
+  void retire(const Entry& entry);
+  /// The round of a standby. `preview` makes the decision that a leader would make.
+  void observe_as_standby(const std::function<Result<core::Decision>(const Entry&)>& preview, kube::Now now);
+  void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
+
+  [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
+
+ private:
+  struct State {
+    core::PendingNeeds needs;
+    Counts counts;
+  };
+  /// A standby keeps the last states of deleted objects. It drops those up to `moment` some time after `noted`, because
+  /// the leader has certainly seen them by then.
+  struct Takeover {
+    std::uint64_t moment = 0;
+    kube::MonoTime noted{};
+  };
+
+  bool follow_needs(Entry& entry, const std::vector<core::Need>& needs, kube::Now now);
+
+  Uses use_;
+  PerPrimitive<State> states_;
+  Takeover takeover_;
+  std::string unavailable_;  // why the plugin could not be asked, as it was logged; empty after a decision
+};
+
+}  // namespace konductor::engine

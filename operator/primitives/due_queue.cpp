@@ -1,0 +1,72 @@
+#include "operator/primitives/due_queue.hpp"
+
+#include "core/decision/claim_view.hpp"
+
+namespace konductor::engine {
+
+void DueQueue::add_all() {
+  all_ = true;
+  deadlines_ = {};
+}
+
+void DueQueue::add(core::KnownClaim& known, kube::MonoTime at) {
+  if (all_ || at >= known.notes.due) return;
+  known.notes.due = at;
+  deadlines_.emplace(at, known.claim.metadata.key);
+}
+
+void DueQueue::defer(core::KnownClaim& known, Urgency urgency) {
+  if (std::exchange(known.notes.deferred, true)) return;
+  // Claims that may free a place, or that can now be counted, come before others that end.
+  const bool first = core::holds(known.claim.status.phase) || known.notes.over || known.notes.participant.found;
+  (urgency == Urgency::tidy ? removals_ : first ? first_ : ends_).push_back(known.claim.metadata.key);
+}
+
+bool DueQueue::take_all(core::ClaimView& claims) {
+  if (!std::exchange(all_, false)) return false;
+  first_.clear();
+  ends_.clear();
+  removals_.clear();
+  for (auto* known : claims.of(primitive_)) {
+    known->notes.due = kube::MonoTime::max();
+    known->notes.deferred = false;
+  }
+  return true;
+}
+
+void DueQueue::skip_old(const core::ClaimView& claims, kube::MonoTime now) {
+  while (is_due(now)) {
+    const auto& [at, key] = deadlines_.top();
+    const auto* known = claims.known(key);
+    if (known != nullptr && known->claim.spec.primitive == primitive_ && known->notes.due == at) return;
+    deadlines_.pop();
+  }
+}
+
+core::KnownClaim* DueQueue::take_due(core::ClaimView& claims, kube::MonoTime now) {
+  skip_old(claims, now);
+  if (!is_due(now)) return nullptr;
+  auto* known = claims.known(deadlines_.top().second);
+  deadlines_.pop();
+  known->notes.due = kube::MonoTime::max();
+  return known;
+}
+
+std::optional<Urgency> DueQueue::next_deferred() const {
+  if (!first_.empty() || !ends_.empty()) return Urgency::end;
+  return removals_.empty() ? std::nullopt : std::optional(Urgency::tidy);
+}
+
+core::KnownClaim* DueQueue::take_deferred(core::ClaimView& claims) {
+  auto& keys = !first_.empty() ? first_ : !ends_.empty() ? ends_ : removals_;
+  auto* known = claims.known(keys.front());
+  keys.pop_front();
+  if (known == nullptr || known->claim.spec.primitive != primitive_) return nullptr;
+  return std::exchange(known->notes.deferred, false) ? known : nullptr;
+}
+
+std::optional<kube::MonoTime> DueQueue::next() const {
+  return deadlines_.empty() ? std::nullopt : std::optional(deadlines_.top().first);
+}
+
+}  // namespace konductor::engine

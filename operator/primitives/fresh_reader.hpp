@@ -1,0 +1,92 @@
+#pragma once
+
+#include "core/decision/claim_view.hpp"
+#include "core/model/ledger.hpp"
+#include "operator/primitives/entry.hpp"
+#include "operator/primitives/journal.hpp"
+#include "operator/primitives/primitive_view.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace konductor::engine {
+
+/// Reads a primitive or its claims from the API server, if the watches are not enough. For each primitive it sends one
+/// request at a time.
+class FreshReader {
+ public:
+  using Changed = std::function<void(const core::ClaimView::Change&)>;
+
+  /// All of these must outlive this object.
+  struct Uses {
+    const core::KindDeclaration& kind;
+    core::ClaimView& claims;
+    PrimitiveView& primitives;
+    Outbox& outbox;
+    BackOff back_off;
+  };
+  explicit FreshReader(const Uses& uses) : use_(uses) {}
+
+  /// Call this when a write of the primitive has succeeded.
+  void on_stored(const Entry& entry) { states_[entry].retry = {}; }
+  /// Call this when a write of the primitive has failed or met a conflict. The primitive must then be read again.
+  void on_write_failed(const Entry& entry) { states_[entry].reread = true; }
+  /// Delays the next request about the primitive.
+  void back_off(const Entry& entry, const Error& error, kube::Now now) {
+    use_.back_off.after(states_[entry].retry, error, now);
+  }
+
+  /// Reads the primitive again after a write that has failed. Returns false if that request has to wait.
+  bool reread_after_failure(Entry& entry, kube::Now now);
+  /// Sends a GET of the primitive, unless a request is in flight. Returns false if there was no room.
+  bool ask_for_primitive(Entry& entry, Urgency urgency, kube::Now now);
+  /// Returns true if a GET that was sent at `since` or later did not find the primitive. Otherwise arranges such a GET.
+  bool confirm_absence(Entry& entry, kube::MonoTime since, kube::Now now);
+  /// Begins a consistent list of the primitive's claims. It will have all claims that came before `time`.
+  void list_claims(const Entry& entry, kube::WallTime time) { ask_for_page(entry, {entry.name, time}); }
+
+  void on_answer(const SentReread& about, const Result<kube::Response>& answer, kube::Now now);
+  /// `changed` hears of each change that the page makes in the view of the claims.
+  void on_answer(SentPage page, const Result<kube::Response>& answer, const Changed& changed, kube::Now now);
+  void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
+
+  [[nodiscard]] bool is_asking(const Entry& entry) const { return states_[entry].asking; }
+  /// Returns when the primitive may be written. max(): only after an answer.
+  [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
+  /// Returns the view of this primitive's claims. If they were listed since the last event of the watch, the version of
+  /// that list counts. The primitive must exist.
+  [[nodiscard]] core::LedgerView ledger_view(const Entry& entry) const;
+  /// Returns the newest claim's resourceVersion when the last GET was sent that found the primitive's present UID.
+  [[nodiscard]] std::uint64_t confirmed(const Entry& entry) const;
+  /// Returns a time before which the last consistent list has all claims.
+  [[nodiscard]] kube::WallTime listed_at(const Entry& entry) const { return states_[entry].listed_at; }
+  /// Returns why the claims cannot be listed, if that fails again and again. Otherwise returns an empty text.
+  [[nodiscard]] std::string why_unlisted(const Entry& entry) const;
+
+ private:
+  struct State {
+    bool reread = false;  // the primitive must be read again
+    bool asking = false;  // a GET of the primitive, or a list of its claims, is in flight
+    kube::Retry retry;
+    std::optional<kube::MonoTime> asked_at;   // when the last GET of the primitive was sent
+    std::optional<kube::MonoTime> absent_at;  // when a GET was sent that did not find the primitive
+    std::string confirmed_uid;                // the UID that `confirmed` is about
+    std::uint64_t confirmed = 0;
+    std::uint64_t local_rv = 0;       // resourceVersion of the last list that has the primitive's own namespace
+    std::uint64_t everywhere_rv = 0;  // resourceVersion of the last list that has all namespaces
+    kube::WallTime listed_at{};
+    std::string unlisted;          // why the last list of the claims failed; empty: it did not
+    std::set<std::string> listed;  // UIDs of the claims on the received pages of a list in progress
+  };
+
+  void ask_for_page(const Entry& entry, SentPage page);
+  void finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const Changed& changed);
+
+  Uses use_;
+  PerPrimitive<State> states_;
+};
+
+}  // namespace konductor::engine

@@ -1,0 +1,108 @@
+#pragma once
+
+#include "core/model/event_write.hpp"
+#include "core/model/ledger.hpp"
+#include "kube/client/paged_list.hpp"
+#include "kube/values/request.hpp"
+#include "kube/values/resource.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace konductor::engine {
+
+/// A request that the caller has to send. The caller passes the answer to on_answer() with the same id.
+struct Outgoing {
+  std::uint64_t id = 0;
+  kube::Request request;
+};
+
+/// A write of a primitive's status.
+struct SentRecord {
+  kube::NamespacedName primitive;
+  std::string primitive_uid;
+  std::string resource_version;  // version of the primitive that the write was based on
+  std::optional<core::Ledger> ledger;
+  bool covered = false;           // the decision's view was new enough for the rules of the ledger
+  std::uint64_t observed_at = 0;  // ObservedView::moment() when it was decided
+  std::size_t grants = 0;
+  bool with_fields = false;                  // the write has status fields of the plugin
+  std::vector<core::PlanEvent> events;       // events of the plan, to publish once the write has succeeded
+  std::vector<core::Announcement> announce;  // other Events to publish then
+};
+
+/// A GET of a primitive, because its present state is not certain.
+struct SentReread {
+  kube::NamespacedName primitive;
+  std::string primitive_uid;    // the UID that the operator knew; empty: none
+  std::uint64_t claims_rv = 0;  // version of the newest claim that was known when it was sent
+};
+
+/// A GET of a primitive, because claims of other namespaces will be denied.
+struct SentAccessCheck {
+  kube::NamespacedName primitive;
+};
+
+/// A page of a consistent list of one primitive's claims.
+struct SentPage {
+  static constexpr int claims = 1000;  // most claims on a page; with more the answer could exceed the size limit
+
+  kube::NamespacedName primitive;
+  kube::WallTime time{};  // the list has all claims that came before this time
+  kube::PagedList list{claims, claims};
+  bool everywhere = false;  // the list has the claims of all namespaces
+};
+
+/// A write of a claim's status, or a DELETE of the claim.
+struct SentClaimWrite {
+  kube::NamespacedName primitive;
+  std::string claim_key;
+  std::string claim_uid;
+  std::string resource_version;  // version of the claim that the write was based on
+  bool removes = false;
+  bool ends = false;                         // the request counts towards the limit of Urgency::end
+  std::vector<core::Announcement> announce;  // Events to publish once the write has succeeded
+};
+
+/// A GET of a Pod, to see whether it is alive.
+struct SentPodQuestion {
+  std::string pod;  // "namespace/name"
+  std::string pod_uid;
+};
+
+/// A question whether a namespace is being deleted, or has running Pods.
+struct SentNamespaceQuestion {
+  kube::NamespacedName primitive;
+  std::string ns;
+  std::uint64_t number = 0;  // counts the questions
+};
+
+/// A GET of a Pod's metadata or of its Job, to find the participant of its claim.
+struct SentParticipantQuestion {
+  kube::NamespacedName primitive;
+  std::string claim_key;
+  std::string claim_uid;
+  kube::NamespacedName object;
+  bool is_job = false;
+};
+
+/// A GET of the Pod or the node of a holder with lifetime Pod, to see whether it may be lost.
+struct SentHolderQuestion {
+  std::string claim_key;
+  std::string claim_uid;
+  std::string name;
+  bool is_node = false;
+};
+
+/// A write of an Event, which may fail.
+struct SentEvent {};
+
+/// A request without an answer yet, with everything that is needed to handle the answer.
+using InFlight = std::variant<SentEvent, SentRecord, SentReread, SentAccessCheck, SentPage, SentClaimWrite,
+                              SentPodQuestion, SentNamespaceQuestion, SentParticipantQuestion, SentHolderQuestion>;
+
+}  // namespace konductor::engine

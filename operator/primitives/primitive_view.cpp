@@ -1,0 +1,113 @@
+#include "operator/primitives/primitive_view.hpp"
+
+#include "kube/values/object_meta.hpp"
+#include "kube/values/resource_version.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::engine {
+
+void PrimitiveView::on_event(const kube::ViewEvent& event) {
+  switch (event.kind) {
+    case kube::ViewEvent::Kind::begin:
+      listed_.clear();
+      listing_ = true;
+      break;
+    case kube::ViewEvent::Kind::apply:
+      if (const auto meta = kube::parse_meta(*event.object); meta && listing_) listed_.insert({meta->ns, meta->name});
+      put(event.object);
+      break;
+    case kube::ViewEvent::Kind::remove:
+      if (const auto meta = kube::parse_meta(*event.object)) {
+        auto& known = entry({meta->ns, meta->name});
+        known.gone_uid = meta->uid;
+        if (known.primitive && known.primitive->uid == meta->uid) lose(known);
+        known.review();
+      }
+      break;
+    case kube::ViewEvent::Kind::synced: {
+      const auto rv = kube::parse_resource_version(event.resource_version).value_or(0);
+      for (auto& [name, known] : entries_) {
+        known.ask_for_turn();
+        if (!known.primitive || listed_.contains(name) || known.primitive->rv > rv) continue;
+        known.gone_uid = known.primitive->uid;
+        lose(known);
+      }
+      listed_.clear();
+      listing_ = false;
+      synced_ = true;
+      break;
+    }
+    case kube::ViewEvent::Kind::progress:
+    case kube::ViewEvent::Kind::failed: break;
+  }
+}
+
+void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
+  auto parsed = core::parse_primitive(object);
+  if (!parsed) return use_.journal.log(Journal::Level::warning, "left out: " + parsed.error().detail);
+  auto& known = entry(parsed->name);
+  const auto& former = known.primitive;
+  if (parsed->uid == known.gone_uid) return;
+  if (former && former->rv != 0 && former->rv >= parsed->rv) return;
+  const bool is_new = !former || former->uid != parsed->uid;
+  if (is_new || former->ttl != parsed->ttl || former->lifetime != parsed->lifetime ||
+      former->allowed != parsed->allowed)
+    known.review();
+  if (is_new || former->generation != parsed->generation) {
+    forget_breach(parsed->name);
+    use_.claims.open_waiting(parsed->name);
+  }
+  known.primitive = std::move(*parsed);
+  known.ask_for_turn();
+  use_.statistics.put(*known.primitive);
+}
+
+Entry& PrimitiveView::entry(const kube::NamespacedName& name) {
+  const auto [known, is_new] = entries_.try_emplace(name, name);
+  if (is_new) maybe_unused_.insert(name);
+  return known->second;
+}
+
+void PrimitiveView::lose(Entry& entry) {
+  maybe_unused_.insert(entry.name);
+  entry.primitive.reset();
+  entry.review();
+  use_.statistics.remove(entry.name);
+}
+
+void PrimitiveView::forget_breach(const kube::NamespacedName& primitive) {
+  if (use_.breaches.forget(primitive)) wake_all();
+}
+
+void PrimitiveView::wake_all() {
+  for (auto& [name, known] : entries_) known.ask_for_turn();
+}
+
+void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives) {
+  for (const auto& name : primitives) entry(name).on_news();
+}
+
+void PrimitiveView::review_namespace(const std::string& ns) {
+  const auto is_there = [&ns](const core::KnownClaim* known) { return known->claim.metadata.name.ns == ns; };
+  for (auto& [name, known] : entries_)
+    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) known.review();
+}
+
+std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function<bool(const Entry&)>& has_request) {
+  std::vector<kube::NamespacedName> dropped;
+  std::erase_if(maybe_unused_, [&](const kube::NamespacedName& name) {
+    const Entry& known = entries_.at(name);
+    if (known.primitive) return true;
+    if (has_request(known) || !use_.claims.of(name).empty()) return false;
+    entries_.erase(name);
+    dropped.push_back(name);
+    return true;
+  });
+  return dropped;
+}
+
+}  // namespace konductor::engine

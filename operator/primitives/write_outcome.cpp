@@ -1,0 +1,17 @@
+#include "operator/primitives/write_outcome.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::engine {
+
+WriteOutcome outcome_of(const Result<nlohmann::json>& answer) {
+  if (answer) return WriteOutcome::stored;
+  const auto& error = answer.error();
+  if (error.code == Errc::not_found) return WriteOutcome::gone;
+  // If an object was created again, the API server answers a patch with the old UID by 422.
+  const bool other_uid = error.code == Errc::invalid && error.detail.find("metadata.uid") != std::string::npos;
+  if (error.code == Errc::conflict || other_uid) return WriteOutcome::conflict;
+  return error.code == Errc::invalid || error.code == Errc::forbidden ? WriteOutcome::refused : WriteOutcome::failed;
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,21 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace konductor::engine {
+
+/// The outcome of a write, as its answer shows it.
+enum class WriteOutcome {
+  stored,
+  gone,      // the object does not exist
+  conflict,  // not executed, and never will be: the object has changed, or was replaced by another one
+  refused,   // invalid or forbidden; sending it again does not help
+  failed     // perhaps executed; it is worth sending again
+};
+
+/// `answer` is the stored object, or the Error if there is none.
+[[nodiscard]] WriteOutcome outcome_of(const Result<nlohmann::json>& answer);
+
+}  // namespace konductor::engine

@@ -1,0 +1,258 @@
+#include "operator/program/app.hpp"
+
+#include "core/drivers/changed_files.hpp"
+#include "core/drivers/controller_process.hpp"
+#include "core/drivers/log.hpp"
+#include "core/drivers/namespace_watch.hpp"
+#include "core/drivers/watch_trouble.hpp"
+#include "core/loader/plugin_process.hpp"
+#include "core/loader/plugin_registry.hpp"
+#include "core/manifests/rbac.hpp"
+#include "core/model/running_pods.hpp"
+#include "jobs/program/jobs_app.hpp"
+#include "jobs/program/workloads.hpp"
+#include "kube/http/watch_driver.hpp"
+#include "kube/os/background.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/os/process.hpp"
+#include "operator/program/kind_runner.hpp"
+#include "operator/program/manifests.hpp"
+#include "operator/program/metrics.hpp"
+#include "operator/program/missing_plugin_runner.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace konductor::engine {
+namespace {
+
+constexpr int wrong_start = 2;
+
+int complain(const Error& error) {
+  std::fprintf(stderr, "konductor: %s\n", error.detail.c_str());
+  return wrong_start;
+}
+
+Result<core::PluginRegistry> load(const Options& options, const kube::Environment& environment) {
+  const auto folders =
+      core::plugin_folders(options.plugin_dirs, options.trusted_plugin_dirs,
+                           environment.variable("KONDUCTOR_PLUGIN_DIR").value_or(""), kube::executable_path());
+  auto registry = core::load_plugins(folders, kube::thread_now);
+  if (!registry) return registry;
+  for (const auto& refused : registry->refused)
+    spdlog::log(refused.is_replaced ? spdlog::level::warn : spdlog::level::err, "plugin refused: {}", refused.reason);
+  for (const auto& folder : registry->empty)
+    spdlog::warn("there is no plugin in {}: no file there ends in .so", folder);
+  if (registry->loaded.empty()) {
+    std::string where;
+    for (const auto& folder : folders) where += (where.empty() ? "" : ", ") + folder.path.string();
+    return Error{Errc::bad_config,
+                 "no plugin could be loaded from " + where + ": give --plugin-dir, or see kondctl plugin list", 0};
+  }
+  for (const auto& plugin : registry->loaded)
+    spdlog::info("plugin {} {} from {}", plugin.declaration.name, plugin.declaration.version, plugin.file);
+  return registry;
+}
+
+/// Manifests without a plugin would take its rights from the operator, and a tool that prunes would delete its objects.
+int print_manifests(const Options& options, const core::PluginRegistry& registry,
+                    std::span<const jobs::WorkloadType> types) {
+  const bool names_types = !options.workloads.empty() || !options.workload_files.empty();
+  if (names_types && !options.jobs)
+    return complain({Errc::bad_config, "--workloads and --workload-types need --jobs role or --jobs workloads"});
+  if (!names_types && options.jobs == jobs::JobManifests::workloads)
+    return complain({Errc::bad_config, "--jobs workloads needs --workloads or --workload-types"});
+  const auto missing = std::ranges::find(registry.refused, false, &core::RefusedPlugin::is_replaced);
+  if (missing != registry.refused.end()) {
+    return complain({Errc::bad_config, "no manifests are printed, because they would lack the refused plugin " +
+                                           missing->file + ": correct or remove this file"});
+  }
+  const auto kinds = registry.kinds();
+  return print_result(options.guards ? guard_manifests(kinds, *options.guards)
+                      : options.jobs ? jobs::job_manifests(kinds, *options.jobs, types)
+                                     : manifests(kinds));
+}
+
+/// Requests of one kind may hang in a webhook. They must leave connections for the other kinds.
+std::size_t connections_for(const core::PluginRegistry& registry) {
+  return 2 * std::size_t{KindSettings{}.parallel} * registry.kinds().size();
+}
+
+/// The operator's process.
+class App final : public core::ControllerProcess {
+ public:
+  /// `options` and `registry` must outlive this object.
+  App(const Options& options, const core::PluginRegistry& registry)
+      : core::ControllerProcess(options, {.lock = core::lock_name, .connections = connections_for(registry)}),
+        options_(options),
+        registry_(registry) {}
+
+ private:
+  void start() override {
+    start_kinds();
+    start_pods();
+    start_namespaces();
+    start_missing_plugins();
+    std::vector<std::string> files;
+    files.reserve(registry_.loaded.size());
+    for (const auto& plugin : registry_.loaded) files.push_back(plugin.file);
+    kube::run_in_background(
+        executor(),
+        core::warn_of_changes(std::move(files), "the operator uses the former plugin until you restart it"));
+  }
+
+  void stop() override {
+    for (auto& runner : runners_) runner->stop();
+    pods_->stop();
+    namespaces_->stop();
+    missing_plugins_->stop();
+  }
+
+  void nudge() override {
+    for (auto& runner : runners_) runner->nudge();
+  }
+
+  void start_kinds() {
+    KindSettings settings;
+    settings.withhold_grants = options_.withhold_grants;
+    settings.metrics_objects = options_.metrics_objects;
+    settings.cluster_types = options_.cluster_types;
+    settings.rule_place =
+        std::string("; an administrator adds it in a ClusterRole with the label ") + core::observer_label + "=true";
+    // Each watch needs a connection. Half of the process's open files stay free for everything else.
+    auto kinds = registry_.kinds();
+    const auto count = std::max<std::size_t>(kinds.size(), 1);
+    settings.watches =
+        static_cast<std::uint32_t>(std::clamp<std::size_t>(kube::raise_file_limit() / 2 / count, 8, 1000));
+    // A request contains what the operator knew when it made it. So only about a second's worth of requests may wait
+    // for the pacer. With fewer than 4 at a time, the Outbox could keep no room free for grants.
+    if (options_.kube_api_qps > 0) {
+      const auto share = static_cast<std::size_t>(options_.kube_api_qps) / count;
+      settings.parallel = static_cast<std::uint32_t>(std::clamp<std::size_t>(share, 4, settings.parallel));
+    }
+    for (const auto& kind : kinds)
+      if (kind.can_be_shared()) settings.shared_types.push_back(kind.primitive_resource());
+    for (auto& kind : kinds) {
+      runners_.push_back(std::make_unique<KindRunner>(executor(), client(), pacer(), std::move(kind), settings,
+                                                      [this] { return may_lead(); }));
+      kube::run_in_background(executor(), runners_.back()->run());
+    }
+  }
+
+  void start_pods() {
+    kube::WatchSettings pods;
+    pods.resource = {"", "v1", "pods"};
+    pods.field_selector = core::running_pods;
+    pods.metadata_only = true;
+    pods.by_page = true;
+    pods_ = std::make_unique<kube::WatchDriver>(executor(), client(), pods, [this](const kube::ViewEvent& event) {
+      pods_trouble_.see(event);
+      for (auto& runner : runners_) runner->on_pod(event);
+    });
+    kube::run_in_background(executor(), pods_->run());
+  }
+
+  /// Without this watch the operator still serves all claims of a primitive's own namespace.
+  void start_namespaces() {
+    namespaces_ = std::make_unique<kube::WatchDriver>(executor(), client(), core::namespace_watch(),
+                                                      [this](const kube::ViewEvent& event) {
+                                                        namespaces_trouble_.see(event);
+                                                        for (auto& runner : runners_) runner->on_namespace(event);
+                                                      });
+    kube::run_in_background(executor(), namespaces_->run());
+  }
+
+  void start_missing_plugins() {
+    std::set<std::string> served;
+    for (const auto& runner : runners_) {
+      const auto& kind = runner->machine().kind();
+      served.insert({kind.names.plural + "." + kind.group, kind.claim.plural + "." + kind.group});
+    }
+    missing_plugins_ = std::make_unique<MissingPluginRunner>(executor(), client(), pacer(), std::move(served),
+                                                             [this] { return may_lead(); });
+    kube::run_in_background(executor(), missing_plugins_->run());
+  }
+
+  [[nodiscard]] std::string why_not_ready() const override {
+    std::string why;
+    for (const auto& problem : connection_problems()) why += problem + "\n";
+    if (!pods_trouble_.why().empty()) why += "pods: " + pods_trouble_.why() + "\n";
+    for (const auto& runner : runners_) {
+      const auto name = runner->machine().kind().word();
+      const auto problem = runner->problem();
+      if (!problem.empty()) {
+        why += name + ": " + problem + "\n";
+      } else if (pods_trouble_.why().empty() && !runner->machine().synced()) {
+        why += name + ": not listed yet\n";
+      }
+    }
+    return why;
+  }
+
+  [[nodiscard]] std::string metrics() const override {
+    Metrics numbers;
+    numbers.leading = may_lead();
+    numbers.synced = why_not_ready().empty();
+    for (const auto& runner : runners_) {
+      const auto& machine = runner->machine();
+      const auto& kind = machine.kind();
+      // Two series must not have the same labels.
+      const bool is_taken = std::ranges::count(numbers.kinds, kind.names.kind, &KindMetrics::kind) > 0;
+      const auto label = kind.yields_name || is_taken ? kind.names.kind + "." + kind.group : kind.names.kind;
+      numbers.kinds.push_back({label, kind.plugin_name, kind.plugin_version, machine.counters(), kind.scales(),
+                               machine.statistics().numbers(client().now().server)});
+    }
+    for (const auto& refused : registry_.refused) numbers.refused_plugins.push_back(refused.file);
+    return render(numbers);
+  }
+
+  const Options& options_;
+  const core::PluginRegistry& registry_;
+  std::vector<std::unique_ptr<KindRunner>> runners_;
+  std::unique_ptr<kube::WatchDriver> pods_;
+  std::unique_ptr<MissingPluginRunner> missing_plugins_;
+  core::WatchTrouble pods_trouble_;
+  std::unique_ptr<kube::WatchDriver> namespaces_;
+  core::WatchTrouble namespaces_trouble_;
+};
+
+}  // namespace
+
+int print_result(std::string_view text) {
+  if (std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0) return 0;
+  std::perror("konductor: the result could not be written to standard output");
+  return 1;
+}
+
+int run(const Options& options) {
+  // `konductor manifests` prints its result. So its log has only warnings and errors.
+  core::start_log(options.task == Task::manifests ? "warning" : options.log_level, options.log_format);
+  std::signal(SIGPIPE, SIG_IGN);
+  auto environment = kube::system_environment();
+  // A login plugin may print a code that somebody has to type in. The operator shows it if its stderr is a terminal.
+  environment.audience.reads = isatty(STDERR_FILENO) == 1;
+  auto types = jobs::read_workload_types(options.workloads, options.workload_files);
+  if (!types) return complain(types.error());
+  auto registry = load(options, environment);
+  if (!registry) return complain(registry.error());
+  if (options.task == Task::manifests) return print_manifests(options, *registry, *types);
+  core::decide_in_children(*registry, kube::mono_now);
+  const auto done =
+      options.task == Task::jobs
+          ? jobs::run_jobs(options, {registry->kinds(), std::move(*types), options.workload_files}, environment)
+          : App(options, *registry).run(environment);
+  return done ? 0 : complain(done.error());
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,44 @@
+#include "operator/program/crd_check.hpp"
+
+#include "core/manifests/crd.hpp"
+#include "core/model/apply_manifests.hpp"
+#include "kube/values/response.hpp"
+
+#include <nlohmann/json.hpp>
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+constexpr auto crd_deadline = std::chrono::seconds{10};
+
+}  // namespace
+
+boost::asio::awaitable<void> CrdCheck::run() {
+  const kube::Resource crds{"apiextensions.k8s.io", "v1", "customresourcedefinitions"};
+  std::string problem;
+  std::string newer;
+  for (const auto place : {core::Place::primitive, core::Place::claim}) {
+    if (place == core::Place::claim && kind_.mode == core::Mode::observed) continue;
+    const auto name = core::crd_name(place == core::Place::primitive ? kind_.names : kind_.claim, kind_.group);
+    const auto request = kube::get(crds, kube::NamespacedName{"", name});
+    const auto answer = co_await client_.send(request, crd_deadline);
+    const auto crd = kube::read_answer(answer, "get the CRD " + name);
+    if (!crd) {
+      problem = crd.error().detail;
+      if (crd.error().code == Errc::not_found) problem += std::string(": run ") + core::apply_manifests;
+      break;
+    }
+    problem = core::why_not_served(*crd, kind_, place);
+    if (!problem.empty()) break;
+    if (newer.empty()) newer = core::what_is_newer(*crd, kind_, place);
+  }
+  if (problem != problem_ && !problem.empty()) spdlog::error("{}: {}", kind_.word(), problem);
+  if (problem.empty() && !newer.empty()) spdlog::warn("{}: {}", kind_.word(), newer);
+  problem_ = std::move(problem);
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "kube/http/kube_client.hpp"
+
+#include <boost/asio/awaitable.hpp>
+
+#include <string>
+
+namespace konductor::engine {
+
+/// Finds out whether the API server serves the CRDs of a kind, with all fields that the operator stores.
+class CrdCheck {
+ public:
+  /// `client` and `kind` must outlive this object.
+  CrdCheck(kube::KubeClient& client, const core::KindDeclaration& kind) : client_(client), kind_(kind) {}
+
+  /// Reads the CRDs. Logs a problem once, however often it is found. Also logs whether the CRDs are newer than this
+  /// program.
+  boost::asio::awaitable<void> run();
+  /// Returns why the kind cannot be served. Empty if the last run() found no problem.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  kube::KubeClient& client_;
+  const core::KindDeclaration& kind_;
+  std::string problem_ = "not started";
+};
+
+}  // namespace konductor::engine

@@ -1,0 +1,179 @@
+#include "operator/program/kind_runner.hpp"
+
+#include "core/drivers/pacing.hpp"
+#include "kube/os/background.hpp"
+#include "kube/values/response.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <nlohmann/json.hpp>
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+namespace konductor::engine {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr auto request_deadline = std::chrono::seconds{10};
+constexpr auto look_for_crds = std::chrono::seconds{2};
+// Each timer is set this much later. If it fired too early, it would only have to be set again.
+constexpr auto oversleep = std::chrono::microseconds{500};
+
+kube::WatchSettings watch_of(const kube::Resource& resource) {
+  kube::WatchSettings settings;
+  settings.resource = resource;
+  return settings;
+}
+
+kube::WatchSettings watch_of_claims(const core::KindDeclaration& kind) {
+  auto settings = watch_of(kind.claim_resource());
+  settings.by_page = true;
+  return settings;
+}
+
+void write_log(const KindMachine::LogLine& line) {
+  using Level = KindMachine::LogLine::Level;
+  switch (line.level) {
+    case Level::debug: spdlog::debug("{}", line.text); break;
+    case Level::info: spdlog::info("{}", line.text); break;
+    case Level::warning: spdlog::warn("{}", line.text); break;
+    case Level::error: spdlog::error("{}", line.text); break;
+  }
+}
+
+}  // namespace
+
+KindRunner::KindRunner(asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
+                       core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead)
+    : executor_(std::move(executor)),
+      client_(client),
+      pacer_(pacer),
+      machine_(std::move(kind), settings),
+      may_lead_(std::move(may_lead)),
+      crds_(client_, machine_.kind()),
+      primitives_{{},
+                  kube::WatchDriver(executor_, client_, watch_of(machine_.kind().primitive_resource()),
+                                    feed(&KindMachine::on_primitive, primitives_.trouble))},
+      claims_{{},
+              kube::WatchDriver(executor_, client_, watch_of_claims(machine_.kind()),
+                                feed(&KindMachine::on_claim, claims_.trouble))},
+      timer_(executor_),
+      observed_(executor_, client_, observe()) {}
+
+kube::WatchDriver::Consumer KindRunner::feed(Sink sink, core::WatchTrouble& trouble) {
+  return [this, sink, &trouble](const kube::ViewEvent& event) {
+    trouble.see(event);
+    (machine_.*sink)(event, client_.now());
+    schedule();
+  };
+}
+
+std::string KindRunner::problem() const {
+  if (!crds_.problem().empty()) return crds_.problem();
+  if (!primitives_.trouble.why().empty()) return primitives_.trouble.why();
+  if (!claims_.trouble.why().empty()) return claims_.trouble.why();
+  return machine_.missing_right();
+}
+
+asio::awaitable<void> KindRunner::run() {
+  while (!stopped_) {
+    co_await crds_.run();
+    if (crds_.problem().empty()) break;
+    timer_.expires_after(look_for_crds);
+    const auto waiting = asio::as_tuple(asio::use_awaitable);
+    co_await timer_.async_wait(waiting);
+  }
+  if (stopped_) co_return;
+  if (machine_.kind().mode != core::Mode::observed) kube::run_in_background(executor_, claims_.watch.run());
+  co_await primitives_.watch.run();
+}
+
+void KindRunner::on_pod(const kube::ViewEvent& event) {
+  machine_.on_pod(event, client_.now());
+  schedule();
+}
+
+void KindRunner::on_namespace(const kube::ViewEvent& event) {
+  machine_.on_namespace(event, client_.now());
+  schedule();
+}
+
+void KindRunner::stop() {
+  stopped_ = true;
+  primitives_.watch.stop();
+  claims_.watch.stop();
+  observed_.stop();
+  timer_.cancel();
+}
+
+void KindRunner::schedule() {
+  if (scheduled_ || stopped_) return;
+  scheduled_ = true;
+  // Events that arrive together share one round.
+  asio::post(executor_, [this] {
+    scheduled_ = false;
+    pump();
+  });
+}
+
+void KindRunner::pump() {
+  if (stopped_) return;
+  if (const bool may = may_lead_(); may != leading_) {
+    leading_ = may;
+    machine_.lead(may, client_.now());
+  }
+  for (auto& outgoing : machine_.work(client_.now())) kube::run_in_background(executor_, send(std::move(outgoing)));
+  follow_needs();
+  for (const auto& line : machine_.take_log()) write_log(line);
+  set_timer();
+}
+
+core::ObservedWatches::Consumer KindRunner::observe() {
+  return {.on_event =
+              [this](const core::WatchTarget& target, const kube::ViewEvent& event) {
+                observed_trouble_[target].see(event);
+                if (machine_.on_observed(target, event, client_.now())) schedule();
+              },
+          .on_types =
+              [this](const Result<core::ObservedView::Types>& types) {
+                if (!types) spdlog::warn("{}", types.error().detail);
+                machine_.on_types(types);
+                schedule();
+              }};
+}
+
+void KindRunner::follow_needs() {
+  const auto& targets = machine_.watch_targets();
+  observed_.follow(targets, machine_.seeks_types());
+  std::erase_if(observed_trouble_, [&](const auto& known) { return !targets.contains(known.first); });
+}
+
+void KindRunner::set_timer() {
+  const auto at = machine_.wake_at();
+  if (!at || !crds_.problem().empty()) return;
+  timer_.expires_at(*at == kube::MonoTime::min() ? client_.now().mono : *at + oversleep);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) schedule();
+  });
+}
+
+asio::awaitable<void> KindRunner::send(Outgoing outgoing) {
+  const bool has_waited = co_await core::wait_for_turn(pacer_);
+  // If this replica lost the lock while the request waited, the request must not be sent.
+  if (has_waited && (stopped_ || !may_lead_())) {
+    machine_.on_answer(outgoing.id, Error{Errc::unavailable, "not sent: this replica no longer leads", 0},
+                       client_.now());
+    schedule();
+    co_return;
+  }
+  const auto answer = co_await client_.send(outgoing.request, request_deadline);
+  spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
+                answer ? std::to_string(answer->status) : answer.error().detail);
+  machine_.on_answer(outgoing.id, answer, client_.now());
+  schedule();
+}
+
+}  // namespace konductor::engine

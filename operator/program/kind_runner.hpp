@@ -1,0 +1,76 @@
+#pragma once
+
+#include "core/drivers/observed_watches.hpp"
+#include "core/drivers/watch_trouble.hpp"
+#include "kube/client/pacer.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/http/watch_driver.hpp"
+#include "kube/os/clock.hpp"
+#include "operator/engine/kind_machine.hpp"
+#include "operator/program/crd_check.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace konductor::engine {
+
+/// Drives a KindMachine: feeds it events of its watches and of the Pods, sends its requests, and wakes it in time. It
+/// decides nothing. The client and the executor must outlive it. Keep it until the event loop has ended.
+class KindRunner {
+ public:
+  /// Calls `may_lead` before each round. While that returns false, the machine sends no requests. All runners share the
+  /// pacer, which must outlive them.
+  KindRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
+             core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead);
+
+  /// Waits until the API server serves the kind's CRDs with all fields that are needed. Then runs the watches until
+  /// stop().
+  boost::asio::awaitable<void> run();
+  void on_pod(const kube::ViewEvent& event);
+  void on_namespace(const kube::ViewEvent& event);
+  /// Call this when may_lead() may have changed its answer.
+  void nudge() { schedule(); }
+  void stop();
+
+  [[nodiscard]] const KindMachine& machine() const { return machine_; }
+  /// Returns why the kind is not served, why its views may be out of date, or which right to write is missing. Empty if
+  /// all is well.
+  [[nodiscard]] std::string problem() const;
+
+ private:
+  using Sink = void (KindMachine::*)(const kube::ViewEvent&, kube::Now);
+  struct Watched {
+    core::WatchTrouble trouble;
+    kube::WatchDriver watch;
+  };
+
+  kube::WatchDriver::Consumer feed(Sink sink, core::WatchTrouble& trouble);
+  boost::asio::awaitable<void> send(Outgoing outgoing);
+  void schedule();
+  void pump();
+  void set_timer();
+  core::ObservedWatches::Consumer observe();
+  void follow_needs();
+
+  boost::asio::any_io_executor executor_;
+  kube::KubeClient& client_;
+  kube::Pacer& pacer_;
+  KindMachine machine_;
+  std::function<bool()> may_lead_;
+  CrdCheck crds_;
+  Watched primitives_;
+  Watched claims_;
+  kube::BootTimer timer_;
+  core::ObservedWatches observed_;
+  std::map<core::WatchTarget, core::WatchTrouble> observed_trouble_;
+  bool leading_ = false;
+  bool scheduled_ = false;
+  bool stopped_ = false;
+};
+
+}  // namespace konductor::engine

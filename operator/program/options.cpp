@@ -1,0 +1,221 @@
+#include "operator/program/options.hpp"
+
+#include "core/observe/resolved_need.hpp"
+#include "jobs/workloads/workload_table.hpp"
+#include "kube/client/elector.hpp"
+#include "kube/config/pasted_content.hpp"
+#include "kube/values/time.hpp"
+
+#include <CLI/CLI.hpp>
+
+#include <chrono>
+#include <fmt/format.h>
+#include <string>
+
+namespace konductor::engine {
+namespace {
+
+using kube::Duration;
+using namespace std::chrono_literals;
+
+constexpr int most_per_second = 1'000'000;
+constexpr std::uint32_t most_objects = 100'000;
+
+Error wrong(const std::string& why) {
+  return {Errc::bad_config, why + " (see konductor --help)", 0};
+}
+
+/// The texts of all flags that have a duration as value. They are parsed after CLI11 has read the whole command line.
+struct DurationFlags {
+  static constexpr const char* lease = "--leader-elect-lease-duration";
+  static constexpr const char* renew = "--leader-elect-renew-deadline";
+  static constexpr const char* retry = "--leader-elect-retry-period";
+  static constexpr const char* withhold = "--withhold-grants";
+
+  std::string lease_duration = kube::to_string(kube::ElectorSettings{}.lease_duration);
+  std::string renew_deadline = kube::to_string(kube::ElectorSettings{}.renew_deadline);
+  std::string retry_period = kube::to_string(kube::ElectorSettings{}.retry_period);
+  std::string withhold_grants = "0s";
+};
+
+Result<void> read(const char* flag, const std::string& text, Duration& into) {
+  const auto parsed = kube::parse_duration(text);
+  if (!parsed) return wrong(std::string(flag) + ": " + parsed.error().detail);
+  into = *parsed;
+  return {};
+}
+
+/// Checks that the times of leader election fit together, and that the lock's record can store them.
+Result<void> check_election(const Options& options) {
+  const auto text = [](const char* flag, Duration value) { return std::string(flag) + " " + kube::to_string(value); };
+  const std::string lease = text(DurationFlags::lease, options.lease_duration);
+  const std::string renew = text(DurationFlags::renew, options.renew_deadline);
+  const std::string retry = text(DurationFlags::retry, options.retry_period);
+  if (options.lease_duration < 1s || options.lease_duration > 1h || options.lease_duration % 1s != 0s)
+    return wrong(fmt::format("{} must be whole seconds from 1s to 1h, because the lock stores seconds", lease));
+  if (options.renew_deadline >= options.lease_duration)
+    return wrong(
+        fmt::format("{} must be shorter than {}: a leader must stop before another replica takes over", renew, lease));
+  if (options.retry_period >= options.renew_deadline)
+    return wrong(
+        fmt::format("{} must be shorter than {}: a leader needs several attempts to renew in that time", retry, renew));
+  if (options.retry_period < 100ms)
+    return wrong(fmt::format("{} must be at least 100ms, because each renewal is a write", retry));
+  return {};
+}
+
+Result<void> read(const DurationFlags& flags, Options& options) {
+  Result<void> done = read(DurationFlags::withhold, flags.withhold_grants, options.withhold_grants);
+  if (done) done = read(DurationFlags::lease, flags.lease_duration, options.lease_duration);
+  if (done) done = read(DurationFlags::renew, flags.renew_deadline, options.renew_deadline);
+  if (done) done = read(DurationFlags::retry, flags.retry_period, options.retry_period);
+  if (done) done = check_election(options);
+  return done;
+}
+
+void add_election(CLI::App& app, Options& options, DurationFlags& durations) {
+  app.add_flag("--leader-elect", options.leader_elect,
+               "Elect a leader with a coordination.k8s.io lock. Needed for two or more replicas");
+  app.add_option("--leader-elect-namespace", options.leader_elect_namespace, "Namespace of the leader election lock");
+  app.add_option("--identity", options.identity, "Name of this replica in the leader election lock");
+  app.add_option(DurationFlags::lease, durations.lease_duration,
+                 "A standby takes over when the lock was not renewed for this long")
+      ->capture_default_str();
+  app.add_option(DurationFlags::renew, durations.renew_deadline,
+                 "A leader stops when it could not renew the lock for this long")
+      ->capture_default_str();
+  app.add_option(DurationFlags::retry, durations.retry_period, "Time between two attempts to renew the lock")
+      ->capture_default_str();
+}
+
+/// Adds the flags about metrics and the log. Returns --metrics-address.
+CLI::Option* add_reports(CLI::App& app, Options& options) {
+  auto* metrics = app.add_option("--metrics-address", options.metrics_address,
+                                 "Address for /metrics, /healthz and /readyz: IP:PORT, [IPv6]:PORT, :PORT, or \"off\"")
+                      ->capture_default_str();
+  app.add_option("--metrics-objects", options.metrics_objects,
+                 "How many objects of each kind get their own metrics; the others are summed up")
+      ->check(CLI::Range(0U, most_objects))
+      ->capture_default_str();
+  app.add_option("--log-level", options.log_level, "Log level: debug, info, warning or error")
+      ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
+      ->capture_default_str();
+  app.add_option("--log-format", options.log_format, "Log format: text or json")
+      ->check(CLI::IsMember({"text", "json"}))
+      ->capture_default_str();
+  return metrics;
+}
+
+/// The words of the flags of `konductor manifests`.
+struct ManifestFlags {
+  std::string guards;
+  std::string jobs;
+};
+
+CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
+  auto* manifests = app.add_subcommand(
+      "manifests", "Print the CRDs and roles of the plugins that are loaded, for kubectl apply -f -");
+  manifests->fallthrough();
+  auto* guards = manifests
+                     ->add_option("--guards", flags.guards,
+                                  "Print admission policies instead: only the Pod or user that a claim names may "
+                                  "change it. refuse: deny other requests. warn: only warn")
+                     ->check(CLI::IsMember({"refuse", "warn"}));
+  manifests
+      ->add_option("--jobs", flags.jobs,
+                   "Print what `konductor jobs` needs instead. role: its role, and a policy for each type. "
+                   "workloads: a role and a policy for each type that you add to an installation. "
+                   "suspension: policies that suspend new Jobs, from Kubernetes 1.36 on. "
+                   "velero: resource modifiers that restore running Jobs as waiting ones")
+      ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
+      ->excludes(guards);
+  return manifests;
+}
+
+void read(const ManifestFlags& flags, Options& options) {
+  if (!flags.guards.empty())
+    options.guards = flags.guards == "warn" ? core::GuardLevel::warn : core::GuardLevel::refuse;
+  if (flags.jobs == "role") options.jobs = jobs::JobManifests::role;
+  if (flags.jobs == "workloads") options.jobs = jobs::JobManifests::workloads;
+  if (flags.jobs == "suspension") options.jobs = jobs::JobManifests::suspension;
+  if (flags.jobs == "velero") options.jobs = jobs::JobManifests::velero;
+}
+
+void add_workloads(CLI::App& command, Options& options) {
+  std::string names;
+  for (const auto& type : jobs::built_in_types().subspan(jobs::workload_types().size()))
+    names += (names.empty() ? "" : ", ") + type.singular;
+  command
+      .add_option("--workloads", options.workloads,
+                  "Types that wait like Jobs and JobSets, with commas; may be repeated: " + names)
+      ->type_name("LIST")
+      ->allow_extra_args(false);
+  command
+      .add_option("--workload-types", options.workload_files,
+                  "YAML file with your own types that wait like Jobs; may be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+}
+
+}  // namespace
+
+Result<Options> parse_options(int argc, const char* const* argv) {
+  Options options;
+  DurationFlags durations;
+  CLI::App app{"Konductor: synchronization primitives for Kubernetes, each loaded from a plugin", "konductor"};
+  app.add_option("--plugin-dir", options.plugin_dirs,
+                 "Directory of plugins; may be repeated (default: $KONDUCTOR_PLUGIN_DIR, else beside this program)");
+  app.add_option("--trust-plugin-dir", options.trusted_plugin_dirs,
+                 "Additional plugin directory, loaded without a check of its owner and permissions; may be repeated. "
+                 "Its plugins get all rights of this program");
+  app.add_option(
+      "--kubeconfig", options.kubeconfig,
+      "Path of the kubeconfig file (default: $KUBECONFIG, else ~/.kube/config, else the Pod's service account)");
+  app.add_option("--context", options.context, "Name of the kubeconfig context to use");
+  add_election(app, options, durations);
+  const auto* metrics = add_reports(app, options);
+  app.add_option(
+      DurationFlags::withhold, durations.withhold_grants,
+      "Grant nothing for this long after the start. After a restore of etcd, set it to the longest TTL in use");
+  app.add_option(core::cluster_types_flag, options.cluster_types,
+                 "Cluster-scoped types that users of any namespace may wait for, with commas: nodes,namespaces. "
+                 "Default: none")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  app.add_option("--kube-api-qps", options.kube_api_qps,
+                 "Maximum requests per second to the API server, not counting watches and leader election; 0: no limit")
+      ->check(CLI::Range(0, most_per_second))
+      ->capture_default_str();
+  app.add_option("--kube-api-burst", options.kube_api_burst, "Maximum burst of requests to the API server")
+      ->check(CLI::Range(1, most_per_second))
+      ->capture_default_str();
+  ManifestFlags manifest_flags;
+  auto* manifests = add_manifests(app, manifest_flags);
+  auto* jobs = app.add_subcommand("jobs",
+                                  "Start suspended Jobs when the claims that their labels ask for are granted. Runs "
+                                  "beside the operator, with the same flags");
+  const auto* version = app.add_subcommand("version", "Print the version");
+  jobs->fallthrough();
+  for (auto* command : {manifests, jobs}) add_workloads(*command, options);
+  app.require_subcommand(0, 1);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::CallForHelp&) {
+    options.task = Task::help;
+    options.help = app.help();
+    return options;
+  } catch (const CLI::ParseError& error) {
+    const std::vector<std::string> args(argv, argv + argc);
+    if (kube::has_kubeconfig_content(args)) return wrong(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
+    return wrong(error.what());
+  }
+  if (const auto read_all = read(durations, options); !read_all) return read_all.error();
+  if (*manifests) options.task = Task::manifests;
+  if (*jobs) options.task = Task::jobs;
+  if (*jobs && metrics->count() == 0) options.metrics_address = default_jobs_metrics_address;
+  read(manifest_flags, options);
+  if (*version) options.task = Task::version;
+  return options;
+}
+
+}  // namespace konductor::engine

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "core/drivers/controller_options.hpp"
+#include "core/manifests/guards.hpp"
+#include "jobs/manifests/job_manifests.hpp"
+#include "kube/client/clock.hpp"
+#include "kube/values/error.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::engine {
+
+enum class Task { run, jobs, manifests, version, help };
+
+/// Not the operator's port, so that the operator and `konductor jobs` can run on one host.
+inline constexpr const char* default_jobs_metrics_address = "127.0.0.1:9473";
+
+/// The options on the operator's command line.
+struct Options : core::ControllerOptions {
+  Task task = Task::run;
+  std::string help;                              // the text to print for Task::help
+  std::vector<std::string> plugin_dirs;          // empty: $KONDUCTOR_PLUGIN_DIR, or else beside the program
+  std::vector<std::string> trusted_plugin_dirs;  // added to those, whoever can write to them
+  std::uint32_t metrics_objects = 1000;          // so many objects of each kind have series of their own
+  std::string log_level = "info";
+  std::string log_format = "text";
+  kube::Duration withhold_grants{0};
+  std::vector<std::string> cluster_types;   // the cluster-scoped types that decisions may see
+  std::vector<std::string> workloads;       // each is a list of built-in types, as it was typed
+  std::vector<std::string> workload_files;  // paths of files with more types
+  // For Task::manifests: print these, and not the CRDs and roles.
+  std::optional<core::GuardLevel> guards;
+  std::optional<jobs::JobManifests> jobs;
+};
+
+/// Parses the operator's command line. If it is wrong, the error is Errc::bad_config with one sentence.
+Result<Options> parse_options(int argc, const char* const* argv);
+
+}  // namespace konductor::engine

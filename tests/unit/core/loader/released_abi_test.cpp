@@ -1,0 +1,45 @@
+// Plugins that were built with the headers of a release load and decide in this host.
+#include "core/loader/plugin_library.hpp"
+
+#include <gtest/gtest.h>
+
+#include <array>
+#include <filesystem>
+#include <string>
+
+namespace konductor::core {
+namespace {
+
+// Its one peg goes to the first of two claims.
+void expect_released_plugin_serves(const std::string& version, std::uint32_t major) {
+  SCOPED_TRACE(version);
+  const std::filesystem::path directory = std::filesystem::path(RELEASED_PLUGINS) / version;
+  const auto plugin = load_plugin(directory / "minimal.so", {directory, true}, [] { return kube::MonoTime{}; });
+  ASSERT_TRUE(plugin) << plugin.error().detail;
+  EXPECT_EQ(plugin->declaration.abi_major, major);
+  const core::KindDeclaration& kind = plugin->declaration.kinds.at(0);
+  EXPECT_EQ(kind.full_name(), "hook.sync.konductor.io");
+
+  const std::array<core::ClaimFacts, 2> claims{};
+  core::Observation observation;
+  observation.spec = R"({"pegs":1})";
+  observation.state = "{}";
+  observation.max_grants = 8;
+  observation.claims = claims;
+  const auto plan = kind.decide(observation);
+  ASSERT_TRUE(plan) << plan.error().detail;
+  ASSERT_EQ(plan->verdicts.size(), 1U);
+  EXPECT_EQ(plan->verdicts[0].claim, 0U);
+  EXPECT_EQ(plan->verdicts[0].kind, core::VerdictKind::grant);
+  EXPECT_EQ(plan->verdicts[0].given, "");
+  EXPECT_EQ(plan->status, R"({"used": 1})");
+}
+
+TEST(ReleasedAbi, plugin_of_each_released_minor_loads_and_grants) {
+  expect_released_plugin_serves("1001.0", 1001);
+  expect_released_plugin_serves("1001.2", 1001);
+  expect_released_plugin_serves("1.3", 1);
+}
+
+}  // namespace
+}  // namespace konductor::core

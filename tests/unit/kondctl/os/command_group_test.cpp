@@ -1,0 +1,232 @@
+#include "kondctl/os/command_group.hpp"
+
+#include "kondctl/os/file.hpp"
+#include "kondctl/os/group_guard.hpp"
+#include "kondctl/os/name_lock.hpp"
+#include "kube/os/clock.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <filesystem>
+#include <string>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+#include <vector>
+
+namespace konductor::kondctl::test {
+namespace {
+
+using namespace kube;
+
+using std::chrono::milliseconds;
+
+void nothing() {}
+
+/// Blocks until it has ended; it is still to be collected.
+void await_end(pid_t pid) {
+  siginfo_t seen{};
+  ASSERT_EQ(waitid(P_PID, static_cast<id_t>(pid), &seen, WEXITED | WNOWAIT), 0);
+}
+
+/// The number of a command whose group is watched; 0: it could not be started.
+pid_t start_watched(CommandGroup& command, GroupGuard& guard, const std::vector<std::string>& words) {
+  pid_t pid = 0;
+  const auto started = command.start(words, {}, [&](pid_t group) {
+    pid = group;
+    guard.watch(group);
+  });
+  return started ? pid : 0;
+}
+
+CommandEnd end_of(const std::vector<std::string>& words, const std::vector<std::string>& environment = {}) {
+  CommandGroup command;
+  pid_t pid = 0;
+  const auto started = command.start(words, environment, [&pid](pid_t group) { pid = group; });
+  EXPECT_TRUE(started) << words.front();
+  if (!started) return {};
+  await_end(pid);
+  const auto end = command.look(nothing);
+  EXPECT_TRUE(end);
+  return end.value_or(CommandEnd{});
+}
+
+TEST(CommandGroup, says_how_a_command_ended) {
+  EXPECT_EQ(end_of({"true"}).code, 0);
+  EXPECT_EQ(end_of({"sh", "-c", "exit 7"}).code, 7);
+  const CommandEnd killed = end_of({"sh", "-c", "kill -9 $$"});
+  EXPECT_EQ(killed.code, 137);
+  EXPECT_EQ(killed.signal, SIGKILL);
+  EXPECT_EQ(end_of({"sh", "-c", "test \"$WORD\" = \"a b\" && test $$ = $(ps -o pgid= $$)"}, {"WORD=a b"}).code, 0);
+}
+
+TEST(CommandGroup, tells_what_is_not_there_from_what_is_no_program) {
+  CommandGroup command;
+  const auto start = [&command](const char* word) { return command.start({word}, {}, [](pid_t) {}); };
+  EXPECT_EQ(start("no-such-program").error().code, Errc::not_found);
+  EXPECT_EQ(start("/no/such/program").error().code, Errc::not_found);
+  EXPECT_EQ(start("/").error().code, Errc::bad_config);
+  EXPECT_EQ(start("/etc/passwd").error().code, Errc::bad_config);
+}
+
+TEST(CommandGroup, inherits_what_is_ignored_and_nothing_that_was_opened_later) {
+  CommandGroup command;
+  std::signal(SIGPIPE, SIG_IGN);  // later: it is ours, and not the command's
+  std::FILE* const later = std::fopen("/dev/null", "r");
+  pid_t pid = 0;
+  const std::string script = "test ! -e /proc/$$/fd/" + std::to_string(fileno(later)) + " && kill -PIPE $$; exit 1";
+  ASSERT_TRUE(command.start({"sh", "-c", script}, {}, [&pid](pid_t group) { pid = group; }));
+  await_end(pid);
+  EXPECT_EQ(command.look(nothing)->signal, SIGPIPE);
+  std::fclose(later);
+  std::signal(SIGPIPE, SIG_DFL);
+}
+
+TEST(CommandGroup, kills_what_is_left_in_the_group) {
+  prctl(PR_SET_CHILD_SUBREAPER, 1);  // what is left becomes ours, so that its end can be awaited
+  CommandGroup command;
+  pid_t pid = 0;
+  ASSERT_TRUE(command.start({"sh", "-c", "sleep 1000 & exit 3"}, {}, [&pid](pid_t group) { pid = group; }));
+  await_end(pid);
+  bool before = false;
+  const auto end = command.look([&] { before = kill(pid, 0) == 0; });
+  EXPECT_EQ(end->code, 3);
+  EXPECT_TRUE(before) << "said while the number was still its own";
+  EXPECT_GT(waitpid(-pid, nullptr, 0), 0);
+  EXPECT_FALSE(command.has_remains());
+  prctl(PR_SET_CHILD_SUBREAPER, 0);
+}
+
+TEST(GroupGuard, kills_the_group_at_the_time_that_it_was_told_last) {
+  auto guard = GroupGuard::start();
+  ASSERT_TRUE(guard);
+  CommandGroup command;
+  (*guard)->kill_at(mono_now() + std::chrono::hours{1});
+  const pid_t pid = start_watched(command, **guard, {"sleep", "1000"});
+  ASSERT_GT(pid, 0);
+  const auto at = mono_now() + milliseconds{100};
+  (*guard)->kill_at(mono_now() + std::chrono::hours{2});
+  (*guard)->kill_at(at);
+  await_end(pid);
+  EXPECT_GE(mono_now(), at);
+  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+}
+
+TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
+  auto guard = GroupGuard::start();
+  ASSERT_TRUE(guard);
+  CommandGroup command;
+  pid_t pid = 0;
+  ASSERT_TRUE(command.start({"sh", "-c", "trap '' TERM HUP INT; sleep 1000"}, {}, [&](pid_t group) {
+    pid = group;
+    (*guard)->watch(group);
+  }));
+  guard->reset();
+  await_end(pid);
+  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+}
+
+TEST(GroupGuard, kills_nothing_once_it_is_done) {
+  auto guard = GroupGuard::start();
+  ASSERT_TRUE(guard);
+  CommandGroup command;
+  const pid_t pid = start_watched(command, **guard, {"sleep", "1000"});
+  ASSERT_GT(pid, 0);
+  const pid_t guarding = (*guard)->pid();
+  (*guard)->done();
+  await_end(guarding);
+  guard->reset();
+  EXPECT_EQ(kill(pid, 0), 0);
+  command.signal(SIGTERM);
+  await_end(pid);
+  EXPECT_EQ(command.look(nothing)->signal, SIGTERM) << "not by the guard";
+}
+
+TEST(GroupGuard, is_started_again_where_somebody_killed_it) {
+  auto guard = GroupGuard::start();
+  ASSERT_TRUE(guard);
+  CommandGroup command;
+  const pid_t pid = start_watched(command, **guard, {"sleep", "1000"});
+  ASSERT_GT(pid, 0);
+  const pid_t first = (*guard)->pid();
+  kill(first, SIGKILL);
+  await_end(first);
+  EXPECT_TRUE((*guard)->look());
+  EXPECT_NE((*guard)->pid(), first);
+  (*guard)->kill_at(mono_now() + milliseconds{10});
+  await_end(pid);
+  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+}
+
+TEST(NameLock, gives_a_name_to_one_at_a_time) {
+  const std::string name = "konductor/test-" + std::to_string(getpid());
+  NameLock second;
+  {
+    NameLock first;
+    EXPECT_EQ(*first.take(name), true);
+    EXPECT_EQ(*first.take(name), true);
+    EXPECT_EQ(*second.take(name), false);
+    EXPECT_EQ(*first.take(name + "-other"), true);
+    EXPECT_EQ(*second.take(name), true) << "it has one at a time";
+    EXPECT_EQ(*second.take(name + "-other"), false);
+  }
+  EXPECT_EQ(*second.take(name + "-other"), true);
+  EXPECT_FALSE(second.take(std::string(200, 'x')));
+}
+
+class Folder {
+ public:
+  Folder() { std::filesystem::create_directory(path_); }
+  ~Folder() { std::filesystem::remove_all(path_); }
+  Folder(const Folder&) = delete;
+  Folder& operator=(const Folder&) = delete;
+  [[nodiscard]] std::filesystem::path operator/(const char* name) const { return path_ / name; }
+  [[nodiscard]] auto files() const { return std::distance(std::filesystem::directory_iterator(path_), {}); }
+
+ private:
+  std::filesystem::path path_ = std::filesystem::temp_directory_path() / ("konductor-file-" + std::to_string(getpid()));
+};
+
+TEST(TellingFile, is_there_whole_or_not_at_all) {
+  const Folder folder;
+  TellingFile file(folder / "ready");
+  ASSERT_TRUE(file.write("one\n"));
+  ASSERT_TRUE(file.write("two\n"));
+  EXPECT_EQ(folder.files(), 1);
+  EXPECT_EQ(std::filesystem::file_size(folder / "ready"), 4U);
+  file.remove();
+  file.remove();
+  EXPECT_FALSE(std::filesystem::exists(folder / "ready"));
+  EXPECT_EQ(TellingFile(folder / "none/ready").write("x").error().code, Errc::bad_config);
+}
+
+TEST(TellingFile, is_left_alone_while_somebody_tells_by_it) {
+  const Folder folder;
+  const TellingFile other(folder / "ready");
+  {
+    TellingFile teller(folder / "ready");
+    ASSERT_TRUE(teller.write("one\n"));
+    const auto cleared = other.clear();
+    ASSERT_FALSE(cleared);
+    EXPECT_EQ(cleared.error().code, Errc::bad_config);
+    EXPECT_TRUE(std::filesystem::exists(folder / "ready"));
+  }
+  EXPECT_TRUE(std::filesystem::exists(folder / "ready")) << "a killed process leaves it";
+  EXPECT_TRUE(other.clear());
+  EXPECT_FALSE(std::filesystem::exists(folder / "ready"));
+  EXPECT_TRUE(other.clear()) << "where there is none";
+  TellingFile first(folder / "ready");
+  TellingFile second(folder / "ready");
+  ASSERT_TRUE(first.write("one\n"));
+  EXPECT_FALSE(second.write("two\n")) << "not over another's";
+  second.remove();
+  EXPECT_TRUE(std::filesystem::exists(folder / "ready"));
+  EXPECT_FALSE(TellingFile("/proc/version").clear()) << "it would say for ever what is not so";
+}
+
+}  // namespace
+}  // namespace konductor::kondctl::test

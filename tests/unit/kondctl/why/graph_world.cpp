@@ -1,0 +1,165 @@
+#include "graph_world.hpp"
+
+#include "jobs/workloads/workload_table.hpp"
+#include "kondctl/why/graph/lookup.hpp"
+#include "kondctl/why/views/why_answer.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+#include "tests/unit/kondctl/widgets.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl::test {
+namespace {
+
+using kube::ViewEvent;
+using nlohmann::json;
+
+Result<core::Plan> serve_in_order(const core::Observation& seen) {
+  std::int64_t free = json::parse(seen.spec)["size"];
+  for (const auto& claim : seen.claims) free -= claim.state == core::ClaimState::waiting ? 0 : claim.units;
+  core::Plan plan;
+  for (std::size_t i = 0; i < seen.claims.size(); ++i) {
+    if (seen.claims[i].state != core::ClaimState::waiting) continue;
+    free -= seen.claims[i].units;
+    plan.verdicts.push_back({i, free >= 0 ? core::VerdictKind::grant : core::VerdictKind::wait, {}, {}});
+  }
+  return plan;
+}
+
+Result<core::Plan> look_at_jobs(const core::Observation& seen) {
+  core::Plan plan;
+  const json spec = json::parse(seen.spec);
+  for (const json& thread : spec["threads"])
+    plan.needs.push_back({"n", "batch", "v1", "jobs", {}, thread["name"], {}, {}});
+  return plan;
+}
+
+std::vector<core::KindDeclaration> deciding_kinds() {
+  std::vector kinds = {widget_kind(), mobile_kind()};
+  kinds[0].decide = serve_in_order;
+  kinds[0].scale = {"spec.size", "status.size"};
+  kinds[1].decide = look_at_jobs;
+  kinds[1].columns = {{core::Place::primitive, 0, "HOLD", "string", ".status.hold", ""}};
+  return kinds;
+}
+
+}  // namespace
+
+const Catalogue& GraphWorld::catalogue() {
+  static const auto kinds = deciding_kinds();
+  static const Catalogue all{kinds, jobs::built_in_types()};
+  return all;
+}
+
+json& GraphWorld::add(const std::string& plural, const std::string& name) {
+  const json metadata = {{"name", name},         {"namespace", "team"},
+                         {"uid", "uid-" + name}, {"resourceVersion", "7"},
+                         {"generation", 1},      {"creationTimestamp", "2024-01-15T10:18:00Z"}};
+  return objects_.emplace_back(plural, json{{"metadata", metadata}}).second;
+}
+
+json& GraphWorld::widget(const std::string& name, int size) {
+  json& object = add("widgets", name);
+  object["spec"]["size"] = size;
+  object["status"] = {{"phase", "Ready"}, {"observedGeneration", 1}};
+  return object;
+}
+
+json& GraphWorld::mobile(const std::string& name, const std::vector<std::string>& jobs) {
+  json& object = add("mobiles", name);
+  for (const std::string& job : jobs) object["spec"]["threads"].push_back({{"name", job}});
+  object["status"] = {{"phase", "Askew"}, {"hold", fmt::format("0/{}", jobs.size())}};
+  return object;
+}
+
+json& GraphWorld::waits(const std::string& who, const std::string& widget, int size) {
+  json& ticket = add("tickets", fmt::format("t{:05}", objects_.size()));
+  const std::string name = who.substr(who.find('/') + 1);
+  ticket["spec"] = {{"widget", widget}, {"size", size}, {"holder", who}};
+  if (who.starts_with("pod/")) ticket["spec"]["pod"] = {{"name", name}, {"uid", "uid-" + name}};
+  if (who.starts_with("job/")) {
+    ticket["metadata"]["labels"]["sync.konductor.io/job-uid"] = "uid-" + name;
+    ticket["metadata"]["annotations"]["sync.konductor.io/job-name"] = name;
+  }
+  ticket["status"] = {{"phase", "Pending"},
+                      {"conditions", {{{"type", "Granted"}, {"status", "False"}, {"reason", "Waiting"}}}}};
+  return ticket;
+}
+
+json& GraphWorld::holds(const std::string& who, const std::string& widget, int size) {
+  json& ticket = waits(who, widget, size);
+  ticket["status"] = {{"phase", "Granted"}, {"token", objects_.size()}, {"grantedAt", "2024-01-15T10:26:00Z"}};
+  return ticket;
+}
+
+json& GraphWorld::job(const std::string& name, const std::string& needs) {
+  json& object = add("jobs", name);
+  object["spec"]["suspend"] = !needs.empty();
+  if (needs.empty()) return object;
+  object["metadata"]["labels"]["sync.konductor.io/wait"] = "true";
+  object["metadata"]["annotations"] = {{"sync.konductor.io/for", needs},
+                                       {"sync.konductor.io/waiting", "Waiting: so it says"}};
+  return object;
+}
+
+json& GraphWorld::pod(const std::string& name, const std::string& of_job) {
+  json& object = add("pods", name);
+  object["status"]["phase"] = "Running";
+  if (!of_job.empty())
+    object["metadata"]["ownerReferences"] = {{{"apiVersion", "batch/v1"},
+                                              {"kind", "Job"},
+                                              {"name", of_job},
+                                              {"uid", "uid-" + of_job},
+                                              {"controller", true}}};
+  return object;
+}
+
+json& GraphWorld::election(const std::string& name, const std::string& renewed) {
+  json& lease = add("leases", name);
+  lease["spec"] = {{"holderIdentity", "one"}, {"leaseDurationSeconds", 15}, {"renewTime", renewed}};
+  return lease;
+}
+
+Inventory GraphWorld::inventory() const {
+  const auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
+  Inventory inventory(catalogue(), "team", sources);
+  for (const Source& source : sources) {
+    const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {
+      inventory.apply(source, {kind, std::move(object), {}, "it is forbidden", Errc::forbidden}, now);
+    };
+    if (std::ranges::count(forbidden_, source.resource.plural) > 0) {
+      tell(ViewEvent::Kind::failed);
+      continue;
+    }
+    tell(ViewEvent::Kind::begin);
+    for (const auto& [plural, object] : objects_)
+      if (plural == source.resource.plural && (source.name.empty() || object["metadata"]["name"] == source.name))
+        tell(ViewEvent::Kind::apply, std::make_shared<const json>(object));
+    tell(ViewEvent::Kind::synced);
+  }
+  return inventory;
+}
+
+Graph GraphWorld::graph() const {
+  return build_graph(inventory(), Workers::involved, now);
+}
+
+std::string GraphWorld::why(const std::string& object) const {
+  const Inventory seen = inventory();
+  Graph all = build_graph(seen, Workers::all, now);
+  const auto question = parse_question(object, "team", catalogue());
+  const auto subject = question ? look_up(all, *question, seen) : question.error();
+  return subject ? as_text(answer_for(all, *subject, now), all, false) : subject.error().detail;
+}
+
+std::vector<std::string> GraphWorld::reasons(const std::string& object) const {
+  const Inventory seen = inventory();
+  Graph all = build_graph(seen, Workers::all, now);
+  const Subject subject = look_up(all, parse_question(object, "team", catalogue()).value(), seen).value();
+  std::vector<std::string> found;
+  for (const Finding& finding : findings_for(all, subject, now)) found.push_back(finding.cause.reason);
+  return found;
+}
+
+}  // namespace konductor::kondctl::test

@@ -1,0 +1,262 @@
+#include "graph_world.hpp"
+#include "jobs/claims/kept_claim.hpp"
+#include "kondctl/why/graph/findings.hpp"
+#include "kondctl/why/views/waiting_list.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+namespace konductor::kondctl::test {
+namespace {
+
+using nlohmann::json;
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using testing::StartsWith;
+
+GraphWorld pipeline() {
+  GraphWorld world;
+  world.widget("db", 2);
+  world.job("backup");
+  world.pod("fix-7");
+  world.holds("job/backup", "db");
+  world.holds("pod/fix-7", "db");
+  world.waits("early", "db");
+  world.job("load", "widget/db");
+  world.waits("job/load", "db");
+  world.job("fetch")["status"]["conditions"] = {{{"type", "Complete"}, {"status", "True"}}};
+  world.mobile("loaded", {"fetch", "load"})["status"]["hold"] = "1/2";
+  world.job("report", "mobile/loaded");
+  return world;
+}
+
+void client(json& pod, const json& command, const json& state) {
+  pod["spec"]["initContainers"] = {{{"name", "wait"}, {"command", command}}};
+  pod["status"]["initContainerStatuses"] = {{{"name", "wait"}, {"state", state}}};
+}
+
+TEST(Why, follows_the_chain_to_its_end) {
+  EXPECT_EQ(pipeline().why("job/report"),
+            "job/report waits for 12m\n"
+            "└─ mobile loaded: 1 of 2 hold\n"
+            "   └─ job/load waits for 12m: place 2 of 2\n"
+            "      └─ widget db: 2 of 2 in use, held by job/backup (4m) and pod/fix-7 (4m)\n"
+            "\n"
+            "Nothing is broken: widget db is in use, and the queue moves when a holder ends.\n"
+            "  If the queue cannot wait, end a holder, for example: kubectl delete job backup -n team\n");
+}
+
+TEST(Why, names_who_keeps_free_units_from_a_claim) {
+  GraphWorld world;
+  world.widget("gpu", 4);
+  world.holds("train", "gpu", 3);
+  world.waits("big", "gpu", 3);
+  world.waits("mine", "gpu");
+  EXPECT_THAT(
+      world.why("holder/mine"),
+      AllOf(HasSubstr("held by holder/train (3 units, 4m)"),
+            HasSubstr("1 is free, but holder/big is ahead in the queue, and asks for 3"),
+            HasSubstr("Only if the process holder/train is gone, release its claim: kondctl widget giveback gpu")));
+}
+
+TEST(Why, advises_to_end_a_holder_only_if_that_frees_enough) {
+  GraphWorld world;
+  json& limit = world.widget("gpu", 8)["spec"]["size"];
+  world.holds("pod/small", "gpu", 2);
+  world.holds("pod/large", "gpu", 6);
+  world.pod("small");
+  world.pod("large");
+  world.waits("mine", "gpu", 3);
+  EXPECT_THAT(world.why("holder/mine"), HasSubstr("kubectl delete pod large"));
+  limit = 4;
+  EXPECT_THAT(world.why("holder/mine"), AllOf(HasSubstr("have freed 7 units"), Not(HasSubstr("kubectl delete"))));
+}
+
+TEST(Why, names_the_pod_that_keeps_the_claim_of_a_deleted_job) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db");
+  world.waits("next", "db");
+  json& pod = world.pod("gone-1", "gone");
+  pod["spec"]["nodeName"] = "n1";
+  pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:30:20Z";
+  EXPECT_THAT(world.why("holder/next"),
+              AllOf(HasSubstr("└─ pod/gone-1 is terminating\n"), HasSubstr("Nothing is broken")));
+  pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:28:00Z";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("PodTerminating"));
+  EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl describe node n1\n"));
+
+  pod["metadata"].erase("deletionTimestamp");
+  pod["metadata"].erase("ownerReferences");
+  pod["metadata"]["labels"]["batch.kubernetes.io/controller-uid"] = "uid-gone";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("Orphaned"));
+  EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl delete pod gone-1 -n team\n"));
+}
+
+TEST(Why, says_that_a_deleted_holder_still_has_a_claim) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db");
+  world.holds("pod/lost", "db");
+  for (const char* holder : {"job/gone", "pod/lost"})
+    EXPECT_THAT(world.why(holder), AllOf(StartsWith("there is no"), HasSubstr("`kondctl why widget/db -n team`")));
+  EXPECT_THAT(world.why("pod/gone"), Not(HasSubstr("widget/db")));
+}
+
+TEST(Why, finds_an_orphan_of_a_type_that_labels_pods_only_with_a_name) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/gone", "db")["metadata"]["annotations"][jobs::job_kind_annotation] = "PyTorchJob.kubeflow.org";
+  world.waits("next", "db");
+  json& labels = world.pod("gone-1")["metadata"]["labels"];
+  labels["training.kubeflow.org/job-name"] = "gone";
+  labels["training.kubeflow.org/operator-name"] = "mpi-operator";
+  EXPECT_THAT(world.why("holder/next"), Not(HasSubstr("gone-1")));
+  labels["training.kubeflow.org/operator-name"] = "pytorchjob-controller";
+  EXPECT_THAT(world.reasons("holder/next"), ElementsAre("Orphaned"));
+}
+
+TEST(Why, follows_an_init_container_between_its_attempts) {
+  GraphWorld world;
+  world.job("broken")["status"]["conditions"] = {{{"type", "Failed"}, {"status", "True"}}};
+  json& pod = world.pod("web");
+  client(pod, {"kondctl", "mobile", "admire", "--thread=broken"}, {{"waiting", {{"reason", "CrashLoopBackOff"}}}});
+  pod["status"]["initContainerStatuses"][0]["lastState"]["terminated"]["exitCode"] = 7;
+  EXPECT_THAT(world.reasons("pod/web"), ElementsAre("Failed", "PodNotRunning"));
+}
+
+TEST(Why, ends_a_deadlock_of_processes_at_a_claim_that_waits) {
+  GraphWorld world;
+  world.widget("x", 1);
+  const std::string outer = world.holds("ann@desk", "x")["metadata"]["uid"];
+  world.waits("ann@desk", "x")["metadata"]["annotations"]["sync.konductor.io/inside"] = outer;
+  EXPECT_THAT(
+      world.why("widget/x"),
+      AllOf(HasSubstr("Deadlock: holder/ann@desk waits for widget x, which is held by holder/ann@desk (claim t00001)."),
+            HasSubstr("--claim t00002\n")));
+}
+
+TEST(Why, says_that_a_job_runs_without_its_claim) {
+  GraphWorld world = pipeline();
+  world.job("freed", "widget/db")["spec"]["suspend"] = false;
+  EXPECT_THAT(world.reasons("job/freed"), ElementsAre("RunsWithoutClaim"));
+  world.holds("job/freed", "db");
+  EXPECT_THAT(world.reasons("job/freed"), ElementsAre());
+}
+
+TEST(Why, takes_names_as_people_type_them) {
+  const GraphWorld world = pipeline();
+  for (const char* typed :
+       {"report", "Jobs/Report", "job.batch/report", "jobs.v1.batch/team/report", " job/report\r\n"})
+    EXPECT_EQ(world.why(typed), world.why("job/report")) << typed;
+  for (const char* typed : {"po/fix-7", "pods./fix-7"})
+    EXPECT_EQ(world.why(typed), "pod/fix-7 is running, and holds widget db\n");
+  EXPECT_THAT(world.why("tk/t00005"), StartsWith("holder/early waits for 12m: place 1 of 2\n"));
+  EXPECT_THAT(world.why("job/reprot"), AllOf(HasSubstr("there is no job"), HasSubstr("did you mean \"report\"")));
+  EXPECT_THAT(world.why("wigdet/db"), HasSubstr("did you mean \"widget\""));
+  EXPECT_THAT(world.why("job/a/b/c"), HasSubstr("write TYPE/NAME"));
+}
+
+TEST(Why, names_what_is_missing_or_has_failed) {
+  GraphWorld world = pipeline();
+  world.job("typo", "widget/dbb");
+  world.job("broken")["status"]["conditions"] = {
+      {{"type", "Failed"}, {"status", "True"}, {"message", "too many tries"}}};
+  world.mobile("both", {"broken", "lod"});
+  world.job("wrong", "gadget/x");
+  EXPECT_THAT(world.why("job/typo"),
+              AllOf(HasSubstr("Widget dbb does not exist in namespace team."), HasSubstr("Did you mean db?")));
+  EXPECT_THAT(world.why("mobile/both"), AllOf(HasSubstr("job/broken has failed: too many tries"),
+                                              HasSubstr("Did you mean load?"), HasSubstr("ttlSecondsAfterFinished")));
+  EXPECT_THAT(world.reasons("job/wrong"), ElementsAre("InvalidRequest"));
+}
+
+TEST(Why, blames_a_program_once_and_first) {
+  GraphWorld world = pipeline();
+  json& lease = world.election("konductor", "2024-01-15T10:29:50Z");
+  EXPECT_THAT(world.reasons("job/report"), ElementsAre("InUse"));
+  world.waits("a", "db").erase("status");
+  world.waits("b", "db").erase("status");
+  EXPECT_THAT(world.why("widget/db"), HasSubstr("An operator leads, but"));
+  lease["spec"]["renewTime"] = "2024-01-15T10:29:40Z";
+  world.election("konductor-jobs", "2024-01-15T10:29:59Z")["spec"]["holderIdentity"] = "";
+  EXPECT_THAT(world.reasons("widget/db"), ElementsAre("NoOperator", "NoJobsController"));
+  EXPECT_THAT(world.why("job/report"), HasSubstr("No operator leads"));
+}
+
+TEST(Why, gives_a_new_claim_time_for_its_answer) {
+  GraphWorld world;
+  world.widget("x", 1);
+  json& ticket = world.waits("a", "x");
+  ticket.erase("status");
+  EXPECT_THAT(world.reasons("holder/a"), ElementsAre("NoOperator"));
+  ticket["metadata"]["creationTimestamp"] = "2024-01-15T10:29:55Z";
+  EXPECT_THAT(world.reasons("holder/a"), ElementsAre("InProgress"));
+}
+
+TEST(Why, shows_the_holders_of_the_status_if_claims_are_hidden) {
+  GraphWorld world;
+  json& status = world.widget("x", 1)["status"];
+  status["waiting"] = 3;
+  status["holders"] = {{{"name", "team/t"}, {"holder", "ann"}, {"units", 1}}};
+  world.forbid("tickets");
+  EXPECT_THAT(world.why("widget/x"), AllOf(StartsWith("widget x: 1 of 1 in use, held by holder/ann\n└─ 3 waiting\n"),
+                                           HasSubstr("you may not list tickets in namespace team")));
+  EXPECT_EQ(world.why("ticket/other"), "it is forbidden");
+}
+
+TEST(Why, does_not_advise_to_release_a_claim_that_it_cannot_see) {
+  GraphWorld world;
+  world.widget("x", 1)["status"]["holders"] = json::array({{{"name", "team/x-1"}, {"holder", "job/backup"}}});
+  world.job("load", "widget/x");
+  world.forbid("tickets");
+  EXPECT_THAT(world.why("job/load"), AllOf(HasSubstr("ask the owner"), Not(HasSubstr("--claim"))));
+}
+
+TEST(Why, reads_the_command_of_an_init_container) {
+  GraphWorld world = pipeline();
+  const json running = {{"running", {{"startedAt", "2024-01-15T10:29:00Z"}}}};
+  client(world.pod("stored"), {"/bin/kondctl", "mobile", "admire", "--timeout", "1h", "loaded"}, running);
+  client(world.pod("by-flags"), {"kondctl", "mobile", "admire", "--thread=load"}, running);
+  client(world.pod("backup-1", "backup"), {"kondctl", "widget", "take", "db"}, {{"terminated", {{"exitCode", 5}}}});
+  client(world.pod("other"), {"sleep", "mobile", "admire", "loaded"}, running);
+  EXPECT_THAT(world.why("pod/stored"), StartsWith("pod/stored waits for 60s\n└─ mobile loaded"));
+  EXPECT_THAT(world.why("pod/by-flags"), HasSubstr("└─ job/load waits"));
+  EXPECT_THAT(world.reasons("job/report"), ElementsAre("Forbidden"));
+  json& scripted = world.pod("scripted");
+  scripted["status"]["phase"] = "Pending";
+  client(scripted, {"sh", "-c", "kondctl mobile admire loaded"}, running);
+  EXPECT_THAT(world.reasons("pod/scripted"), ElementsAre("NotFollowed"));
+  EXPECT_THAT(world.why("pod/other"), HasSubstr("waits for nothing"));
+}
+
+TEST(Why, keeps_the_text_of_others_out_of_the_terminal_and_of_commands) {
+  GraphWorld world;
+  world.widget("x", 1);
+  world.widget("y", 1);
+  world.holds("\x1b[2J\nb", "y");
+  world.holds("job/$(it's)", "x")["status"]["grantedAt"] = "2024-01-15T10:29:00Z";
+  world.waits("job/$(it's)", "y");
+  world.waits("\x1b[2J\nb", "x");
+  world.forbid("jobs");
+  EXPECT_THAT(world.why("widget/x"), AllOf(Not(HasSubstr("\x1b")), HasSubstr("holder/\\x1b[2J b"),
+                                           HasSubstr("delete job '$(it'\\''s)' -n team")));
+}
+
+TEST(WaitingList, has_jobs_without_a_claim_and_without_a_need) {
+  GraphWorld world = pipeline();
+  world.job("wrong", "widget/A!");
+  const Graph graph = world.graph();
+  EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "job/wrong\njob/report\nholder/early\njob/load\n");
+  EXPECT_EQ(as_table(waiting_in(graph, {"mobile", {}, {}}), graph, now),
+            "NAME         WAITS FOR       PLACE   AGE   WHY\n"
+            "job/report   mobile/loaded           12m   1 of 2 hold, waits for job/load\n");
+}
+
+}  // namespace
+}  // namespace konductor::kondctl::test

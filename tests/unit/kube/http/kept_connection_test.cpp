@@ -1,0 +1,130 @@
+#include "kube/http/http_transport.hpp"
+#include "tests/support/run_coroutine.hpp"
+#include "tests/support/scripted_server.hpp"
+
+#include <boost/asio/io_context.hpp>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace konductor::kube {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace konductor::tests;
+
+/// A client and a server, to see which connection a request takes.
+class KeptConnection : public testing::Test {
+ protected:
+  void connect_to(std::vector<ConnectionScript> scripts, bool streams_take_idle = false) {
+    server_.emplace(context_, std::move(scripts));
+    auto where = std::make_shared<Server>();
+    where->host = "127.0.0.1";
+    where->port = server_->port();
+    where->origin = server_->url();
+    TransportSettings settings;
+    settings.streams_take_idle = streams_take_idle;
+    transport_.emplace(context_.get_executor(), std::move(where), std::move(settings));
+  }
+  Result<kube::Response> get() {
+    kube::Request request;
+    request.target = "/api";
+    return run(context_, transport_->send(request, "", 5s));
+  }
+  Result<void> stream() {
+    StreamSink sink;
+    sink.on_response = [](const kube::Response&) {};
+    sink.on_bytes = [this](std::string_view bytes) { bytes_ += bytes; };
+    kube::Request request;
+    request.target = "/watch";
+    return run(context_, transport_->stream(request, "", sink, 5s));
+  }
+  void await_connection() {
+    while (server_->connections() == 0 && context_.run_one_for(10s) != 0) {
+    }
+  }
+
+  boost::asio::io_context context_;
+  std::optional<ScriptedServer> server_;
+  std::optional<HttpTransport> transport_;
+  std::string bytes_;
+};
+
+TEST_F(KeptConnection, carries_nothing_before_a_request_needs_it) {
+  connect_to({{ReadRequest{}, answer(200, "ok")}});
+  transport_->prepare();
+  await_connection();
+  EXPECT_EQ(server_->connections(), 1U);
+  EXPECT_TRUE(server_->requests().empty());
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_EQ(server_->connections(), 1U);
+}
+
+TEST_F(KeptConnection, is_taken_by_a_request_that_comes_while_it_is_being_opened) {
+  connect_to({{ReadRequest{}, answer(200, "ok")}});
+  transport_->prepare();
+  transport_->prepare();
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_EQ(server_->connections(), 1U);
+}
+
+TEST_F(KeptConnection, reports_its_failure_only_to_the_request_that_needs_it) {
+  connect_to({});
+  const std::string url = server_->url();
+  server_->refuse();
+  transport_->prepare();
+  const auto failed = get();
+  EXPECT_EQ(failed.error().code, Errc::unavailable);
+  EXPECT_EQ(failed.error().detail, "connect to " + url + ": connection refused");
+}
+
+TEST_F(KeptConnection, ends_in_silence_if_no_request_needs_it) {
+  connect_to({{ReadRequest{}}});
+  transport_->prepare();
+  await_connection();
+  transport_.reset();
+  context_.poll();
+  EXPECT_TRUE(server_->requests().empty());
+}
+
+TEST_F(KeptConnection, replaces_one_that_the_server_has_closed_since) {
+  connect_to({{ReadRequest{}, Close{}}, {ReadRequest{}, answer(200, "ok")}});
+  transport_->prepare();
+  await_connection();
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_EQ(server_->requests().size(), 2U);
+}
+
+TEST_F(KeptConnection, carries_a_stream_after_a_request_if_streams_may_take_it) {
+  connect_to({{ReadRequest{}, answer(200, "ok"), ReadRequest{}, chunked_head(), chunk("a"), last_chunk()}}, true);
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(bytes_, "a");
+  EXPECT_EQ(server_->connections(), 1U);
+}
+
+TEST_F(KeptConnection, carries_no_stream_otherwise) {
+  connect_to({{ReadRequest{}, answer(200, "ok"), Hold{}}, {ReadRequest{}, chunked_head(), chunk("a"), last_chunk()}});
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(bytes_, "a");
+  EXPECT_EQ(server_->connections(), 2U);
+}
+
+TEST_F(KeptConnection, is_replaced_for_a_stream_if_the_server_closes_it_without_an_answer) {
+  connect_to({{ReadRequest{}, answer(200, "ok"), ReadRequest{}, Close{}},
+              {ReadRequest{}, chunked_head(), chunk("a"), last_chunk()}},
+             true);
+  EXPECT_EQ(get().value().body, "ok");
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(bytes_, "a");
+  EXPECT_EQ(server_->requests().size(), 3U);
+}
+
+}  // namespace
+}  // namespace konductor::kube

@@ -1,0 +1,66 @@
+#include "kube/values/missing_right.hpp"
+
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
+#include <string>
+
+namespace konductor::kube {
+namespace {
+
+Response forbidden(const std::string& message) {
+  const nlohmann::json status = {{"kind", "Status"}, {"reason", "Forbidden"}, {"code", 403}, {"message", message}};
+  return {.status = 403, .body = status.dump(), .retry_after_s = 0, .date = {}};
+}
+
+const std::string sentence = R"(permits.sync.konductor.io "q-1" is forbidden: User "system:serviceaccount:ci:worker" )"
+                             R"(cannot patch resource "permits/status" in API group "sync.konductor.io" )";
+
+TEST(MissingRight, is_taken_out_of_the_servers_sentence) {
+  const auto right = missing_right(forbidden(sentence + R"(in the namespace "team": RBAC: role "x" not found)"));
+  ASSERT_TRUE(right);
+  EXPECT_EQ(right->user, "system:serviceaccount:ci:worker");
+  EXPECT_EQ(right->verb, "patch");
+  EXPECT_EQ(right->resource, "permits/status");
+  EXPECT_EQ(right->group, "sync.konductor.io");
+  EXPECT_EQ(right->ns, "team");
+}
+
+TEST(MissingRight, may_be_of_the_whole_cluster) {
+  const auto right = missing_right(forbidden(sentence + "at the cluster scope"));
+  ASSERT_TRUE(right);
+  EXPECT_EQ(right->ns, "");
+}
+
+// Whoever can choose a user's name, or answer in the server's place, must not choose what others are asked to allow.
+TEST(MissingRight, is_in_no_other_words) {
+  const std::string of_group = R"( in API group "g" in the namespace "n")";
+  for (const std::string& message : {
+           std::string("exceeded quota: q"),
+           std::string(R"(permits "q" is forbidden: User "u" cannot get path "/x")"),
+           sentence,
+           sentence + "in the namespace \"a/b\"",
+           sentence + "in the namespace \"te",
+           R"(x is forbidden: User "u" cannot * resource "permits")" + of_group,
+           R"(x is forbidden: User "u" cannot get resource "*")" + of_group,
+           R"(x is forbidden: User "u" cannot get resource "")" + of_group,
+           R"(x is forbidden: User "u" cannot impersonate resource "users")" + of_group,
+           R"(x is forbidden: User "a\" cannot get resource \"b" cannot get resource "permits")" + of_group,
+           "x is forbidden: User \"a\nb\" cannot get resource \"permits\"" + of_group,
+           R"(User "u" cannot get resource "permits")" + of_group,
+           std::string{},
+       }) {
+    EXPECT_FALSE(missing_right(forbidden(message))) << message;
+  }
+}
+
+TEST(MissingRight, is_for_the_api_server_to_say) {
+  const std::string message = sentence + "at the cluster scope";
+  ASSERT_TRUE(missing_right(forbidden(message)));
+  EXPECT_FALSE(missing_right({.status = 403, .body = message, .retry_after_s = 0, .date = {}})) << "a proxy's page";
+  EXPECT_FALSE(missing_right({.status = 503, .body = forbidden(message).body, .retry_after_s = 0, .date = {}}));
+  EXPECT_FALSE(missing_right({.status = 403, .body = "[]", .retry_after_s = 0, .date = {}}));
+}
+
+}  // namespace
+}  // namespace konductor::kube
