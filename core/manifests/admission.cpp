@@ -25,6 +25,12 @@ json admission_object(const char* kind, const std::string& name, json spec) {
           {"spec", std::move(spec)}};
 }
 
+std::vector<json> with_binding(const std::string& name, json policy, const char* action) {
+  return {admission_object("ValidatingAdmissionPolicy", name, std::move(policy)),
+          admission_object("ValidatingAdmissionPolicyBinding", name,
+                           {{"policyName", name}, {"validationActions", json::array({action})}})};
+}
+
 json named(const char* name, const std::string& expression) {
   return {{"name", name}, {"expression", expression}};
 }

@@ -5,12 +5,16 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <string>
+#include <vector>
 
 /// Parts of admission policies and their bindings.
 namespace konductor::core {
 
 /// The result also has the fields that the API server would add. Otherwise GitOps tools would show them as drift.
 nlohmann::json admission_object(const char* kind, const std::string& name, nlohmann::json spec);
+
+/// Returns a ValidatingAdmissionPolicy and its binding for all namespaces. `action` is "Deny" or "Warn".
+std::vector<nlohmann::json> with_binding(const std::string& name, nlohmann::json policy, const char* action);
 
 /// Returns a variable or a match condition.
 nlohmann::json named(const char* name, const std::string& expression);

@@ -31,12 +31,6 @@ constexpr const char* combining_mark_hint =
 constexpr const char* unexpanded_text = R"(\$[A-Z_][A-Z0-9_]+\b|\$\([A-Z0-9_]+\)|\$\{[^{}]+\}|)"
                                         R"(\$\([^()]*[. \[][^()]*\)|\{\{[^{}]+\}\}|<no value>)";
 
-std::vector<json> with_binding(const char* name, json policy, const char* action) {
-  return {admission_object("ValidatingAdmissionPolicy", name, std::move(policy)),
-          admission_object("ValidatingAdmissionPolicyBinding", name,
-                           {{"policyName", name}, {"validationActions", json::array({action})}})};
-}
-
 }  // namespace
 
 std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {

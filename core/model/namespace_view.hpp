@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kube/client/store.hpp"
 #include "kube/client/view_event.hpp"
 #include "kube/values/label_selector.hpp"
 
@@ -21,9 +22,7 @@ class NamespaceView {
   [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
 
  private:
-  std::map<std::string, kube::Labels> labels_;
-  std::map<std::string, kube::Labels> listed_;  // from a list that is in progress
-  bool listing_ = false;
+  kube::Store<std::map<std::string, kube::Labels>> labels_;
   std::string refusal_;
 };
 

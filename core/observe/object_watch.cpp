@@ -57,13 +57,13 @@ bool ObjectWatch::has(const std::string& name, const FieldNames& fields) const {
 
 ObservedState ObjectWatch::state() const {
   if (trouble_ != ObservedState::present) return trouble_;
-  if (!synced_) return ObservedState::unsynced;
+  if (!store_.is_synced()) return ObservedState::unsynced;
   return bare_ ? ObservedState::too_many : ObservedState::present;
 }
 
 const KeptObject* ObjectWatch::find(const std::string& name) const {
-  const auto found = objects_.find(name);
-  return found == objects_.end() ? nullptr : &found->second;
+  const auto found = objects().find(name);
+  return found == objects().end() ? nullptr : &found->second;
 }
 
 KeptObject ObjectWatch::reduce(const json& whole) const {
@@ -96,18 +96,15 @@ bool ObjectWatch::take(Objects& objects, const std::string& name, const json& ob
 
 ObjectWatch::Change ObjectWatch::apply(const kube::ViewEvent& event) {
   switch (event.kind) {
-    case kube::ViewEvent::Kind::begin:
-      listing_ = true;
-      listed_.clear();
-      return {};
+    case kube::ViewEvent::Kind::begin: store_.begin_list(); return {};
     case kube::ViewEvent::Kind::apply: {
       const auto& name = name_of(event);
       if (!names_.empty() && !names_.contains(name)) return {};
       if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))
-        return listing_ ? Change{} : drop(event);
-      const bool changed = take(listing_ ? listed_ : objects_, name, *event.object);
-      if (listing_ || !changed) return {};
-      const bool was_bare = std::exchange(bare_, bare_ || (names_.empty() && objects_.size() > most_objects));
+        return store_.is_listing() ? Change{} : drop(event);
+      const bool changed = take(store_.target(), name, *event.object);
+      if (store_.is_listing() || !changed) return {};
+      const bool was_bare = std::exchange(bare_, bare_ || (names_.empty() && objects().size() > most_objects));
       if (bare_) return {!was_bare, {}, {}};
       return {false, {name}, {}};
     }
@@ -121,7 +118,7 @@ ObjectWatch::Change ObjectWatch::apply(const kube::ViewEvent& event) {
 
 ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
   const auto& name = name_of(event);
-  if (objects_.erase(name) == 0) return {};
+  if (store_.target().erase(name) == 0) return {};
   return {false, {name}, bare_ ? std::nullopt : std::optional(reduce(*event.object))};
 }
 
@@ -129,25 +126,19 @@ ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
 /// it.
 ObjectWatch::Change ObjectWatch::finish_list() {
   Change change;
-  change.all = !synced_ || trouble_ != ObservedState::present;
-  const auto before = std::exchange(objects_, std::exchange(listed_, {}));
-  const bool was_bare = std::exchange(bare_, names_.empty() && objects_.size() > most_objects);
+  change.all = !store_.is_synced() || trouble_ != ObservedState::present;
+  const auto before = store_.finish_list();
+  const bool was_bare = std::exchange(bare_, names_.empty() && objects().size() > most_objects);
   change.all = change.all || bare_ != was_bare;
-  listing_ = false;
-  synced_ = true;
   trouble_ = ObservedState::present;
   message_.clear();
-  if (change.all) return change;
-  for (const auto& [name, object] : before)
-    if (const auto* now = find(name); now == nullptr || *now != object) change.names.push_back(name);
-  for (const auto& [name, object] : objects_)
-    if (!before.contains(name)) change.names.push_back(name);
+  if (!change.all) change.names = kube::changed_keys(before, objects());
   return change;
 }
 
 ObjectWatch::Change ObjectWatch::fail(const kube::ViewEvent& event) {
-  const auto trouble = trouble_of(event, target_, synced_);
-  if (trouble == ObservedState::present && synced_) return {};
+  const auto trouble = trouble_of(event, target_, store_.is_synced());
+  if (trouble == ObservedState::present && store_.is_synced()) return {};
   message_ = event.message;
   if (trouble == ObservedState::present) return {};
   return {std::exchange(trouble_, trouble) != trouble, {}, {}};

@@ -2,6 +2,7 @@
 
 #include "core/model/plan.hpp"
 #include "core/observe/watch_target.hpp"
+#include "kube/client/store.hpp"
 #include "kube/client/view_event.hpp"
 #include "kube/values/json_path.hpp"
 
@@ -50,15 +51,15 @@ class ObjectWatch {
   [[nodiscard]] bool has(const std::string& name, const FieldNames& fields) const;
   /// Returns true if objects were kept without fields, because there were too many, and now there are few enough. Only
   /// a new list has the missing fields.
-  [[nodiscard]] bool is_incomplete() const { return bare_ && objects_.size() <= most_objects; }
+  [[nodiscard]] bool is_incomplete() const { return bare_ && objects().size() <= most_objects; }
   /// Returns whether the watch has shown its objects, or a reason why there are none to show.
-  [[nodiscard]] bool is_answered() const { return synced_ || trouble_ != ObservedState::present; }
+  [[nodiscard]] bool is_answered() const { return store_.is_synced() || trouble_ != ObservedState::present; }
   /// Returns `present` if find() and objects() show what exists. Otherwise returns the reason why they do not.
   [[nodiscard]] ObservedState state() const;
   /// Returns the server's message about why there is no answer, or nothing to show.
   [[nodiscard]] const std::string& message() const { return message_; }
   [[nodiscard]] const KeptObject* find(const std::string& name) const;
-  [[nodiscard]] const std::map<std::string, KeptObject>& objects() const { return objects_; }
+  [[nodiscard]] const std::map<std::string, KeptObject>& objects() const { return store_.objects(); }
 
  private:
   using Objects = std::map<std::string, KeptObject>;  // by name
@@ -72,10 +73,7 @@ class ObjectWatch {
   WatchTarget target_;
   std::set<std::string> names_;
   std::map<std::string, std::optional<kube::JsonPath>> fields_;  // nullopt: the field is a path with dots
-  Objects objects_;
-  Objects listed_;  // the objects of a list in progress
-  bool listing_ = false;
-  bool synced_ = false;
+  kube::Store<Objects> store_;
   bool bare_ = false;                               // some objects have no fields, because there were too many
   ObservedState trouble_ = ObservedState::present;  // `present`: no trouble
   std::string message_;

@@ -247,14 +247,13 @@ std::vector<json> job_guards(Kinds kinds, const WorkloadType& type) {
   check_stop(type, checks);
   check_units(kinds, type, checks);
   const auto name = manifest_name(type);
-  return {core::admission_object("ValidatingAdmissionPolicy", name,
-                                 {{"failurePolicy", "Fail"},
-                                  {"matchConstraints", workload_rules({&type, 1})},
-                                  {"matchConditions", std::move(conditions)},
-                                  {"variables", job_variables(kinds, type)},
-                                  {"validations", std::move(checks)}}),
-          core::admission_object("ValidatingAdmissionPolicyBinding", name,
-                                 {{"policyName", name}, {"validationActions", json::array({"Deny"})}})};
+  return core::with_binding(name,
+                            {{"failurePolicy", "Fail"},
+                             {"matchConstraints", workload_rules({&type, 1})},
+                             {"matchConditions", std::move(conditions)},
+                             {"variables", job_variables(kinds, type)},
+                             {"validations", std::move(checks)}},
+                            "Deny");
 }
 
 std::vector<json> job_suspension(Kinds kinds) {

@@ -156,13 +156,12 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
       checks.push_back({{"expression", all_is_well}, {"message", mistake.warning}});
     }
   }
-  return {core::admission_object("ValidatingAdmissionPolicy", templates_policy,
-                                 {{"failurePolicy", "Ignore"},
-                                  {"matchConstraints", {{"resourceRules", std::move(rules)}}},
-                                  {"variables", json::array({core::named("keys", core::cel_list(label_keys(kinds)))})},
-                                  {"validations", std::move(checks)}}),
-          core::admission_object("ValidatingAdmissionPolicyBinding", templates_policy,
-                                 {{"policyName", templates_policy}, {"validationActions", json::array({"Warn"})}})};
+  return core::with_binding(templates_policy,
+                            {{"failurePolicy", "Ignore"},
+                             {"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                             {"variables", json::array({core::named("keys", core::cel_list(label_keys(kinds)))})},
+                             {"validations", std::move(checks)}},
+                            "Warn");
 }
 
 }  // namespace konductor::jobs

@@ -2,13 +2,13 @@
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/follow.hpp"
 #include "kondctl/verbs/following.hpp"
+#include "kube/client/store.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,7 +38,7 @@ class FollowedKind {
 
   void hear(const ViewEvent& event) {
     switch (event.kind) {
-      case ViewEvent::Kind::begin: listed_.clear(); break;
+      case ViewEvent::Kind::begin: known_.begin_list(); break;
       case ViewEvent::Kind::apply: apply(event.object); break;
       case ViewEvent::Kind::remove: remove(key_of(*event.object)); break;
       case ViewEvent::Kind::synced: finish_list(); break;
@@ -47,38 +47,39 @@ class FollowedKind {
   }
 
  private:
-  void apply(const std::shared_ptr<const json>& object) {
-    const std::string key = key_of(*object);
-    listed_.insert(key);
-    const auto known = known_.find(key);
-    const bool same = known != known_.end() && text_at(*known->second, "metadata.resourceVersion") ==
-                                                   text_at(*object, "metadata.resourceVersion");
-    if (known != known_.end() && text_at(*known->second, "metadata.uid") != text_at(*object, "metadata.uid"))
-      remove(key);
-    known_[key] = object;
-    if (!same && synced_) print({*object}, {});
+  using Object = std::shared_ptr<const json>;
+  using Objects = std::map<std::string, Object>;  // by key_of()
+
+  void apply(const Object& object) {
+    const Object before = std::exchange(known_.target()[key_of(*object)], object);
+    if (!known_.is_listing()) print_change(before.get(), *object);
   }
 
   void remove(const std::string& key) {
-    const auto known = known_.find(key);
-    if (known == known_.end()) return;
-    print({*known->second}, "deleted");
-    known_.erase(known);
+    if (const auto gone = known_.target().extract(key)) print({*gone.mapped()}, "deleted");
   }
 
-  // Objects that were not in the new list were deleted meanwhile.
   void finish_list() {
-    std::vector<std::string> gone;
-    for (const auto& [key, object] : known_) {
-      if (!listed_.contains(key)) gone.push_back(key);
-    }
-    for (const std::string& key : gone) remove(key);
-    if (synced_) return;
-    synced_ = true;
+    const bool is_first = !known_.is_synced();
+    Objects before = known_.finish_list();
     std::vector<json> all;
-    all.reserve(known_.size());
-    for (const auto& [key, object] : known_) all.push_back(*object);
+    for (const auto& [key, object] : known_.objects()) {
+      if (is_first) {
+        all.push_back(*object);
+      } else {
+        const auto former = before.extract(key);
+        print_change(former ? former.mapped().get() : nullptr, *object);
+      }
+    }
+    for (const auto& [key, object] : before) print({*object}, "deleted");
     if (!all.empty()) print(all, {});
+  }
+
+  /// `before` is the object that had this name, or null.
+  void print_change(const json* before, const json& object) {
+    const auto has_same = [&](const char* path) { return text_at(*before, path) == text_at(object, path); };
+    if (before != nullptr && !has_same("metadata.uid")) print({*before}, "deleted");
+    if (before == nullptr || !has_same("metadata.resourceVersion")) print({object}, {});
   }
 
   void print(const std::vector<json>& objects, const std::string& remark) {
@@ -103,9 +104,7 @@ class FollowedKind {
   const core::KindDeclaration& kind_;
   const core::KindDeclaration*& last_;
   GrowingTable table_;
-  std::map<std::string, std::shared_ptr<const json>> known_;
-  std::set<std::string> listed_;  // since the last list began
-  bool synced_ = false;
+  kube::Store<Objects> known_;
 };
 
 }  // namespace

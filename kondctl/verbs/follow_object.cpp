@@ -3,15 +3,16 @@
 #include "kondctl/verbs/follow.hpp"
 #include "kondctl/verbs/following.hpp"
 #include "kondctl/verbs/showing.hpp"
+#include "kube/client/store.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -41,6 +42,8 @@ class FollowedObject {
   ExitCode run() { return following_.run(); }
 
  private:
+  using Claims = std::map<std::string, std::shared_ptr<const json>>;  // by "namespace/name"
+
   static constexpr std::size_t of_object = 0;
 
   /// The watch of the claims.
@@ -115,26 +118,27 @@ class FollowedObject {
 
   void hear_claim(const ViewEvent& event) {
     switch (event.kind) {
-      case ViewEvent::Kind::begin: listed_claims_.clear(); break;
+      case ViewEvent::Kind::begin: claims_.begin_list(); break;
       case ViewEvent::Kind::apply: {
         // Objects of other namespaces may have the same name, and claims of their own.
         const auto view = view_of_claim(*event.object, kind_);
         if (!view || view->claim.spec.primitive != session_.primitive()) break;
-        listed_claims_.insert(view->claim.metadata.key);
-        auto& known = claims_[view->claim.metadata.key];
+        auto& known = claims_.target()[view->claim.metadata.key];
         const bool same = known && version_of(*known) == version_of(*event.object);
         known = event.object;
-        if (!same) show_soon();
+        if (!same && !claims_.is_listing()) show_soon();
         break;
       }
       case ViewEvent::Kind::remove:
-        if (claims_.erase(kube::to_string(name_of(*event.object))) > 0) show_soon();
+        if (claims_.target().erase(kube::to_string(name_of(*event.object))) > 0) show_soon();
         break;
       case ViewEvent::Kind::synced: {
         if (!of_claims_.note.empty()) session_.console.note(std::exchange(of_claims_.note, {}));
-        const auto left =
-            std::erase_if(claims_, [this](const auto& one) { return !listed_claims_.contains(one.first); });
-        if (left > 0 || !claims_known_) show_soon();
+        const Claims before = claims_.finish_list();
+        const auto is_same = [](const auto& left, const auto& right) {
+          return left.first == right.first && version_of(*left.second) == version_of(*right.second);
+        };
+        if (!std::ranges::equal(before, claims_.objects(), is_same) || !claims_known_) show_soon();
         claims_known_ = true;
         break;
       }
@@ -171,8 +175,8 @@ class FollowedObject {
     ObjectClaims claims;
     if (!hidden_ && !kind_.claim.plural.empty()) {
       std::vector<json> objects;
-      objects.reserve(claims_.size());
-      for (const auto& [key, claim] : claims_) objects.push_back(*claim);
+      objects.reserve(claims_.objects().size());
+      for (const auto& [key, claim] : claims_.objects()) objects.push_back(*claim);
       claims = claims_of(std::move(objects), kind_, *object_, now);
       claims.of_home_only = of_claims_.home_only;
     }
@@ -187,8 +191,7 @@ class FollowedObject {
   const core::KindDeclaration& kind_;
   std::shared_ptr<const json> object_;
   OfClaims of_claims_;
-  std::map<std::string, std::shared_ptr<const json>> claims_;  // by "namespace/name"
-  std::set<std::string> listed_claims_;                        // since the last list began
+  kube::Store<Claims> claims_;
   bool listed_ = false;
   bool claims_known_ = false;
   bool hidden_ = false;

@@ -19,7 +19,7 @@ bool wants_object(const GlobalOptions& options) {
 std::string nothing_waits(const Inventory& inventory) {
   if (inventory.home().empty()) return "nothing waits in any namespace";
   const bool is_empty = std::ranges::all_of(inventory.listings(), [](const auto& one) {
-    return one.first.of == Source::Of::election || one.second.objects.empty();
+    return one.first.of == Source::Of::election || one.second.objects().empty();
   });
   return "nothing waits in namespace " + inventory.home() +
          (is_empty ? ", but it has no primitive, Job or Pod at all: check its name" : "");

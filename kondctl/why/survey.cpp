@@ -54,7 +54,7 @@ void Survey::hear(const Source& source, const ViewEvent& event) {
   if (event.kind != ViewEvent::Kind::failed && !has_announced_) progressed_ = kube::mono_now();
   if (event.kind == ViewEvent::Kind::synced) reader.doubted.reset();
   if (listing.refusal) session_.console.detail(listing.refusal->detail);
-  if (listing.refusal || (mode_ == Mode::once && listing.is_known)) reader.driver->stop();
+  if (listing.refusal || (mode_ == Mode::once && listing.is_synced())) reader.driver->stop();
   start_readers();
   if (has_changed && (has_announced_ || inventory_.is_complete())) announce_soon();
 }
@@ -99,8 +99,8 @@ void Survey::tick() {
 void Survey::confirm_vacancies() {
   for (auto& [source, reader] : readers_) {
     const Inventory::Listing& listing = inventory_.listings().at(source);
-    if (source.of != Source::Of::election || listing.objects.empty() || reader.doubted) continue;
-    const kube::WallTime ends = std::get<Election>(listing.objects.begin()->second).ends;
+    if (source.of != Source::Of::election || listing.objects().empty() || reader.doubted) continue;
+    const kube::WallTime ends = std::get<Election>(listing.objects().begin()->second).ends;
     if (listing.seen > ends || session_.client->server_now() <= ends) continue;
     reader.doubted = kube::mono_now();
     reader.driver->relist();

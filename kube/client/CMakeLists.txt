@@ -17,6 +17,7 @@ konductor_library(kube_client
     pacer.hpp
     paged_list.hpp
     retry.hpp
+    store.hpp
     transient_refusals.hpp
     view_event.hpp
     watch_machine.hpp

@@ -1,7 +1,6 @@
 #include "operator/claims/pod_tracker.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace konductor::engine {
 namespace {
@@ -15,30 +14,25 @@ bool is_over(core::PodState state) noexcept {
 }  // namespace
 
 void PodTracker::begin() {
-  listed_.clear();
-  listing_ = true;
+  alive_.begin_list();
 }
 
 bool PodTracker::apply(const std::string& uid, std::uint64_t rv) {
-  if (listing_) {
-    listed_.insert(uid);
-    return false;  // all Pods are looked at again after finish_list()
-  }
+  const bool is_new = alive_.target().insert(uid).second;
+  if (alive_.is_listing()) return false;  // all Pods are looked at again after finish_list()
   rv_ = std::max(rv_, rv);
-  return alive_.insert(uid).second;
+  return is_new;
 }
 
 void PodTracker::remove(const std::string& uid, std::uint64_t rv) {
   rv_ = std::max(rv_, rv);
-  alive_.erase(uid);
+  alive_.target().erase(uid);
   learn(uid, core::PodState::gone, rv);
 }
 
 void PodTracker::finish_list(std::uint64_t rv) {
   rv_ = std::max(rv_, rv);
-  alive_ = std::exchange(listed_, {});
-  listing_ = false;
-  synced_ = true;
+  alive_.finish_list();
 }
 
 void PodTracker::progress(std::uint64_t rv) noexcept {
@@ -84,12 +78,12 @@ core::PodState PodTracker::state(const std::string& uid) const {
   const auto found = named_.find(uid);
   // The end of a Pod is final, because its UID never comes back.
   if (found != named_.end() && is_over(found->second.state)) return found->second.state;
-  if (alive_.contains(uid)) return core::PodState::alive;
+  if (alive_.objects().contains(uid)) return core::PodState::alive;
   return found == named_.end() ? core::PodState::unknown : found->second.state;
 }
 
 bool PodTracker::is_unresolved(const std::string& uid) const {
-  if (!synced_ || alive_.contains(uid)) return false;
+  if (!alive_.is_synced() || alive_.objects().contains(uid)) return false;
   const auto found = named_.find(uid);
   return found != named_.end() && !is_over(found->second.state);
 }

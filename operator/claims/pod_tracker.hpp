@@ -3,6 +3,7 @@
 #include "core/model/plan.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/client/retry.hpp"
+#include "kube/client/store.hpp"
 
 #include <cstdint>
 #include <map>
@@ -53,7 +54,7 @@ class PodTracker {
   /// Returns true if the Pod must be read now. Nobody has read it yet, or the watch has caught up with the last answer
   /// and still does not show the Pod.
   [[nodiscard]] bool wants_question(const std::string& uid) const;
-  [[nodiscard]] bool is_synced() const noexcept { return synced_; }
+  [[nodiscard]] bool is_synced() const noexcept { return alive_.is_synced(); }
   [[nodiscard]] bool is_named(const std::string& uid) const { return named_.contains(uid); }
 
  private:
@@ -64,14 +65,11 @@ class PodTracker {
     kube::Retry retry;
   };
 
-  std::unordered_set<std::string> alive_;  // UIDs of the Pods that the watch shows
-  std::unordered_set<std::string> listed_;
+  kube::Store<std::unordered_set<std::string>> alive_;  // UIDs of the Pods that the watch shows
   std::unordered_map<std::string, Known> named_;
   std::unordered_map<std::string, std::string> pod_of_;  // UIDs of Pods by the UIDs of claims
   std::unordered_set<std::string> asked_;
   std::uint64_t rv_ = 0;
-  bool listing_ = false;
-  bool synced_ = false;
 };
 
 }  // namespace konductor::engine

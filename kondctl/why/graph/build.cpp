@@ -80,13 +80,13 @@ Cause GraphBuilder::not_found(NodeId node, const Inventory::Listing& others) con
   constexpr std::size_t most_compared = 200;  // many names may be missing, and each is compared with all
   const ObjectRef& ref = graph_.nodes[node].ref;
   std::vector<std::string> names;
-  for (auto one = others.objects.lower_bound({ref.ns, {}});
-       one != others.objects.end() && one->first.ns == ref.ns && names.size() < most_compared; ++one)
+  for (auto one = others.objects().lower_bound({ref.ns, {}});
+       one != others.objects().end() && one->first.ns == ref.ns && names.size() < most_compared; ++one)
     names.push_back(one->first.name);
   std::string near = suggestion(ref.name, names);
   for (const core::KindDeclaration& kind : inventory_.catalogue().kinds) {
     const auto* listing = inventory_.listing_of(Of::primitives, kind.primitive_resource(), ref.ns);
-    if (near.empty() && listing != nullptr && listing->objects.contains({ref.ns, ref.name}))
+    if (near.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
       near = kind.word() + " " + ref.name;
   }
   const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);

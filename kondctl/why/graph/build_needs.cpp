@@ -86,8 +86,8 @@ std::vector<NodeId> GraphBuilder::nodes_for(NodeId primitive, const core::Need& 
   const auto* listing = labels && ref.type != pod_type ? listing_for(ref) : nullptr;
   if (listing == nullptr) return {unread(primitive, what, {})};
   std::vector<NodeId> found;
-  for (auto one = listing->objects.lower_bound({ref.ns, {}}); one != listing->objects.end() && one->first.ns == ref.ns;
-       ++one)
+  for (auto one = listing->objects().lower_bound({ref.ns, {}});
+       one != listing->objects().end() && one->first.ns == ref.ns; ++one)
     if (std::ranges::includes(std::get<WorkloadFacts>(one->second).job.labels, *labels))
       found.push_back(worker({{ref.type, ref.ns, one->first.name}, {}}));
   if (!found.empty()) return found;

@@ -77,7 +77,7 @@ NodeId GraphBuilder::primitive(const KindDeclaration& kind, const kube::Namespac
     node.presence = Node::Presence::hidden;
     node.state = "you may not see it";
     node.cause = hidden(id, kind.primitive_resource(), name.ns);
-  } else if (const auto found = listing->objects.find(name); found == listing->objects.end()) {
+  } else if (const auto found = listing->objects().find(name); found == listing->objects().end()) {
     node.presence = Node::Presence::missing;
     node.state = "does not exist";
     node.tone = Colour::bad;

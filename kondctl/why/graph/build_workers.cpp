@@ -69,7 +69,7 @@ const Inventory::Facts* GraphBuilder::facts_of(const ObjectRef& worker) const {
   const auto* pending = worker.type == pod_type ? inventory_.listing_of(Of::pending_pods, pods(), worker.ns) : nullptr;
   for (const auto* listing : {pending, listing_for(worker)}) {
     if (listing == nullptr) continue;
-    if (const auto found = listing->objects.find({worker.ns, worker.name}); found != listing->objects.end())
+    if (const auto found = listing->objects().find({worker.ns, worker.name}); found != listing->objects().end())
       return &found->second;
   }
   return nullptr;

@@ -31,21 +31,21 @@ Inventory::Inventory(const Catalogue& catalogue, std::string home, const std::ve
 bool Inventory::apply(const Source& source, const ViewEvent& event, kube::WallTime now) {
   Listing& listing = listings_.at(source);
   if (event.kind == ViewEvent::Kind::failed) {
-    const bool is_final = is_refusal(event.code, listing.is_known);
+    const bool is_final = is_refusal(event.code, listing.is_synced());
     listing.trouble.reset();
     (is_final ? listing.refusal : listing.trouble) = Error{event.code, event.message};
-    listing.next.reset();
+    listing.abandon_list();
     return is_final;
   }
   const Leadership before = source.of == Of::election ? leadership(source.name) : Leadership{};
   bool has_changed = false;
-  if (event.kind == ViewEvent::Kind::begin) listing.next.emplace();
-  if (event.object) has_changed = put(source, event, listing.next ? *listing.next : listing.objects);
-  if (event.kind == ViewEvent::Kind::synced && listing.next) {
-    listing.objects = *std::exchange(listing.next, std::nullopt);
-    listing.is_known = has_changed = true;
+  if (event.kind == ViewEvent::Kind::begin) listing.begin_list();
+  if (event.object) has_changed = put(source, event, listing.target());
+  if (event.kind == ViewEvent::Kind::synced && listing.is_listing()) {
+    listing.finish_list();
+    has_changed = true;
   }
-  if (listing.next) return false;
+  if (listing.is_listing()) return false;
   listing.trouble.reset();
   listing.seen = now;
   return source.of == Of::election ? leadership(source.name) != before : has_changed;
@@ -101,7 +101,7 @@ void Inventory::look_everywhere() {
 }
 
 bool Inventory::is_complete() const {
-  return std::ranges::all_of(listings_, [](const auto& one) { return one.second.is_known || one.second.refusal; });
+  return std::ranges::all_of(listings_, [](const auto& one) { return one.second.is_synced() || one.second.refusal; });
 }
 
 /// RBAC also refuses types that are not installed, and most clusters lack most types of workloads. So this leaves them
@@ -145,7 +145,7 @@ const Inventory::Listing* Inventory::listing_of(Of of, const kube::Resource& res
        one != listings_.end() && one->first.of == of && one->first.resource == resource; ++one) {
     const auto& [source, listing] = *one;
     const bool has_no_objects = listing.refusal && listing.refusal->code == Errc::not_installed;
-    if (!listing.is_known && !has_no_objects) continue;
+    if (!listing.is_synced() && !has_no_objects) continue;
     if (source.ns.empty()) return &listing;
     if (source.ns == ns) found = &listing;
   }
@@ -157,9 +157,9 @@ Leadership Inventory::leadership(const std::string& lease) const {
     if (source.of != Of::election || source.name != lease) continue;
     const kube::NamespacedName name{source.ns, source.name};
     if (listing.refusal) return leadership_by(name, *listing.refusal, {});
-    if (!listing.is_known) return {};
-    if (listing.objects.empty()) return leadership_by(name, Error{Errc::not_found, {}}, {});
-    return leadership_by(name, std::get<Election>(listing.objects.begin()->second), listing.seen);
+    if (!listing.is_synced()) return {};
+    if (listing.objects().empty()) return leadership_by(name, Error{Errc::not_found, {}}, {});
+    return leadership_by(name, std::get<Election>(listing.objects().begin()->second), listing.seen);
   }
   return {};
 }

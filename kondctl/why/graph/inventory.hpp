@@ -4,6 +4,7 @@
 #include "kondctl/why/graph/leadership.hpp"
 #include "kondctl/why/graph/pod_facts.hpp"
 #include "kondctl/why/graph/source.hpp"
+#include "kube/client/store.hpp"
 #include "kube/client/view_event.hpp"
 
 #include <map>
@@ -21,10 +22,7 @@ class Inventory {
   using Facts = std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, PodFacts>;
   using Objects = std::map<kube::NamespacedName, Facts>;
 
-  struct Listing {
-    Objects objects;
-    std::optional<Objects> next;   // a list that is under way
-    bool is_known = false;         // it was read whole at least once
+  struct Listing : kube::Store<Objects> {
     std::optional<Error> refusal;  // it was never read, and another attempt would fail too
     std::optional<Error> trouble;  // it cannot be read for now
     kube::WallTime seen{};         // when an event last showed that it was current
@@ -53,7 +51,7 @@ class Inventory {
   void each(Source::Of of, const Visit& visit) const {
     for (const auto& [source, listing] : listings_) {
       if (source.of != of || listing_of(of, source.resource, source.ns) != &listing) continue;
-      for (const auto& [name, facts] : listing.objects) visit(source, name, std::get<Of>(facts));
+      for (const auto& [name, facts] : listing.objects()) visit(source, name, std::get<Of>(facts));
     }
   }
 

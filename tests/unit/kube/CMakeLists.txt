@@ -33,6 +33,7 @@ konductor_test(NAME unit_client
     client/pacer_test.cpp
     client/paged_list_test.cpp
     client/retry_test.cpp
+    client/store_test.cpp
     client/transient_refusals_test.cpp
   APART
     client/watch_by_page_test.cpp

@@ -77,7 +77,7 @@ typedef struct konductor_observes {
 /* GROWS. How somebody who watches a primitive knows that the wait for it is over, by its status. `phase` is one of the
  * kind's own status fields. With rounds, who waits for round N is served as soon as `served_round_field` is at least N,
  * and in vain once the phase is `failed_phase` and N is not served.
- * A waiting Job gets the primitive's conditions Stalled, Missing (after 30 s) and Outdated as Warnings, if True. */
+ * A waiting Job gets the conditions Stalled, Missing (after 30 s), Outdated and Guessed as Warnings, if True. */
 typedef struct konductor_wait {
   uint32_t struct_size;
   uint32_t reserved;

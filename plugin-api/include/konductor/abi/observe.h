@@ -10,7 +10,7 @@
 /* GROWS. Something that decide wants to see: an id, a type, and one of `object_name`, `label_selector` and `owner`. The
  * type is group, version and plural, or, since minor 1, `kind`. What is malformed is answered as KONDUCTOR_MALFORMED
  * (an older host took it for a breach); only an id that is missing or given twice is a breach. The operator never shows
- * a Secret. Since minor 3 `kondctl` shows the metadata of one, to plugins that need that minor. */
+ * a Secret. Since minor 3 `kondctl` shows metadata and filled keys, no values, to plugins that need that minor. */
 typedef struct konductor_need {
   uint32_t struct_size;
   uint32_t padding;    /* never read: older plugins may have any bytes here */

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace konductor::kube {
+
+/// The objects that a watch shows, in a map or a set. A list replaces them when it is complete, and so drops those that
+/// it lacks. Until then readers see the former objects.
+///
+/// A view that also takes the answers to its own writes cannot use this: such an answer may be newer than the list.
+template <class Objects>
+class Store {
+ public:
+  /// Call this at ViewEvent::Kind::begin. It drops the pages of a list that was not finished.
+  void begin_list() { listed_.emplace(); }
+  /// Drops the pages of a list that has failed.
+  void abandon_list() { listed_.reset(); }
+  /// Call this at ViewEvent::Kind::synced. Returns the former objects.
+  Objects finish_list() {
+    is_synced_ = true;
+    return std::exchange(objects_, std::exchange(listed_, std::nullopt).value_or(Objects{}));
+  }
+
+  /// Returns the objects that an event changes: those of the list in progress, or else the current ones.
+  [[nodiscard]] Objects& target() { return listed_ ? *listed_ : objects_; }
+  [[nodiscard]] const Objects& objects() const { return objects_; }
+  [[nodiscard]] bool is_listing() const noexcept { return listed_.has_value(); }
+  /// Returns whether a list was complete at least once.
+  [[nodiscard]] bool is_synced() const noexcept { return is_synced_; }
+
+ private:
+  Objects objects_;
+  std::optional<Objects> listed_;
+  bool is_synced_ = false;
+};
+
+/// Returns the keys whose values have changed or are gone, and then those that are new.
+template <class Map>
+[[nodiscard]] std::vector<typename Map::key_type> changed_keys(const Map& before, const Map& after) {
+  std::vector<typename Map::key_type> keys;
+  for (const auto& [key, value] : before)
+    if (const auto now = after.find(key); now == after.end() || now->second != value) keys.push_back(key);
+  for (const auto& [key, value] : after)
+    if (!before.contains(key)) keys.push_back(key);
+  return keys;
+}
+
+}  // namespace konductor::kube
