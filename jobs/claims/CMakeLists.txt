@@ -1,22 +1,24 @@
 konductor_library(jobs_claims
   SOURCES
     claim_fields.cpp
-    fitness.cpp
+    claim_step.cpp
+    eligibility.cpp
     kept_claim.cpp
-    lines.cpp
     needs.cpp
     own_primitive.cpp
-    passage.cpp
     terms.cpp
+    wait_queues.cpp
+    watched_primitive.cpp
   HEADERS
     claim_fields.hpp
-    fitness.hpp
+    claim_step.hpp
+    eligibility.hpp
     kept_claim.hpp
-    lines.hpp
     needs.hpp
     own_primitive.hpp
-    passage.hpp
     terms.hpp
+    wait_queues.hpp
+    watched_primitive.hpp
   LINK konductor::jobs_workloads
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube_values)

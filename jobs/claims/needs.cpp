@@ -2,7 +2,7 @@
 
 #include "core/model/asking_order.hpp"
 #include "jobs/claims/claim_fields.hpp"
-#include "jobs/claims/fitness.hpp"
+#include "jobs/claims/eligibility.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
@@ -271,7 +271,7 @@ std::vector<std::string> idle_annotations(const Job& job, Kinds kinds, const std
 }  // namespace
 
 bool Need::is_current() const {
-  return passage != nullptr && (!is_own() || passage->state.items == joined(items));
+  return watched != nullptr && (!is_own() || watched->state.items == joined(items));
 }
 
 bool is_answered_on_claim(const Need& need) {
@@ -295,7 +295,7 @@ std::string to_string(const Need& need) {
 Needs needs_of(const Job& job, Kinds kinds) {
   if (job.has_annotation(stop_annotation) || job.is_child()) return {};
   const bool has_label = has_a_label(job, kinds);
-  if (auto remark = remark_on_queue(job, has_label)) return {{}, std::move(*remark)};
+  if (auto event = kueue_event(job, has_label)) return {{}, std::move(*event)};
   Reading reading;
   read_labels(job, kinds, reading);
   read_lists(job, kinds, has_label, reading);

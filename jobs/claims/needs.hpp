@@ -2,8 +2,8 @@
 
 #include "core/model/kind.hpp"
 #include "core/model/plan.hpp"
-#include "jobs/claims/passage.hpp"
 #include "jobs/claims/terms.hpp"
+#include "jobs/claims/watched_primitive.hpp"
 #include "jobs/workloads/job.hpp"
 #include "jobs/workloads/keys.hpp"
 
@@ -26,10 +26,10 @@ struct Need {
   // The state of the primitive, unless the Job's claim has the answer. needs_of() does not know it.
   std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
   bool is_open = false;
-  const Passage* passage = nullptr;  // valid until the view changes
+  const WatchedPrimitive* watched = nullptr;  // valid until the view changes
 
   [[nodiscard]] bool is_own() const { return !items.empty(); }
-  /// Returns whether `passage` exists, and is not made from a former list of the Job.
+  /// Returns whether `watched` exists, and is not made from a former list of the Job.
   [[nodiscard]] bool is_current() const;
 };
 
@@ -61,7 +61,7 @@ struct Needs {
   /// In the order in which they are asked: the Job's own primitives, others that grant nothing, and then grants. The
   /// order of grants is the same for all Jobs.
   std::vector<Need> all;
-  core::PlanEvent remark = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
+  core::PlanEvent event = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
   Terms terms = {};
   std::vector<std::string> idle = {};  // keys of annotations for kinds that the Job does not name
 };

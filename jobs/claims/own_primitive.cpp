@@ -27,8 +27,8 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   json& spec = object["spec"];
   metadata["annotations"][prefix + kind.for_job.word] = joined(need.items);
   for (const auto& item : need.items) spec[kind.for_job.list_field].push_back({{kind.for_job.item_field, item}});
-  if (need.passage != nullptr) {
-    metadata["resourceVersion"] = need.passage->resource_version;
+  if (need.watched != nullptr) {
+    metadata["resourceVersion"] = need.watched->resource_version;
     return kube::strict(kube::merge_patch(kind.primitive_resource(), {job.name.ns, need.primitive}, object));
   }
   object["apiVersion"] = kind.group_version();
@@ -55,7 +55,7 @@ std::vector<std::string> jobs_awaited_by(const std::vector<std::string>& items) 
   return names;
 }
 
-std::vector<std::string> ring_through(
+std::vector<std::string> cycle_through(
     const std::string& name, const std::function<const std::vector<std::string>*(const std::string&)>& awaited_by) {
   std::map<std::string, std::string> reached_from;
   for (std::deque<std::string> next = {name}; !next.empty() && !reached_from.contains(name); next.pop_front()) {
@@ -65,10 +65,10 @@ std::vector<std::string> ring_through(
       if (reached_from.emplace(other, next.front()).second) next.push_back(other);
   }
   if (!reached_from.contains(name)) return {};
-  std::vector<std::string> ring = {reached_from.at(name)};
-  while (ring.back() != name) ring.push_back(reached_from.at(ring.back()));
-  std::ranges::reverse(ring);
-  return ring;
+  std::vector<std::string> cycle = {reached_from.at(name)};
+  while (cycle.back() != name) cycle.push_back(reached_from.at(cycle.back()));
+  std::ranges::reverse(cycle);
+  return cycle;
 }
 
 }  // namespace konductor::jobs

@@ -22,7 +22,7 @@ namespace konductor::jobs {
 
 /// Returns the Jobs through which the Job `name` waits for itself, beginning with `name`. Empty if it does not.
 /// `awaited_by` returns null for a Job that does not wait.
-[[nodiscard]] std::vector<std::string> ring_through(
+[[nodiscard]] std::vector<std::string> cycle_through(
     const std::string& name, const std::function<const std::vector<std::string>*(const std::string&)>& awaited_by);
 
 }  // namespace konductor::jobs

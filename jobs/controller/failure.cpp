@@ -12,8 +12,8 @@ std::optional<std::string> why_failed(const Need& need, const std::vector<KeptCl
     const auto* claim = claim_for(need, claims);
     return claim != nullptr && claim->claim.status.served == "False" ? std::optional(fact) : std::nullopt;
   }
-  if (!need.is_current() || need.is_open || !need.passage->state.has_failed) return std::nullopt;
-  const auto& words = need.passage->words;
+  if (!need.is_current() || need.is_open || !need.watched->state.has_failed) return std::nullopt;
+  const auto& words = need.watched->message;
   if (words.empty()) return fact;
   // The next Job of a pipeline quotes this message. So it is short, and the first cause stays in sight.
   return need.is_own() ? words : fact + ": " + words;

@@ -50,7 +50,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     // If claims are kept for a Job that is over, they lead to it.
     if (job->is_over()) return {};
     const auto needs = jobs::needs_of(*job, kinds_);
-    if (needs.all.empty() && needs.remark.reason.empty()) return {};
+    if (needs.all.empty() && needs.event.reason.empty()) return {};
   }
   see(std::move(*job), marks.number());
   return {key};
@@ -89,19 +89,19 @@ std::vector<std::string> JobView::on_primitive(std::size_t kind, const ViewEvent
   const bool is_first = !marks.synced();
   if (marks.take(event)) {
     const auto lost = std::erase_if(
-        passages_, [&](const auto& one) { return one.first.first == kind && one.second.list < marks.number(); });
+        primitives_, [&](const auto& one) { return one.first.first == kind && one.second.list < marks.number(); });
     return lost > 0 || is_first ? waiting_jobs() : Keys{};
   }
   if (event.kind == ViewEvent::Kind::failed && is_first) return waiting_jobs();
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
   const auto meta = kube::parse_meta(*event.object);
   if (!meta) return {};
-  const PassageKey key{kind, meta->key()};
-  if (event.kind == ViewEvent::Kind::remove) return passages_.erase(key) > 0 ? waiting_for(key) : Keys{};
-  Passage& passage = passages_[key];
-  const auto before = std::exchange(passage, parse_passage(*event.object, kinds_[kind]));
-  passage.list = marks.number();
-  return before.state != passage.state ? waiting_for(key) : Keys{};
+  const PrimitiveKey key{kind, meta->key()};
+  if (event.kind == ViewEvent::Kind::remove) return primitives_.erase(key) > 0 ? waiting_for(key) : Keys{};
+  WatchedPrimitive& watched = primitives_[key];
+  const auto before = std::exchange(watched, parse_watched_primitive(*event.object, kinds_[kind]));
+  watched.list = marks.number();
+  return before.state != watched.state ? waiting_for(key) : Keys{};
 }
 
 std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
@@ -138,14 +138,14 @@ void JobView::index(const std::string& key, KnownJob& known) {
   if (!known.job || !known.job->suspended || known.job->is_over()) return;
   for (const auto& need : jobs::needs_of(*known.job, kinds_).all) {
     if (is_answered_on_claim(need)) continue;
-    waits_.emplace(known.passages.emplace_back(passage_key(*known.job, need)), key);
+    waits_.emplace(known.primitives.emplace_back(primitive_key(*known.job, need)), key);
     if (need.is_own() && known.job->type->is_batch_job()) known.awaited_jobs = jobs_awaited_by(need.items);
   }
   if (!known.awaited_jobs.empty()) followers_[known.job->name] = key;
 }
 
 void JobView::drop_from_index(const std::string& key, KnownJob& known) {
-  for (const auto& passage : std::exchange(known.passages, {})) waits_.erase({passage, key});
+  for (const auto& watched : std::exchange(known.primitives, {})) waits_.erase({watched, key});
   known.awaited_jobs.clear();
   if (known.job && key_of(known.job->name) == key) followers_.erase(known.job->name);
 }
@@ -177,14 +177,13 @@ void JobView::see(KeptClaim claim) {
   known->list = list;
 }
 
-PassageKey JobView::passage_key(const Job& job, const Need& need) const {
-  return {static_cast<std::size_t>(need.kind - kinds_.data()),
-          {need.ns.empty() ? job.name.ns : need.ns, need.primitive}};
+PrimitiveKey JobView::primitive_key(const Job& job, const Need& need) const {
+  return {index_of(*need.kind), {need.ns.empty() ? job.name.ns : need.ns, need.primitive}};
 }
 
-std::vector<std::string> JobView::waiting_for(const PassageKey& passage) const {
+std::vector<std::string> JobView::waiting_for(const PrimitiveKey& watched) const {
   Keys keys;
-  for (auto at = waits_.lower_bound({passage, {}}); at != waits_.end() && at->first == passage; ++at)
+  for (auto at = waits_.lower_bound({watched, {}}); at != waits_.end() && at->first == watched; ++at)
     keys.push_back(at->second);
   return keys;
 }
@@ -194,13 +193,13 @@ std::string JobView::key_of(const kube::NamespacedName& follower) const {
   return found == followers_.end() ? "" : found->second;
 }
 
-std::vector<std::string> JobView::ring_of(const Job& job) const {
+std::vector<std::string> JobView::cycle_of(const Job& job) const {
   if (key_of(job.name) != job.key()) return {};
-  return ring_through(job.name.name, [&](const std::string& name) -> const Keys* {
+  return cycle_through(job.name.name, [&](const std::string& name) -> const Keys* {
     const auto* known = find(key_of({job.name.ns, name}));
     if (known == nullptr) return nullptr;
-    const auto own = passages_.find(known->passages.front());
-    return own != passages_.end() && own->second.state.is_open ? nullptr : &known->awaited_jobs;
+    const auto own = primitives_.find(known->primitives.front());
+    return own != primitives_.end() && own->second.state.is_open ? nullptr : &known->awaited_jobs;
   });
 }
 
@@ -266,12 +265,12 @@ Needs JobView::needs_of(const Job& job) const {
   auto needs = jobs::needs_of(job, kinds_);
   for (auto& need : needs.all) {
     if (is_answered_on_claim(need)) continue;
-    const auto passage = passages_.find(passage_key(job, need));
-    if (passage == passages_.end()) continue;
-    const auto& state = passage->second.state;
+    const auto watched = primitives_.find(primitive_key(job, need));
+    if (watched == primitives_.end()) continue;
+    const auto& state = watched->second.state;
     // A primitive that does not allow the Job's namespace must look as if it did not exist.
     if (!need.ns.empty() && !state.allowed.includes(namespaces_.labels_of(job.name.ns))) continue;
-    need.passage = &passage->second;
+    need.watched = &watched->second;
     need.primitive_uid = state.uid;
     need.is_open = need.is_current() && (need.round > 0 ? state.served_round >= need.round : state.is_open);
   }
@@ -308,8 +307,7 @@ const ListMarks* JobView::unlisted(std::size_t kind) const {
 
 JobView::Unlisted JobView::unlisted(const Job& job, const std::vector<Need>& needs) const {
   for (const auto& need : needs) {
-    if (const auto* marks = unlisted(static_cast<std::size_t>(need.kind - kinds_.data())))
-      return {need.kind, marks->trouble()};
+    if (const auto* marks = unlisted(index_of(*need.kind))) return {need.kind, marks->trouble()};
     if (!need.ns.empty() && !is_answered_on_claim(need) && namespaces_.labels_of(job.name.ns) == nullptr)
       return {need.kind, namespaces_.refusal()};
   }

@@ -3,7 +3,7 @@
 #include "core/model/namespace_view.hpp"
 #include "jobs/claims/kept_claim.hpp"
 #include "jobs/claims/needs.hpp"
-#include "jobs/claims/passage.hpp"
+#include "jobs/claims/watched_primitive.hpp"
 #include "jobs/controller/list_marks.hpp"
 #include "jobs/workloads/job.hpp"
 
@@ -19,7 +19,7 @@
 namespace konductor::jobs {
 
 /// The index of a kind that grants nothing, and the name of one of its primitives.
-using PassageKey = std::pair<std::size_t, kube::NamespacedName>;
+using PrimitiveKey = std::pair<std::size_t, kube::NamespacedName>;
 
 /// A Job that waits for something, or that this program keeps claims for.
 struct KnownJob {
@@ -32,7 +32,7 @@ struct KnownJob {
   std::vector<KeptClaim> claims;  // in the order in which they are asked
   /// By the UID of a claim: its states up to this resourceVersion are past. A late answer or watch may still show them.
   std::map<std::string, std::uint64_t> lost;
-  std::vector<PassageKey> passages;       // that it waits for; its own one is the first
+  std::vector<PrimitiveKey> primitives;   // that it waits for; its own one is the first
   std::vector<std::string> awaited_jobs;  // the names of the Jobs that its own primitive waits for
 };
 
@@ -73,13 +73,17 @@ class JobView {
   /// Returns what the Job waits for, with the state of those primitives.
   [[nodiscard]] Needs needs_of(const Job& job) const;
   /// Returns the names of the Jobs through which this one waits for itself, beginning with its own. Usually empty.
-  [[nodiscard]] std::vector<std::string> ring_of(const Job& job) const;
+  [[nodiscard]] std::vector<std::string> cycle_of(const Job& job) const;
   /// Returns the key of a Job that waits for other Jobs, or an empty text.
   [[nodiscard]] std::string key_of(const kube::NamespacedName& follower) const;
   /// Returns how many Jobs wait for the same primitive and are served before this claim. Other workloads can be, too.
   [[nodiscard]] std::size_t jobs_before(const KeptClaim& claim) const;
   [[nodiscard]] const std::map<std::string, KnownJob>& jobs() const { return jobs_; }
   [[nodiscard]] const std::vector<core::KindDeclaration>& kinds() const { return kinds_; }
+  /// `kind` is an element of kinds().
+  [[nodiscard]] std::size_t index_of(const core::KindDeclaration& kind) const {
+    return static_cast<std::size_t>(&kind - kinds_.data());
+  }
   [[nodiscard]] std::span<const WorkloadType> types() const { return types_; }
   /// Returns whether all Jobs were listed once.
   [[nodiscard]] bool knows_jobs() const;
@@ -100,16 +104,16 @@ class JobView {
   void lose_claim_up_to(const std::string& job, const std::string& claim_uid, std::uint64_t rv);
   void index(const std::string& key, KnownJob& known);
   void drop_from_index(const std::string& key, KnownJob& known);
-  [[nodiscard]] PassageKey passage_key(const Job& job, const Need& need) const;
-  [[nodiscard]] std::vector<std::string> waiting_for(const PassageKey& passage) const;
+  [[nodiscard]] PrimitiveKey primitive_key(const Job& job, const Need& need) const;
+  [[nodiscard]] std::vector<std::string> waiting_for(const PrimitiveKey& watched) const;
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;
   [[nodiscard]] const ListMarks* unlisted(std::size_t kind) const;
 
   const std::vector<core::KindDeclaration> kinds_;  // claims and needs point to its elements
   const std::span<const WorkloadType> types_;
   std::map<std::string, KnownJob> jobs_;  // by their keys
-  std::map<PassageKey, Passage> passages_;
-  std::set<std::pair<PassageKey, std::string>> waits_;     // the keys of the Jobs that wait for each passage
+  std::map<PrimitiveKey, WatchedPrimitive> primitives_;
+  std::set<std::pair<PrimitiveKey, std::string>> waits_;   // the keys of the Jobs that wait for each primitive
   std::map<kube::NamespacedName, std::string> followers_;  // the keys of the Jobs that wait for other Jobs
   core::NamespaceView namespaces_;
   std::vector<ListMarks> job_marks_;  // by type

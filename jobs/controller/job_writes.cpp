@@ -1,5 +1,6 @@
 #include "jobs/controller/job_writes.hpp"
 
+#include "jobs/claims/claim_step.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 
@@ -111,12 +112,8 @@ kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::Wal
   return end_job(job, {"SuccessCriteriaMet", "Complete"}, why, time, {{"completionTime", time}});
 }
 
-kube::Request note_on_job(const Job& job, const std::string& text) {
+kube::Request annotate_waiting(const Job& job, const std::string& text) {
   return patch_job(job, {{"metadata", {{"annotations", {{waiting_annotation, text.empty() ? json() : json(text)}}}}}});
-}
-
-std::int64_t times_given_back(const Job& job) {
-  return parse_integer(job.annotation(gave_back_annotation)).value_or(0);
 }
 
 }  // namespace konductor::jobs

@@ -28,9 +28,6 @@ namespace konductor::jobs {
 [[nodiscard]] kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::WallTime now);
 
 /// Sets the waiting_annotation. An empty text removes it.
-[[nodiscard]] kube::Request note_on_job(const Job& job, const std::string& text);
-
-/// Returns the value of the gave_back_annotation.
-[[nodiscard]] std::int64_t times_given_back(const Job& job);
+[[nodiscard]] kube::Request annotate_waiting(const Job& job, const std::string& text);
 
 }  // namespace konductor::jobs

@@ -33,8 +33,8 @@ kube::WallTime waiting_since(const jobs::Job& job) {
 /// Returns why a suspended workload asks for nothing. `subject` names it.
 Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const jobs::Job& job = facts.job;
-  if (const auto& remark = facts.needs.remark; !remark.reason.empty() && !job.is_queued())
-    return {jobs::invalid_request, subject + " cannot start" + after_colon(remark.message),
+  if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_queued())
+    return {jobs::invalid_request, subject + " cannot start" + after_colon(event.message),
             "Correct it: " + kubectl_command("edit", ref)};
   if (job.is_queued())
     return {"Suspended", subject + " waits until Kueue admits it",
@@ -162,7 +162,7 @@ void GraphBuilder::describe_pod(NodeId id, const PodFacts& facts) {
 void GraphBuilder::add_waits(const WorkloadFacts& facts) {
   const jobs::Job& job = facts.job;
   if (!job.is_waiting()) return add_passed(facts);
-  if (facts.needs.all.empty() && facts.needs.remark.reason.empty()) return;
+  if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
   const NodeId id = worker(incarnation_of(job));
   bool lacks_one = false;
   for (const jobs::Need& need : facts.needs.all) {

@@ -11,8 +11,8 @@ konductor_test(NAME unit_jobs
     next_step_test.cpp
     other_namespaces_test.cpp
     own_primitive_test.cpp
-    remains_test.cpp
-    remark_test.cpp
+    pod_lists_test.cpp
+    explanation_test.cpp
     replicas_test.cpp
     several_needs_test.cpp
     workload_table_test.cpp

@@ -81,7 +81,7 @@ TEST(JobGrants, take_the_fields_of_a_claim_from_annotations) {
   const std::vector kinds = {tagged_widgets()};
   const auto read = [&kinds](const Annotations& annotations) {
     const auto needs = jobs::needs_of(*jobs::parse_job(JobObject{.annotations = annotations}.object()), kinds);
-    if (needs.all.empty()) return needs.remark.message;
+    if (needs.all.empty()) return needs.event.message;
     std::string text;
     for (const auto& [name, value] : needs.all.front().fields) text += name + "=" + value + ";";
     return text;
@@ -113,7 +113,7 @@ TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
   EXPECT_EQ(nlohmann::json::parse(start.body)["spec"]["template"]["metadata"]["annotations"]["sync.konductor.io/seat"],
             "7a");
   job.was_started = true;
-  EXPECT_THAT(jobs::needs_of(job, kinds).remark.message, testing::HasSubstr("the Job was started before"));
+  EXPECT_THAT(jobs::needs_of(job, kinds).event.message, testing::HasSubstr("the Job was started before"));
 }
 
 TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_last) {
@@ -129,7 +129,7 @@ TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_l
   std::string order;
   for (const auto& need : needs_of("a/x, b/x, c/x").all) order += need.kind->word();
   EXPECT_EQ(order, "cba");
-  EXPECT_THAT(needs_of("a/x, a/y").remark.message, testing::HasSubstr("can have only one of them"));
+  EXPECT_THAT(needs_of("a/x, a/y").event.message, testing::HasSubstr("can have only one of them"));
 }
 
 }  // namespace

@@ -64,7 +64,7 @@ TEST(Needs, come_from_the_label_of_any_declared_kind) {
   for (const auto& [job, expected] : cases) {
     const auto found = needs(job, kinds);
     EXPECT_EQ(shown(found), expected);
-    EXPECT_EQ(found.remark.reason, "") << found.remark.message;
+    EXPECT_EQ(found.event.reason, "") << found.event.message;
   }
 }
 
@@ -109,9 +109,9 @@ TEST(Needs, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation)
   for (const auto& [job, message] : cases) {
     const auto found = needs(job, kinds);
     EXPECT_TRUE(found.all.empty()) << message;
-    EXPECT_TRUE(found.remark.warning) << message;
-    EXPECT_EQ(found.remark.reason, "InvalidRequest");
-    EXPECT_THAT(found.remark.message, HasSubstr(message));
+    EXPECT_TRUE(found.event.warning) << message;
+    EXPECT_EQ(found.event.reason, "InvalidRequest");
+    EXPECT_THAT(found.event.message, HasSubstr(message));
   }
 }
 
@@ -123,7 +123,7 @@ TEST(Needs, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_shared) {
     const auto found = needs(
         {.labels = {{"sync.konductor.io/wait", "true"}}, .annotations = {{"sync.konductor.io/for", list}}}, kinds);
     EXPECT_TRUE(found.all.empty()) << list;
-    EXPECT_THAT(found.remark.message, HasSubstr(kind.names.singular + " must be in the Job's own namespace"));
+    EXPECT_THAT(found.event.message, HasSubstr(kind.names.singular + " must be in the Job's own namespace"));
   }
 }
 
@@ -134,7 +134,7 @@ TEST(Needs, are_none_for_a_job_that_runs_no_pods) {
     object["spec"][field] = 0;
     const auto found = jobs::needs_of(*jobs::parse_job(object), kinds);
     EXPECT_TRUE(found.all.empty()) << field;
-    EXPECT_FALSE(found.remark.warning);
+    EXPECT_FALSE(found.event.warning);
   }
 }
 
@@ -156,7 +156,7 @@ TEST(Needs, name_the_round_if_the_kind_has_rounds) {
   ASSERT_EQ(found.all.size(), 1U);
   EXPECT_EQ(found.all.front().round, 3);
   const auto wrong = needs({.annotations = {{"sync.konductor.io/lap", "last"}}}, kinds);
-  EXPECT_THAT(wrong.remark.message, HasSubstr("annotation sync.konductor.io/lap is \"last\""));
+  EXPECT_THAT(wrong.event.message, HasSubstr("annotation sync.konductor.io/lap is \"last\""));
 }
 
 TEST(Needs, are_refused_for_a_job_whose_pods_cannot_be_found) {
@@ -165,7 +165,7 @@ TEST(Needs, are_refused_for_a_job_whose_pods_cannot_be_found) {
   object["spec"]["manualSelector"] = true;
   const auto found = jobs::needs_of(*jobs::parse_job(object), kinds);
   EXPECT_TRUE(found.all.empty());
-  EXPECT_THAT(found.remark.message, HasSubstr("spec.manualSelector"));
+  EXPECT_THAT(found.event.message, HasSubstr("spec.manualSelector"));
 }
 
 // A plugin with a lifetime of its own could end the claim while the Job runs.
@@ -174,7 +174,7 @@ TEST(Needs, are_refused_for_a_kind_whose_claims_cannot_last_until_they_are_relea
   kind.own_lifetime = true;
   const auto found = needs({}, {kind});
   EXPECT_TRUE(found.all.empty());
-  EXPECT_THAT(found.remark.message, HasSubstr("a Job cannot hold the kind widget"));
+  EXPECT_THAT(found.event.message, HasSubstr("a Job cannot hold the kind widget"));
 }
 
 }  // namespace

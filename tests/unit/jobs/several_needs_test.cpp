@@ -1,4 +1,4 @@
-#include "jobs/claims/lines.hpp"
+#include "jobs/claims/wait_queues.hpp"
 #include "jobs/controller/next_step.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -65,9 +65,9 @@ TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
 }
 
 TEST(Lines, let_one_job_of_each_line_ask_by_priority_and_age) {
-  jobs::Lines lines;
+  jobs::WaitQueues lines;
   const auto demand = [](const char* line, std::int64_t priority, std::int64_t created) {
-    return jobs::Demand{.line = line, .primitives = {}, .priority = priority, .created = created};
+    return jobs::Demand{.queue = line, .primitives = {}, .priority = priority, .created = created};
   };
   lines.put("z", demand("x", 0, 1));
   lines.put("a", demand("x", 0, 1));
@@ -82,11 +82,11 @@ TEST(Lines, let_one_job_of_each_line_ask_by_priority_and_age) {
 }
 
 TEST(Lines, let_the_oldest_starved_job_insist_among_those_that_share_a_primitive) {
-  jobs::Lines lines;
-  lines.put("young", jobs::Demand{.line = "1", .primitives = {"a", "b"}, .created = 3, .is_starved = true});
-  lines.put("old", jobs::Demand{.line = "2", .primitives = {"b", "c"}, .created = 2, .is_starved = true});
-  lines.put("patient", jobs::Demand{.line = "3", .primitives = {"a", "c"}, .created = 1});
-  lines.put("apart", jobs::Demand{.line = "4", .primitives = {"d", "e"}, .created = 4, .is_starved = true});
+  jobs::WaitQueues lines;
+  lines.put("young", jobs::Demand{.queue = "1", .primitives = {"a", "b"}, .created = 3, .is_starved = true});
+  lines.put("old", jobs::Demand{.queue = "2", .primitives = {"b", "c"}, .created = 2, .is_starved = true});
+  lines.put("patient", jobs::Demand{.queue = "3", .primitives = {"a", "c"}, .created = 1});
+  lines.put("apart", jobs::Demand{.queue = "4", .primitives = {"d", "e"}, .created = 4, .is_starved = true});
   EXPECT_TRUE(lines.insists("old") && lines.insists("apart"));
   EXPECT_FALSE(lines.insists("young") || lines.insists("patient"));
   lines.put("old", std::nullopt);

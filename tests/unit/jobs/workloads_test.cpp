@@ -1,5 +1,5 @@
 #include "jobs/controller/job_writes.hpp"
-#include "jobs/controller/remains.hpp"
+#include "jobs/controller/pod_lists.hpp"
 #include "jobs/workloads/workload_rows.hpp"
 #include "tests/support/view_events.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
@@ -48,7 +48,7 @@ struct Workload {
     return jobs::next_step(&now, claims, jobs::needs_of(now, kinds), {.now = kube::WallTime{3000s}}).kind;
   }
   [[nodiscard]] std::string remark() const {
-    const auto event = jobs::remark_on(job(), claims, jobs::needs_of(job(), kinds)).event;
+    const auto event = jobs::explain(job(), claims, jobs::needs_of(job(), kinds)).event;
     return event.reason.empty() ? "" : event.reason + ": " + event.message;
   }
   void write(const kube::Request& request) { object.merge_patch(json::parse(request.body)); }

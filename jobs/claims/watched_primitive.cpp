@@ -1,4 +1,4 @@
-#include "jobs/claims/passage.hpp"
+#include "jobs/claims/watched_primitive.hpp"
 
 #include "core/model/wait_verdict.hpp"
 #include "jobs/workloads/job.hpp"
@@ -10,7 +10,7 @@
 namespace konductor::jobs {
 namespace {
 
-Passage::Complaint complaint_of(const nlohmann::json& object, std::string_view type) {
+WatchedPrimitive::Condition true_condition(const nlohmann::json& object, std::string_view type) {
   const auto* condition = kube::condition_of(object, type);
   if (condition == nullptr || kube::text_at(*condition, "status") != "True") return {};
   return {kube::text_at(*condition, "reason"), kube::text_at(*condition, "message")};
@@ -18,14 +18,14 @@ Passage::Complaint complaint_of(const nlohmann::json& object, std::string_view t
 
 }  // namespace
 
-Passage parse_passage(const nlohmann::json& object, const core::KindDeclaration& kind) {
+WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const core::KindDeclaration& kind) {
   using Verdict = core::WaitVerdict::Kind;
   const auto verdict = core::wait_verdict(object, kind.wait, {});
   const auto& served = kind.wait.served_round_field;
-  Passage passage;
-  passage.words = verdict.words;
-  passage.resource_version = kube::text_at(object, "metadata.resourceVersion");
-  auto& state = passage.state;
+  WatchedPrimitive watched;
+  watched.message = verdict.words;
+  watched.resource_version = kube::text_at(object, "metadata.resourceVersion");
+  auto& state = watched.state;
   state.uid = kube::text_at(object, "metadata.uid");
   if (!kind.for_job.word.empty()) state.items = annotations_of(object)[prefix + kind.for_job.word];
   state.is_open = verdict.kind == Verdict::served;
@@ -33,12 +33,12 @@ Passage parse_passage(const nlohmann::json& object, const core::KindDeclaration&
   state.is_unanswered = !core::has_status(object) || core::has_former_phase(object, kind.wait);
   state.served_round = served.empty() ? 0 : kube::integer_at(object, "status." + served).value_or(0);
   state.allowed = core::parse_allowed_namespaces(object);
-  if (state.is_unanswered) return passage;
-  state.stalled = complaint_of(object, "Stalled");
-  state.missing = complaint_of(object, "Missing");
-  state.outdated = complaint_of(object, "Outdated");
-  state.guessed = complaint_of(object, "Guessed");
-  return passage;
+  if (state.is_unanswered) return watched;
+  state.stalled = true_condition(object, "Stalled");
+  state.missing = true_condition(object, "Missing");
+  state.outdated = true_condition(object, "Outdated");
+  state.guessed = true_condition(object, "Guessed");
+  return watched;
 }
 
 }  // namespace konductor::jobs

@@ -12,7 +12,7 @@ namespace konductor::jobs {
 
 /// The needs of a Job that must hold several primitives at once, and lacks one of them.
 struct Demand {
-  std::string line;                     // the same for all Jobs of a namespace that need the same units
+  std::string queue;                    // the same for all Jobs of a namespace that need the same units
   std::vector<std::string> primitives;  // as "KIND/NAMESPACE/NAME"
   std::int64_t priority = 0;
   std::int64_t created = 0;
@@ -20,10 +20,10 @@ struct Demand {
 };
 
 /// Decides which of these Jobs may ask, and which may keep what it gets. docs/decisions/0026 has the reasons. A new
-/// leader builds the same lines from the Jobs.
-class Lines {
+/// leader builds the same queues from the Jobs.
+class WaitQueues {
  public:
-  /// Sets the demand of a Job, or ends it. Returns the key of another Job that is first in its line because of this.
+  /// Sets the demand of a Job, or ends it. Returns the key of another Job that is first in its queue because of this.
   std::optional<std::string> put(const std::string& key, std::optional<Demand> demand);
 
   /// Returns false if another Job that needs the same goes before this one.
@@ -39,8 +39,8 @@ class Lines {
   using Rank = std::tuple<std::int64_t, std::int64_t, std::uint64_t>;
   static Rank rank_of(const Member& member) { return {-member.demand.priority, member.demand.created, member.number}; }
 
-  std::map<std::string, Member> members_;                     // by the keys of the Jobs
-  std::map<std::string, std::map<Rank, std::string>> lines_;  // the keys in each line
+  std::map<std::string, Member> members_;                      // by the keys of the Jobs
+  std::map<std::string, std::map<Rank, std::string>> queues_;  // the keys in each queue
   std::set<std::string> starved_;
   std::uint64_t joined_ = 0;
 };

@@ -1,4 +1,4 @@
-#include "jobs/controller/remark.hpp"
+#include "jobs/controller/explanation.hpp"
 
 #include "core/model/readiness.hpp"
 #include "jobs/controller/failure.hpp"
@@ -57,14 +57,14 @@ PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const
   return {};
 }
 
-Remark on_silence(const Need& need) {
+Explanation on_silence(const Need& need) {
   return {{},
           {true, "NoOperator",
            fmt::format("no operator has answered for {}: check that the operator is running", to_string(need))}};
 }
 
 /// Says that the Job sees no such primitive. In another namespace it may exist.
-Remark on_absent(const Job& job, const Need& need) {
+Explanation on_absent(const Job& job, const Need& need) {
   if (need.is_own()) return {};  // it is being made
   const std::string fact = "there is no " + to_string(need);
   if (need.ns.empty()) return {{false, waiting_reason, fact}, {true, "NotFound", fact}};
@@ -72,7 +72,7 @@ Remark on_absent(const Job& job, const Need& need) {
 }
 
 /// Says what the operator has answered on a claim that has not passed.
-Remark on_claim(const Need& need, const KeptClaim& kept) {
+Explanation on_claim(const Need& need, const KeptClaim& kept) {
   const auto& claim = kept.claim;
   if (!claim.status.acknowledged) return on_silence(need);
   if (claim.status.reason.empty()) return {};
@@ -91,32 +91,32 @@ PlanEvent on_closed(const Need& need) {
   return {false, waiting_reason, round + to_string(need) + " is not " + need.kind->wait.open_phase};
 }
 
-PlanEvent on_complaint(const Need& need, const Passage::Complaint& complaint) {
-  if (complaint.reason.empty()) return {};
-  return {true, complaint.reason, to_string(need) + ": " + complaint.message};
+PlanEvent on_condition(const Need& need, const WatchedPrimitive::Condition& condition) {
+  if (condition.reason.empty()) return {};
+  return {true, condition.reason, to_string(need) + ": " + condition.message};
 }
 
 /// Says why the Job cannot pass a primitive that grants nothing.
-Remark on_passage(const Job& job, const Need& need, const KeptClaim* claim) {
+Explanation on_watched(const Job& job, const Need& need, const KeptClaim* claim) {
   if (claim != nullptr && is_terminal(claim->claim.status.phase)) return on_claim(need, *claim);
   // The operator records the primitive on a claim that counts. Before that, nobody may learn whether it exists.
   if (is_answered_on_claim(need))
-    return claim == nullptr || claim->claim.status.bound_uid.empty() ? Remark{} : Remark{on_closed(need)};
+    return claim == nullptr || claim->claim.status.bound_uid.empty() ? Explanation{} : Explanation{on_closed(need)};
   if (!need.is_current()) return on_absent(job, need);
-  const auto& state = need.passage->state;
+  const auto& state = need.watched->state;
   if (state.is_unanswered) return on_silence(need);
   if (need.is_open) return {};
-  if (!state.stalled.reason.empty()) return {on_complaint(need, state.stalled)};
-  const auto& words = need.passage->words;
-  return {on_closed(need), on_complaint(need, state.missing), words.empty() ? "" : ": " + words};
+  if (!state.stalled.reason.empty()) return {on_condition(need, state.stalled)};
+  const auto& words = need.watched->message;
+  return {on_closed(need), on_condition(need, state.missing), words.empty() ? "" : ": " + words};
 }
 
-Remark on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
+Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
   std::vector<std::string> grants;
   for (const auto& need : needs.all) {
     const auto* claim = claim_for(need, claims);
     if (need.kind->mode != Mode::granted) {
-      if (!is_met(need, claims)) return on_passage(job, need, claim);
+      if (!is_met(need, claims)) return on_watched(job, need, claim);
       continue;
     }
     if (claim != nullptr && !claim->holds()) return on_claim(need, *claim);
@@ -128,40 +128,41 @@ Remark on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Ne
 
 }  // namespace
 
-Remark remark_on(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs,
+                    const Situation& situation) {
   if (job.is_over() || job.is_cancelled || job.must_be_held_again()) return {};
   if (const auto* done = done_claim(claims, needs); done != nullptr && job.suspended) {
     if (job.type->is_batch_job()) return {{false, core::done_already, words_for(*done)}};
     return {{true, core::done_already, words_for(*done) + ". This " + job.type->kind + " is not started: delete it"}};
   }
   if (const auto failure = failure_of(job, claims, needs, situation.now)) return {failure->why};
-  if (!needs.remark.reason.empty()) return {job.suspended || needs.remark.warning ? needs.remark : PlanEvent{}};
+  if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
   if (!job.suspended) return {on_running(job, claims, needs)};
-  return was_started_with_any(job, claims) ? Remark{} : on_waiting(job, claims, needs, situation.is_first);
+  return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }
 
-PlanEvent remark_on_ring(const std::vector<std::string>& ring) {
+PlanEvent deadlock_event(const std::vector<std::string>& cycle) {
   return {true, "Deadlock",
-          fmt::format("the Job waits for itself: {} > {}. Remove one of these dependencies", joined(ring, " > "),
-                      ring.front())};
+          fmt::format("the Job waits for itself: {} > {}. Remove one of these dependencies", joined(cycle, " > "),
+                      cycle.front())};
 }
 
-std::vector<PlanEvent> doubts_about(const Needs& needs) {
-  std::vector<PlanEvent> doubts;
+std::vector<PlanEvent> warnings_about(const Needs& needs) {
+  std::vector<PlanEvent> warnings;
   if (!needs.idle.empty()) {
-    doubts.push_back(
+    warnings.push_back(
         {true, "AnnotationIgnored",
          fmt::format("{} has no effect, because none of the kinds that the Job names reads it", joined(needs.idle))});
   }
   for (const auto& need : needs.all) {
     if (!need.is_current()) continue;
-    for (const auto* complaint : {&need.passage->state.outdated, &need.passage->state.guessed})
-      if (!complaint->reason.empty()) doubts.push_back(on_complaint(need, *complaint));
+    for (const auto* condition : {&need.watched->state.outdated, &need.watched->state.guessed})
+      if (!condition->reason.empty()) warnings.push_back(on_condition(need, *condition));
   }
-  return doubts;
+  return warnings;
 }
 
-PlanEvent remark_on_start(const std::vector<KeptClaim>& claims) {
+PlanEvent start_event(const std::vector<KeptClaim>& claims) {
   std::string held;
   for (const auto& claim : claims) {
     if (!claim.holds()) continue;

@@ -1,4 +1,4 @@
-#include "jobs/controller/remains.hpp"
+#include "jobs/controller/pod_lists.hpp"
 
 #include "core/model/running_pods.hpp"
 #include "jobs/workloads/keys.hpp"

@@ -1,4 +1,4 @@
-#include "jobs/controller/remains.hpp"
+#include "jobs/controller/pod_lists.hpp"
 
 #include "kube/client/answer_limit.hpp"
 #include "tests/unit/jobs/job_bench.hpp"

@@ -12,12 +12,12 @@
 namespace konductor::jobs {
 
 /// A primitive of a kind that grants nothing. Jobs pass it by its state.
-struct Passage {
+struct WatchedPrimitive {
   /// A condition of the primitive whose status is True. It has no reason otherwise.
-  struct Complaint {
+  struct Condition {
     std::string reason;
     std::string message;
-    bool operator==(const Complaint&) const = default;
+    bool operator==(const Condition&) const = default;
   };
   /// All that can change what happens to a Job.
   struct State {
@@ -28,19 +28,19 @@ struct Passage {
     bool is_unanswered = false;  // no operator has seen its present spec
     std::int64_t served_round = 0;
     core::AllowedNamespaces allowed;
-    Complaint stalled;
-    Complaint missing;
-    Complaint outdated;
-    Complaint guessed;
+    Condition stalled;
+    Condition missing;
+    Condition outdated;
+    Condition guessed;
     bool operator==(const State&) const = default;
   };
 
   State state;
-  std::string words;  // why it is not open. They may count progress, so they change often
+  std::string message;  // why it is not open. It may count progress, so it changes often
   std::string resource_version;
   std::uint64_t list = 0;  // number of the list or watch that showed it last
 };
 
-[[nodiscard]] Passage parse_passage(const nlohmann::json& object, const core::KindDeclaration& kind);
+[[nodiscard]] WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const core::KindDeclaration& kind);
 
 }  // namespace konductor::jobs

@@ -8,7 +8,7 @@
 namespace konductor::jobs {
 
 /// Remembers since when a state has been the same.
-class Lasting {
+class StateTimer {
  public:
   /// Takes the present state, in any words, and returns when it began.
   kube::MonoTime since(std::string_view state, kube::MonoTime now) {

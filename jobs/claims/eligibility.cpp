@@ -1,4 +1,4 @@
-#include "jobs/claims/fitness.hpp"
+#include "jobs/claims/eligibility.hpp"
 
 #include "jobs/claims/needs.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -7,7 +7,7 @@
 
 namespace konductor::jobs {
 
-std::optional<core::PlanEvent> remark_on_queue(const Job& job, bool has_our_label) {
+std::optional<core::PlanEvent> kueue_event(const Job& job, bool has_our_label) {
   using core::PlanEvent;
   constexpr const char* managed = "ManagedByKueue";
   if (job.is_running || !job.type->started_by_kueue) return std::nullopt;

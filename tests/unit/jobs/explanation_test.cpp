@@ -1,4 +1,4 @@
-#include "jobs/controller/remark.hpp"
+#include "jobs/controller/explanation.hpp"
 
 #include "tests/unit/jobs/job_bench.hpp"
 
@@ -12,7 +12,7 @@ std::string said(const JobObject& object, const std::vector<KeptTicket>& tickets
   const auto job = *jobs::parse_job(object.object());
   std::vector<jobs::KeptClaim> claims;
   for (const auto& ticket : tickets) claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
-  const auto remark = jobs::remark_on(job, claims, jobs::needs_of(job, kinds)).event;
+  const auto remark = jobs::explain(job, claims, jobs::needs_of(job, kinds)).event;
   if (remark.reason.empty()) return {};
   return (remark.warning ? "Warning " : "Normal ") + remark.reason + ": " + remark.message;
 }

@@ -1,0 +1,146 @@
+#include "jobs/controller/claim_acquirer.hpp"
+
+#include "core/model/claim_writes.hpp"
+#include "jobs/claims/own_primitive.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using kube::Now;
+using nlohmann::json;
+
+std::string verb_on_claim(const char* verb, const core::KindDeclaration& kind, const std::string& claim) {
+  return fmt::format("{} {} {}", verb, kube::to_string(kind.claim_resource()), claim);
+}
+
+/// Returns how long ago this program showed that it takes care of the claim. The time is by the server's clock, so that
+/// another replica can go on.
+kube::Duration unrenewed_for(const KeptClaim& kept, Now now) {
+  const auto renewed = kube::parse_rfc3339(kept.claim.spec.renew_time);
+  const auto since = renewed ? *renewed : kube::WallTime{kube::Duration{kept.claim.metadata.created}};
+  return std::max(now.server - since, kube::Duration{0});
+}
+
+}  // namespace
+
+Error claim_names_no_job(const std::string& doing) {
+  return {Errc::invalid,
+          fmt::format("{}: the stored claim does not name its Job; restore its label {} and its annotation {}", doing,
+                      job_uid_label, job_name_annotation)};
+}
+
+Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
+  set_demand(key, demand_of(known.job ? &*known.job : nullptr, known.claims, needs));
+  Situation situation{.now = now.server, .is_first = queues_.is_first(key), .insists = queues_.insists(key)};
+  if (known.deleted) situation.deleted = &*known.deleted;
+  const auto* awaited = awaited_claim(known.claims);
+  if (awaited == nullptr || !awaited->claim.status.acknowledged) return situation;
+  const auto waited_at =
+      jobs_[key].awaited.since(awaited->claim.metadata.uid, now.mono) + use_.settings.give_back_after;
+  situation.has_waited = now.mono >= waited_at;
+  if (!situation.has_waited && std::ranges::any_of(known.claims, &KeptClaim::holds)) use_.due.add(key, waited_at);
+  return situation;
+}
+
+void ClaimAcquirer::set_demand(const std::string& key, std::optional<Demand> demand) {
+  if (const auto next = queues_.put(key, std::move(demand))) use_.due.add(*next);
+}
+
+void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
+  const std::string key = job.key();
+  if (const auto until = jobs_[key].primitive_lags_until; now.mono < until) return use_.due.add(key, until);
+  auto take = [this, key](const Result<json>& answer, Now then) -> Result<Answered> {
+    if (!answer) return answer.error();
+    jobs_[key].primitive_lags_until = then.mono + use_.settings.watch_lag;
+    return Answered::succeeded;
+  };
+  auto doing = fmt::format("annotation {}{}: write {}", prefix, need.kind->for_job.word, to_string(need));
+  use_.outbox.send({.job = key, .doing = std::move(doing), .take = std::move(take), .has_user_text = true},
+                   write_own_primitive(job, need));
+}
+
+void ClaimAcquirer::create(const Job& job, const Need& need, const Terms& terms, Now now) {
+  const auto doing = verb_on_claim("create", *need.kind, "for job " + to_string(job.name));
+  auto take = [this, doing, kind = use_.view.index_of(*need.kind)](const Result<json>& answer,
+                                                                   Now) -> Result<Answered> {
+    if (!answer) return answer.error();
+    if (!use_.view.put_claim(kind, *answer)) return claim_names_no_job(doing);
+    return Answered::succeeded;
+  };
+  last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});
+  use_.outbox.send({job.key(), doing, std::move(take)}, create_claim(job, need, terms, last_requested_));
+}
+
+void ClaimAcquirer::reorder(const KeptClaim& claim, const Terms& terms) {
+  patch(claim, reorder_claim(claim, terms));
+}
+
+bool ClaimAcquirer::confirm(const Job& job, const KeptClaim& claim) {
+  auto& state = jobs_[job.key()];
+  if (std::exchange(state.confirmed_for, job.resource_version) != job.resource_version) state.confirmed.clear();
+  if (state.confirmed.contains(claim.claim.metadata.uid)) return true;
+  send(claim, "get", kube::get(claim.kind->claim_resource(), claim.claim.metadata.name),
+       [this, key = job.key(), asked = claim.claim.metadata.uid,
+        kind = use_.view.index_of(*claim.kind)](const json& object) {
+         const std::string& uid = kube::text_at(object, "metadata.uid");
+         if (uid != asked) use_.view.lose_claim(key, asked);
+         if (!use_.view.put_claim(kind, object)) return false;
+         jobs_[key].confirmed.insert(uid);
+         return true;
+       });
+  return false;
+}
+
+void ClaimAcquirer::renew(const KnownJob& known, Now now) {
+  for (const auto& kept : known.claims) {
+    if (kept.kind->mode != core::Mode::granted || is_terminal(kept.claim.status.phase)) continue;
+    const auto age = unrenewed_for(kept, now);
+    if (age >= use_.settings.renew) return patch(kept, renew_claim(kept, now.server));
+    use_.due.add(kept.job_key(), now.mono + use_.settings.renew - age);
+  }
+}
+
+void ClaimAcquirer::release(const KeptClaim& claim, const char* outcome) {
+  if (outcome != nullptr) return patch(claim, core::report_outcome(*claim.kind, claim.claim, outcome));
+  send(claim, "delete", core::remove_claim(*claim.kind, claim.claim),
+       [this, key = claim.job_key(), uid = claim.claim.metadata.uid](const json&) {
+         use_.view.lose_claim(key, uid);
+         return true;
+       });
+}
+
+void ClaimAcquirer::forget(const std::string& key) {
+  leave_queue(key);
+  jobs_.erase(key);
+}
+
+void ClaimAcquirer::patch(const KeptClaim& claim, kube::Request request) {
+  send(claim, "patch", std::move(request), [this, kind = use_.view.index_of(*claim.kind)](const json& object) {
+    return use_.view.put_claim(kind, object);
+  });
+}
+
+/// Sends a request about a claim that exists. If the claim is gone meanwhile, that is no failure.
+void ClaimAcquirer::send(const KeptClaim& claim, const char* verb, kube::Request request, TakeClaim take) {
+  const auto doing = verb_on_claim(verb, *claim.kind, claim.claim.metadata.key);
+  auto take_answer = [this, doing, key = claim.job_key(), uid = claim.claim.metadata.uid, take = std::move(take)](
+                         const Result<json>& answer, Now) -> Result<Answered> {
+    // This must be a failure. Without a pause, the unchanged view would ask for the same request at once.
+    if (answer && !take(*answer)) return claim_names_no_job(doing);
+    if (answer) return Answered::succeeded;
+    if (answer.error().code != Errc::not_found) return answer.error();
+    use_.view.lose_claim(key, uid);
+    return Answered::undecided;
+  };
+  use_.outbox.send({claim.job_key(), doing, std::move(take_answer)}, std::move(request));
+}
+
+}  // namespace konductor::jobs

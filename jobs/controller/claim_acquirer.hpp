@@ -1,0 +1,74 @@
+#pragma once
+
+#include "jobs/claims/claim_step.hpp"
+#include "jobs/claims/wait_queues.hpp"
+#include "jobs/controller/due_jobs.hpp"
+#include "jobs/controller/job_settings.hpp"
+#include "jobs/controller/job_view.hpp"
+#include "jobs/controller/outbox.hpp"
+#include "jobs/controller/state_timer.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace konductor::jobs {
+
+/// Gets the claims of a Job, keeps them alive and ends them. It writes claims and primitives, and never a workload: it
+/// does not know how one is held back or started.
+class ClaimAcquirer {
+ public:
+  struct Uses {
+    const JobSettings& settings;
+    JobView& view;
+    Outbox& outbox;
+    DueJobs& due;
+  };
+  explicit ClaimAcquirer(const Uses& uses) : use_(uses) {}
+
+  /// Puts the Job into its queue, and returns what next_step() needs to know. The Job is due again when it has waited
+  /// for long enough to give a claim back.
+  Situation update(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
+  /// Call this when the Job asks for nothing any more.
+  void leave_queue(const std::string& key) { set_demand(key, std::nullopt); }
+
+  // One function for each of the steps make, ask and reorder.
+  void write_primitive(const Job& job, const Need& need, kube::Now now);
+  void create(const Job& job, const Need& need, const Terms& terms, kube::Now now);
+  void reorder(const KeptClaim& claim, const Terms& terms);
+
+  /// Returns whether the claim still existed when this state of the Job was known. Otherwise asks the API server. The
+  /// view of the claims may be old, and show a claim that another replica has deleted.
+  bool confirm(const Job& job, const KeptClaim& claim);
+  /// Renews the claim that needs it first. Otherwise the Job is due again when one does.
+  void renew(const KnownJob& known, kube::Now now);
+  /// Reports the outcome on the claim, or deletes the claim if `outcome` is null. No Pod may still use it.
+  void release(const KeptClaim& claim, const char* outcome);
+
+  void forget(const std::string& key);
+
+ private:
+  struct PerJob {
+    kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
+    StateTimer awaited;                     // of the UID of the awaited_claim()
+    std::string confirmed_for;              // resourceVersion of the Job when `confirmed` was begun
+    std::set<std::string> confirmed;        // UIDs of claims that the API server has shown since then
+  };
+  /// Takes the object that the API server has answered. Returns false if it is no claim of a Job.
+  using TakeClaim = std::function<bool(const nlohmann::json&)>;
+
+  void set_demand(const std::string& key, std::optional<Demand> demand);
+  void send(const KeptClaim& claim, const char* verb, kube::Request request, TakeClaim take);
+  void patch(const KeptClaim& claim, kube::Request request);
+
+  Uses use_;
+  std::map<std::string, PerJob> jobs_;  // by their keys
+  WaitQueues queues_;
+  kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
+};
+
+/// Returns the error for a stored claim that lacks the label or the annotation of its Job.
+[[nodiscard]] Error claim_names_no_job(const std::string& doing);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "core/model/plan.hpp"
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/controller/next_step.hpp"
+#include "jobs/workloads/job.hpp"
+
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Tells people why a Job waits, or what is wrong. An Event without a reason says nothing.
+struct Explanation {
+  core::PlanEvent event = {};
+  core::PlanEvent late_warning = {};  // takes the place of `event` after a while
+  std::string progress = {};          // ends the message of the Event. It changes while the reason stays
+};
+
+/// The same state always gives the same text, so each text is published once.
+[[nodiscard]] Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs,
+                                  const Situation& situation = {});
+
+/// Returns the Warning for a Job that waits for itself, through the Jobs of `cycle`.
+[[nodiscard]] core::PlanEvent deadlock_event(const std::vector<std::string>& cycle);
+
+/// Returns a Warning for each primitive whose verdict may be that of a former run.
+[[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Needs& needs);
+
+/// Returns the Event about the start of a Job with these claims.
+[[nodiscard]] core::PlanEvent start_event(const std::vector<KeptClaim>& claims);
+
+}  // namespace konductor::jobs

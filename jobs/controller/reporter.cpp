@@ -1,0 +1,89 @@
+#include "jobs/controller/reporter.hpp"
+
+#include "core/model/event_write.hpp"
+#include "jobs/controller/job_calls.hpp"
+#include "jobs/controller/job_writes.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+
+namespace konductor::jobs {
+namespace {
+
+using core::PlanEvent;
+
+constexpr const char* component = "konductor-jobs";  // source of the Events
+
+/// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
+std::string place_in_line(const JobView& view, const KnownJob& known) {
+  const auto waits = std::ranges::find_if(known.claims, [](const KeptClaim& one) {
+    return one.kind->mode == core::Mode::granted && one.claim.status.phase == core::Phase::pending;
+  });
+  const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits);
+  if (ahead == 0) return {};
+  return ahead == 1 ? "; 1 Job waits before it" : "; " + std::to_string(ahead) + " Jobs wait before it";
+}
+
+std::string annotation_text(const PlanEvent& reason) {
+  return reason.reason.empty() ? "" : reason.reason + ": " + kube::one_line(reason.message);
+}
+
+}  // namespace
+
+PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now) {
+  const std::string key = job.key();
+  if (job.suspended && !job.is_over())
+    for (const auto& warning : warnings_about(needs)) publish(key, warning, now);
+  if (const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
+      !cycle.empty()) {
+    auto warning = deadlock_event(cycle);
+    if (publish(key, warning, now))
+      for (const auto& name : cycle) use_.due.add(use_.view.key_of({job.name.ns, name}));
+    return warning;
+  }
+  const std::string late = annotation_text(explanation.late_warning);
+  const auto warn_at = jobs_[key].late_warning.since(late, now.mono) + use_.settings.warn_after;
+  // A former leader may have warned already.
+  if (!late.empty() && (now.mono >= warn_at || job.annotation(waiting_annotation) == late)) {
+    explanation = {explanation.late_warning};
+  } else if (!late.empty()) {
+    use_.due.add(key, warn_at);
+  }
+  publish(key, explanation.event, now, explanation.progress);
+  return explanation.event;
+}
+
+bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now now, const std::string& progress) {
+  const auto* known = use_.view.find(key);
+  if (event.reason.empty() || known == nullptr || !known->job) return false;
+  auto& published = jobs_[key].published;
+  if (published.contains(event.reason + event.message) || !events_.take(now.mono)) return false;
+  published.insert(event.reason + event.message);
+  const Job& job = *known->job;
+  core::Announcement announcement{{job.type->kind, job.name, job.uid, job.resource_version, job.type->api_version()},
+                                  event};
+  std::string& message = announcement.event.message;
+  // The place changes, and the Event does not. So it is no part of `published`.
+  if (event.reason == waiting_reason) message += progress + place_in_line(use_.view, *known);
+  message = kube::one_line(message);
+  log_.push_back(
+      {.is_warning = event.warning, .text = job.type->singular + " " + to_string(job.name) + ": " + message});
+  auto request = core::event_write(announcement, component, use_.outbox.next_id(), now.server);
+  use_.outbox.send({.job = key, .doing = "create events", .take = {}, .lane = Call::Lane::event}, std::move(request));
+  return true;
+}
+
+bool Reporter::annotate(const Job& job, const PlanEvent& reason, kube::Now now) {
+  const std::string text = job.is_waiting() ? annotation_text(reason) : "";
+  if (job.is_over() || job.is_cancelled || job.annotation(waiting_annotation) == text) return false;
+  if (const auto not_before = use_.outbox.retry(job.key(), Call::Lane::annotation).not_before; now.mono < not_before) {
+    use_.due.add(job.key(), not_before);
+    return false;
+  }
+  Call call = job_write_call(use_.view, job);
+  call.lane = Call::Lane::annotation;
+  use_.outbox.send(std::move(call), annotate_waiting(job, text));
+  return true;
+}
+
+}  // namespace konductor::jobs

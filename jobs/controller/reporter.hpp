@@ -1,0 +1,58 @@
+#pragma once
+
+#include "jobs/controller/due_jobs.hpp"
+#include "jobs/controller/explanation.hpp"
+#include "jobs/controller/job_settings.hpp"
+#include "jobs/controller/job_view.hpp"
+#include "jobs/controller/outbox.hpp"
+#include "jobs/controller/state_timer.hpp"
+#include "kube/client/pacer.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace konductor::jobs {
+
+struct LogLine {
+  bool is_warning = false;
+  std::string text;
+};
+
+/// Tells people about a Job: by Events, by an annotation that stays when they have expired, and in the log.
+class Reporter {
+ public:
+  struct Uses {
+    const JobSettings& settings;
+    JobView& view;
+    Outbox& outbox;
+    DueJobs& due;
+  };
+  explicit Reporter(const Uses& uses) : use_(uses) {}
+
+  /// Publishes the Events about this state of the Job. Returns the reason why it waits.
+  core::PlanEvent report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now);
+  /// Publishes an Event, unless it was published before. Returns whether it did.
+  bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
+  /// Writes the reason into the waiting_annotation, or removes that. Returns whether it has sent a request.
+  bool annotate(const Job& job, const core::PlanEvent& reason, kube::Now now);
+
+  void log_warning(std::string text) { log_.push_back({.is_warning = true, .text = std::move(text)}); }
+  std::vector<LogLine> take_log() { return std::exchange(log_, {}); }
+  void forget(const std::string& key) { jobs_.erase(key); }
+
+ private:
+  struct PerJob {
+    StateTimer late_warning;          // of Explanation::late_warning
+    std::set<std::string> published;  // reasons and messages of Events
+  };
+
+  Uses use_;
+  std::map<std::string, PerJob> jobs_;  // by their keys
+  kube::Pacer events_{20, 200};         // Events are only for people, so some are dropped if there are too many
+  std::vector<LogLine> log_;
+};
+
+}  // namespace konductor::jobs

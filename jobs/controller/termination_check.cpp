@@ -1,0 +1,104 @@
+#include "jobs/controller/termination_check.hpp"
+
+#include "core/model/running_pods.hpp"
+#include "jobs/controller/job_calls.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::jobs {
+
+using kube::Now;
+using nlohmann::json;
+
+void TerminationCheck::on_unused(const std::string& key, const std::string& claim_uid) {
+  auto& unused = jobs_[key].unused_claims;
+  // A Job can give claims back for as long as it waits.
+  const auto* known = use_.view.find(key);
+  std::erase_if(unused, [known](const std::string& uid) {
+    return known == nullptr ||
+           std::ranges::none_of(known->claims, [&uid](const KeptClaim& one) { return one.claim.metadata.uid == uid; });
+  });
+  unused.insert(claim_uid);
+}
+
+void TerminationCheck::reset(const std::string& key) {
+  const auto found = jobs_.find(key);
+  if (found == jobs_.end()) return;
+  found->second.progress = {};
+  found->second.pages.clear();
+}
+
+bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim, Now now) {
+  if (!claim.holds()) return true;
+  auto& state = jobs_[claim.job_key()];
+  auto& progress = state.progress;
+  if (progress.pods_ended || state.unused_claims.contains(claim.claim.metadata.uid)) return true;
+  if (!progress.next_list) {
+    const auto last_pod_at =
+        std::max(now.mono + use_.settings.last_pod_delay, state.started + use_.settings.first_pod_delay);
+    progress.next_list = known.job && known.job->finished ? now.mono : last_pod_at;
+  }
+  if (now.mono < *progress.next_list) {
+    use_.due.add(claim.job_key(), *progress.next_list);
+    return false;
+  }
+  if (progress.nested_ended < nested_lists(claim)) {
+    list_parts(claim, "list the parts of " + claim.job_name, list_nested(claim, progress.nested_ended, state.pages),
+               progress.nested_ended + 1 < nested_lists(claim),
+               [](Progress& shown, const KeptClaim& of, const json& list) {
+                 if (!shows_nested_ended(of, shown.nested_ended, list)) return false;
+                 ++shown.nested_ended;
+                 return true;
+               });
+    return false;
+  }
+  // The Job may have been started without the label that the lists above select by.
+  if (progress.pod_selector.empty()) progress.pod_selector = selector_of_pods(claim);
+  if (progress.pod_selector.empty()) {
+    list_parts(claim, "list " + claim.type->pods.through->resource.plural + " of " + claim.job_name,
+               list_members(claim, state.pages), true, [](Progress& shown, const KeptClaim& of, const json& list) {
+                 shown.pod_selector = selector_of_pods(of, list);
+                 return false;  // the controller of a member may not have seen its end yet
+               });
+  } else {
+    list_pods(claim, progress.pod_selector);
+  }
+  return false;
+}
+
+void TerminationCheck::list_parts(const KeptClaim& claim, std::string doing, kube::Request request, bool is_paged,
+                                  TakeList take) {
+  auto take_page = [this, key = claim.job_key(), is_paged, take = std::move(take)](Result<json> answer,
+                                                                                   Now now) -> Result<Answered> {
+    auto& state = jobs_[key];
+    auto whole = is_paged ? state.pages.take(std::move(answer)) : std::make_optional(std::move(answer));
+    if (!whole) return Answered::undecided;
+    const Result<json>& list = *whole;
+    const auto* known = use_.view.find(key);
+    // The parts of a Job that is gone were deleted with their CRD.
+    const bool has_no_type = !list && list.error().code == Errc::not_installed && known != nullptr && known->is_gone;
+    if (!list && !has_no_type) return lose_job_if_gone(use_.view, key, list.error());
+    const json empty = {{"items", json::array()}};
+    if (known == nullptr || known->claims.empty() || !take(state.progress, known->claims.front(), list ? *list : empty))
+      state.progress.next_list = now.mono + use_.settings.pod_poll;
+    return list ? Answered::succeeded : Answered::undecided;
+  };
+  use_.outbox.send({claim.job_key(), std::move(doing), std::move(take_page)}, std::move(request));
+}
+
+void TerminationCheck::list_pods(const KeptClaim& claim, const std::string& selector) {
+  auto take = [this, key = claim.job_key()](const Result<json>& list, Now now) -> Result<Answered> {
+    if (!list) return lose_job_if_gone(use_.view, key, list.error());
+    auto& progress = jobs_[key].progress;
+    progress.pods_ended = !core::shows_running_pod(*list);
+    if (!progress.pods_ended) progress.next_list = now.mono + use_.settings.pod_poll;
+    return Answered::succeeded;
+  };
+  use_.outbox.send({claim.job_key(), "list pods of " + claim.job_name, std::move(take)},
+                   core::list_running_pod(claim.claim.metadata.name.ns, selector));
+}
+
+}  // namespace konductor::jobs
