@@ -297,7 +297,7 @@ std::vector<ViewEvent> WatchMachine::finish_list() {
 std::optional<Error> WatchMachine::check_version(const std::string& version) const {
   const auto number = parse_resource_version(version);
   if (!number) {
-    return violation(doing("watch") + ": an event has the resourceVersion " + quoted(version) +
+    return violation(doing("watch") + ": an event has the resourceVersion " + kube::quoted(version) +
                      ", which is not a decimal integer");
   }
   const auto known = parse_resource_version(resource_version_);

@@ -51,8 +51,9 @@ Result<ExecCredential> parse(const std::string& output, const ExecPlugin& plugin
     return not_such_a_program(plugin, fmt::format("printed {} bytes that are not an ExecCredential", output.size()));
   }
   if (version != plugin.api_version) {
-    return not_such_a_program(plugin, "answered in " + quoted(version) + ", and its apiVersion in the kubeconfig is " +
-                                          quoted(plugin.api_version));
+    return not_such_a_program(plugin, "answered in " + kube::quoted(version) +
+                                          ", and its apiVersion in the kubeconfig is " +
+                                          kube::quoted(plugin.api_version));
   }
   ExecCredential credential{text_at(answer, "status.token"), text_at(answer, "status.clientCertificateData"),
                             text_at(answer, "status.clientKeyData"), std::nullopt};
@@ -71,7 +72,7 @@ Result<ExecCredential> parse(const std::string& output, const ExecPlugin& plugin
   const auto time = parse_rfc3339(expiry);
   if (!time)
     return not_such_a_program(
-        plugin, fmt::format("gave the expirationTimestamp {}, which is not a valid time", quoted(expiry)));
+        plugin, fmt::format("gave the expirationTimestamp {}, which is not a valid time", kube::quoted(expiry)));
   credential.expiry = *time;
   return credential;
 }

@@ -131,12 +131,13 @@ std::string why_unusable(const ExecPlugin& plugin, const std::string& mode) {
   if (plugin.command.empty()) return "exec has no command";
   const bool stable = plugin.api_version == "client.authentication.k8s.io/v1";
   if (!stable && plugin.api_version != "client.authentication.k8s.io/v1beta1") {
-    return "exec has the apiVersion " + quoted(plugin.api_version) +
+    return "exec has the apiVersion " + kube::quoted(plugin.api_version) +
            "; known are client.authentication.k8s.io/v1 and client.authentication.k8s.io/v1beta1";
   }
   if (mode.empty()) return stable ? "exec has no interactiveMode: Never, IfAvailable or Always" : "";
   const bool known = mode == "Never" || mode == "IfAvailable" || mode == "Always";
-  return known ? "" : "exec has the interactiveMode " + quoted(mode) + "; known are Never, IfAvailable and Always";
+  return known ? ""
+               : "exec has the interactiveMode " + kube::quoted(mode) + "; known are Never, IfAvailable and Always";
 }
 
 void read_exec(const YAML::Node& node, const Folder& folder, KubeconfigFile::User& user) {
@@ -191,9 +192,9 @@ KubeconfigFile::ByName<T> read_entries(const YAML::Node& root, const std::string
     const std::string name = string_at(element, "name");
     if (name.empty()) throw Problem{element.Mark(), "an entry of " + singular + "s has no name"};
     const YAML::Node body = element[singular];
-    if (is_set(body)) expect_map(body, singular + " of " + quoted(name));
+    if (is_set(body)) expect_map(body, singular + " of " + kube::quoted(name));
     const bool fresh = entries.emplace(name, is_set(body) ? read(body, folder) : T{}).second;
-    if (!fresh) throw Problem{element.Mark(), "two " + singular + "s have the same name, " + quoted(name)};
+    if (!fresh) throw Problem{element.Mark(), "two " + singular + "s have the same name, " + kube::quoted(name)};
   }
   return entries;
 }
@@ -207,7 +208,7 @@ KubeconfigFile read_file(std::string_view text, std::string_view path) {
   expect_map(root, "a kubeconfig");
   const std::string kind = string_at(root, "kind");
   if (!kind.empty() && kind != "Config") {
-    throw Problem{root["kind"].Mark(), "this is of kind " + quoted(kind) + ", a kubeconfig is of kind Config"};
+    throw Problem{root["kind"].Mark(), "this is of kind " + kube::quoted(kind) + ", a kubeconfig is of kind Config"};
   }
   const Folder folder(path);
   file.current_context = string_at(root, "current-context");

@@ -149,7 +149,7 @@ Result<Proxy> parse_proxy_url(std::string_view url, const std::string& given_by)
   if (scheme == schemes.end()) {
     const std::size_t end = url.find("://");
     if (end != std::string_view::npos) {
-      return wrong("a proxy of the scheme " + quoted(url.substr(0, end)) + "; known are http, https and socks5");
+      return wrong("a proxy of the scheme " + kube::quoted(url.substr(0, end)) + "; known are http, https and socks5");
     }
     scheme = schemes.begin();
   } else {

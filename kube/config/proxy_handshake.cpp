@@ -153,13 +153,13 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_http(bool ended) {
   const bool http = all.substr(0, 7) == std::string_view("HTTP/1.").substr(0, all.size());
   const std::size_t head_end = all.find("\r\n\r\n");
   if (!http || (head_end == std::string_view::npos && all.size() > max_head)) {
-    return broken("its answer is not HTTP: " + quoted(all));
+    return broken("its answer is not HTTP: " + kube::quoted(all));
   }
   if (head_end == std::string_view::npos) return Step();
   const std::string_view head = all.substr(0, head_end);
   const std::string_view page = all.substr(head_end + 4);
   const auto status = status_of(head);
-  if (!status) return broken("its answer is not HTTP: " + quoted(head));
+  if (!status) return broken("its answer is not HTTP: " + kube::quoted(head));
   if (*status >= 200 && *status <= 299) {
     // The server sends nothing before the client does.
     if (!page.empty()) return broken("it sent more than its answer");
@@ -174,7 +174,7 @@ Result<ProxyHandshake::Step> ProxyHandshake::feed_socks() {
   const std::string connect = std::string{socks_version, 1, 0} + socks_address(host_) + static_cast<char>(port >> 8U) +
                               static_cast<char>(port & 0xffU);
   if (!unread_.empty() && unread_[0] != (state_ == State::socks_auth ? 1 : socks_version)) {
-    return broken("its answer is not SOCKS 5: " + quoted(unread_));
+    return broken("its answer is not SOCKS 5: " + kube::quoted(unread_));
   }
   if (unread_.size() < 2) return Step();
   const char verdict = unread_[1];

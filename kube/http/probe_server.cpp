@@ -103,7 +103,7 @@ struct Given {
 
 Error bad_address(const Given& given, const std::string& why) {
   const std::string flag(given.flag);
-  return {Errc::bad_config, flag + " " + quoted(given.text) + ": " + why +
+  return {Errc::bad_config, flag + " " + kube::quoted(given.text) + ": " + why +
                                 "; give IP:PORT, [IPv6]:PORT or :PORT, for example " + flag +
                                 " 127.0.0.1:9473, or \"off\""};
 }
@@ -117,7 +117,7 @@ Result<tcp::endpoint> parse_address(const Given& given) {
   const std::string_view digits = text.substr(colon + 1);
   const auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (failed != std::errc{} || end != digits.data() + digits.size()) {
-    return bad_address(given, quoted(digits) + " is not a port from 0 to 65535");
+    return bad_address(given, kube::quoted(digits) + " is not a port from 0 to 65535");
   }
   std::string host(text.substr(0, colon));
   if (host.starts_with('[') && host.ends_with(']')) {
@@ -129,7 +129,7 @@ Result<tcp::endpoint> parse_address(const Given& given) {
   if (host == "localhost") host = "127.0.0.1";
   error_code not_literal;
   const auto address = asio::ip::make_address(host, not_literal);
-  if (not_literal) return bad_address(given, quoted(host) + " is not an IP address");
+  if (not_literal) return bad_address(given, kube::quoted(host) + " is not an IP address");
   return tcp::endpoint(address, port);
 }
 

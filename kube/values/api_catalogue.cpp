@@ -107,7 +107,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   if (found == types_.end()) {
     for (const auto& part : taken_apart(in_lower_case(name.name)))
       if (auto type = find(part)) return type;
-    return Error{Errc::not_installed, "the API server knows no kind " + quoted(name.name), 0};
+    return Error{Errc::not_installed, "the API server knows no kind " + kube::quoted(name.name), 0};
   }
   const bool has_one_group = std::ranges::all_of(found->second, [&](const Entry& entry) {
     return entry.type.resource.group == found->second.front().type.resource.group;
@@ -125,7 +125,7 @@ Result<ServedType> ApiCatalogue::find(const TypeName& name) const {
   const auto wanted = name.version.empty() ? name.group : api_version(name.group, name.version);
   return Error{Errc::not_installed,
                "the API server has " + found->second.front().type.kind + " in " + served +
-                   (wanted.empty() ? ": name its group, as in KIND.GROUP" : ", not in " + quoted(wanted)),
+                   (wanted.empty() ? ": name its group, as in KIND.GROUP" : ", not in " + kube::quoted(wanted)),
                0};
 }
 

@@ -45,7 +45,7 @@ class Parser {
 
   void fail(std::string_view what) {
     if (failed()) return;
-    problem_ = "JSONPath " + quoted(text_) + ", character " + std::to_string(at_ + 1) + ": ";
+    problem_ = "JSONPath " + kube::quoted(text_) + ", character " + std::to_string(at_ + 1) + ": ";
     problem_ += what;
   }
 

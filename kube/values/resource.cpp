@@ -48,7 +48,7 @@ std::string why_not_dns_label(std::string_view name) {
   if (bad != name.end()) {
     const auto byte = static_cast<unsigned char>(*bad);
     std::string what = "something else";
-    if (byte > 0x20 && byte < 0x7f) what = quoted(std::string_view{&*bad, 1});
+    if (byte > 0x20 && byte < 0x7f) what = kube::quoted(std::string_view{&*bad, 1});
     if (byte == 0x20) what = "a space";
     return "must consist of lower-case letters, digits and '-', it has " + what;
   }

@@ -123,7 +123,7 @@ std::string six_digits(std::int64_t value) {
 }
 
 Error invalid_duration(std::string_view text, const std::string& why) {
-  return {Errc::invalid, "duration " + quoted(text) + ' ' + why};
+  return {Errc::invalid, "duration " + kube::quoted(text) + ' ' + why};
 }
 
 std::size_t count_digits(std::string_view text) noexcept {
@@ -144,7 +144,7 @@ void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, s
 }  // namespace
 
 Result<WallTime> parse_rfc3339(std::string_view text) {
-  Error malformed{Errc::invalid, "time " + quoted(text) + " is not of the form 2024-01-15T10:30:00Z"};
+  Error malformed{Errc::invalid, "time " + kube::quoted(text) + " is not of the form 2024-01-15T10:30:00Z"};
   Cursor cursor(text);
   Civil civil;
   civil.year = cursor.number(4);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Holds the sources against the rules that a compiler does not check; prints file:line for each breach.
 
-Which folder may include which (docs/architecture.md), which libraries only some folders know, clocks only in os/ and http/, no
+Which folder may include which (docs/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
 files and terminals of kondctl and all environment variables only by these two, file lengths, JSON only behind its forward header, TLS and HTTP in at most three files.
 No folder is too large, and no test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
@@ -16,53 +16,66 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 # folder: the project folders that it may include, and with them all that these may include
 USES = {
-    "core/base": [],
-    "core/kube": ["core/base"],
-    "core/kubeconfig": ["core/kube"],
-    "core/client": ["core/kube"],
-    "core/model": ["core/client"],
+    "kube/values": [],
+    "kube/config": ["kube/values"],
+    "kube/client": ["kube/values"],
+    "kube/os": ["kube/client", "kube/config"],
+    "kube/http": ["kube/os"],
+    "core/model": ["kube/client"],
     "core/observe": ["core/model"],
-    "core/claims": ["core/model"],
-    "core/primitives": ["core/claims", "core/observe"],
-    "core/policies": ["core/primitives"],
-    "core/engine": ["core/policies"],
-    "core/jobs": ["core/model"],
-    "core/manifests": ["core/jobs"],
-    "core/host": ["core/manifests"],
-    "core/os": ["core/client", "core/kubeconfig"],
-    "core/http": ["core/os", "core/observe"],
-    "core/operator": ["core/engine", "core/host", "core/http"],
+    "core/decision": ["core/model"],
+    "core/manifests": ["core/model"],
+    "core/loader": ["core/manifests"],
+    "core/drivers": ["core/observe", "core/manifests", "kube/http"],
+    "jobs/workloads": ["core/model"],
+    "jobs/claims": ["jobs/workloads"],
+    "jobs/controller": ["jobs/claims"],
+    "jobs/manifests": ["jobs/claims", "core/manifests"],
+    "jobs/program": ["jobs/controller", "core/drivers"],
+    "operator/claims": ["core/decision"],
+    "operator/primitives": ["operator/claims", "core/observe"],
+    "operator/policies": ["operator/primitives"],
+    "operator/engine": ["operator/policies"],
+    "operator/program": ["operator/engine", "core/loader", "jobs/program", "jobs/manifests"],
     "kondctl/dialogue": ["core/model"],
-    "kondctl/claim": ["kondctl/dialogue", "core/claims"],
+    "kondctl/claim": ["kondctl/dialogue", "core/decision"],
     "kondctl/acquire": ["kondctl/claim"],
     "kondctl/wait": ["kondctl/acquire", "core/observe"],
-    "kondctl/commands": ["kondctl/wait", "core/host", "core/kubeconfig"],
+    "kondctl/commands": ["kondctl/wait", "core/loader", "kube/config"],
     "kondctl/tables": ["kondctl/wait"],
-    "kondctl/graph": ["kondctl/commands", "kondctl/tables"],
-    "kondctl/views": ["kondctl/graph"],
-    "kondctl/client": ["kondctl/views", "core/http"],
-    "kondctl/holding": ["kondctl/client"],
+    "kondctl/os": ["kube/os"],
+    "kondctl/client": ["kondctl/commands", "kondctl/os", "core/drivers"],
+    "kondctl/why/graph": ["kondctl/commands", "kondctl/tables", "jobs/claims"],
+    "kondctl/why/views": ["kondctl/why/graph"],
+    "kondctl/why": ["kondctl/why/views", "kondctl/client"],
+    "kondctl/holding": ["kondctl/why"],
     "kondctl/verify": ["kondctl/commands"],
     "kondctl/verbs": ["kondctl/holding", "kondctl/verify"],
     "kondctl": ["kondctl/verbs"],
 }
+NAMESPACES = {"kube": "kube", "core": "core", "operator": "engine", "jobs": "jobs", "kondctl": "kondctl"}  # by the top folder
+HOST = tuple(f"{top}/" for top in NAMESPACES)
 
 
 def reach(folder):
-    return {folder.removeprefix("core/")}.union(*map(reach, USES[folder]))
+    return {folder}.union(*map(reach, USES[folder]))
 
 
-MAY_INCLUDE = {folder: reach(folder) for folder in USES} | {"plugins": {"semaphore", "barrier", "lease", "gate", "order", "once", "pool",
-                                                                     "ratelimit", "rwlock"}}
-IO = ("core/os/", "core/http/")
-IMPURE = ("core/os", "core/http", "core/host", "core/operator", "kondctl", "kondctl/client", "kondctl/holding", "kondctl/verbs")
+PLUGINS = {path.name for path in (ROOT / "plugins").iterdir() if path.is_dir()}
+MAY_INCLUDE = {folder: reach(folder) for folder in USES} | {"plugins": PLUGINS}
+IO = ("kube/os/", "kube/http/", "kondctl/os/")
+IMPURE = ("kube/os", "kube/http", "core/loader", "core/drivers", "jobs/program", "operator/program",
+          "kondctl", "kondctl/os", "kondctl/client", "kondctl/why", "kondctl/holding", "kondctl/verbs")
 PURE = tuple(f"{folder}/" for folder in MAY_INCLUDE if folder not in IMPURE)
 IMPURE_HEADERS = re.compile(r"<(boost/asio|boost/beast|boost/dll|openssl/|spdlog/|fstream|thread|mutex|filesystem|unistd\.h|sys/)")
 CLOCK = re.compile(r"_clock::now\(|clock_gettime\(|\btime\(nullptr\)|gettimeofday\(")
 SYSTEM_HEADERS = re.compile(r"<(fstream|filesystem|fcntl\.h|poll\.h|unistd\.h|sys/|netinet/|pwd\.h)")
 ENVIRONMENT = re.compile(r"\bgetenv\(|\benviron\b")
-PASSES_ENVIRONMENT_ON = "core/host/plugin_child.cpp"  # unread, to a plugin's process
-KINDS = re.compile(r"semaphore|permit|barrier|arrival|leaserequest|\bgates?\b", re.I)
+PASSES_ENVIRONMENT_ON = "core/loader/plugin_child.cpp"  # unread, to a plugin's process
+# "Once", "pool", "lease" and "rate limit" are also plain words, and Kubernetes has a Lease of its own. So these count in the forms
+# that only a kind has: the names of their claims, their plurals, and a literal that is only the name.
+KINDS = re.compile(r"(?i:semaphore|permit|barrier|arrival|\bgates?\b|rwlock|ratelimit|\bonces\b|\b(leaserequest|onceclaim|poolclaim))|"
+                   r'"([Oo]nce|[Pp]ools?|lease)"|\b([Aa]n?|[Tt]he|kind) (Once|Pool)\b')
 KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission", re.I)
 CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")
 TEST_IMPORT = re.compile(r"^\s*(?:from|import)\s.*\btest_\w+", re.M)
@@ -99,7 +112,7 @@ def breaches_in_python():
 
 
 def crowded_folders():
-    sources = git_files("-co", "--exclude-standard", "core/*pp", "kondctl/*pp", "tests/integration/*.py")
+    sources = git_files("-co", "--exclude-standard", *(f"{top}*pp" for top in HOST), "tests/integration/*.py")
     for folder, count in collections.Counter(path.rpartition("/")[0] for path in sources).items():
         if count > FOLDER_STOP:
             yield folder, f"{count} source files; the stop is {FOLDER_STOP}: cut the folder"
@@ -109,31 +122,36 @@ def folder_of(path):
     return max((f for f in MAY_INCLUDE if path.startswith(f + "/")), key=len, default=None)
 
 
+def is_forward(lines, number):
+    """Whether the namespace that opens in this line only declares a type."""
+    return bool(re.fullmatch(r"(class|struct) \w+;", lines[number]))
+
+
 def breaches_of(path, lines):
     folder = folder_of(path)
     pure = path.startswith(PURE)
-    in_core = path.startswith(("core/", "kondctl/"))
+    in_host = path.startswith(HOST)
+    namespace = NAMESPACES.get(path.partition("/")[0])
     for number, line in enumerate(lines, 1):
         code = line.split("//")[0]
         include = re.match(r'\s*#include\s+["<]([^">]+)[">]', line)
         if include and folder:
             name = include.group(1)
-            parts = name.split("/")
-            top = "/".join(parts[:2]) if parts[0] == "kondctl" and len(parts) > 2 else parts[0]
-            allowed = MAY_INCLUDE[folder]
-            if '"' in line and "/" in name and top not in allowed:
+            if '"' in line and "/" in name and name.rpartition("/")[0] not in MAY_INCLUDE[folder]:
                 yield number, f"{folder} must not include {name}"
             if pure and IMPURE_HEADERS.search(line):
                 yield number, f"a pure folder must not include {name}"
             if path.endswith((".hpp", ".h")) and name == "nlohmann/json.hpp":
                 yield number, "headers include nlohmann/json_fwd.hpp only"
-        if (pure or (in_core and not path.startswith(IO))) and CLOCK.search(code):
-            yield number, "clocks are read in core/os and core/http only"
-        if path.startswith("kondctl/") and SYSTEM_HEADERS.search(line):
-            yield number, "kondctl reaches files and terminals through core/os only"
-        if in_core and not path.startswith((*IO, PASSES_ENVIRONMENT_ON)) and ENVIRONMENT.search(code):
-            yield number, "environment variables are read in core/os and core/http only"
-        if in_core and KINDS.search(KIND_WORDS_ALLOWED.sub("", line)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
+        if (pure or (in_host and not path.startswith(IO))) and CLOCK.search(code):
+            yield number, "clocks are read in os/ and http/ only"
+        if path.startswith("kondctl/") and not path.startswith(IO) and SYSTEM_HEADERS.search(line):
+            yield number, "kondctl reaches files and terminals through os/ only"
+        if in_host and not path.startswith((*IO, PASSES_ENVIRONMENT_ON)) and ENVIRONMENT.search(code):
+            yield number, "environment variables are read in os/ and http/ only"
+        if in_host and (opened := re.match(r"namespace konductor::(\w+) \{$", line)) and opened[1] != namespace and not is_forward(lines, number):
+            yield number, f"the namespace of this folder is konductor::{namespace}"
+        if in_host and KINDS.search(KIND_WORDS_ALLOWED.sub("", line)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
             yield number, "a kind's name outside of plugins/"
         if "co_await" in code and CO_AWAIT_BAD.search(re.sub(r"^\s*(\}\s*)?(else\s+)?(if|while|for)\s*\(", "", code).rstrip().removesuffix("{")):
             yield number, "a statement with co_await must contain no braces, lambda or ?:"

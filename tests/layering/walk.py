@@ -9,7 +9,7 @@ STEP = re.compile(r"^\| (\d+) \|.*\|([^|]*)\|([^|]*)\|$", re.MULTILINE)  # numbe
 
 
 def source_of(file: str) -> str:
-    paths = [ROOT / folder / file for folder in ("", "core", "core/jobs")]
+    paths = [ROOT / folder / file for folder in ("", "operator", "jobs")]
     return "".join(path.read_text() for path in paths if path.is_file())
 
 
