@@ -5,6 +5,7 @@ import dataclasses
 SECOND = 1_000_000_000
 QUIET, GAP, BEHIND, COLD = "running", "leaderless", "just after", "cold start"
 BEHIND_TIME = SECOND  # what becomes due so soon after a takeover is freed behind what became due while nobody led
+FACTOR = 3  # a claim may be late by so many times the floor
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,12 +79,12 @@ def share(values, part):
     return ordered[min(len(ordered) - 1, int(part * len(ordered)))]
 
 
-def table(found):
-    """One line for each kind of time: count, and lateness in ms."""
-    groups = collections.defaultdict(list)
+def table(found, writes):
+    """One line for each kind of time, and one for the raw writes: count, and lateness in ms."""
+    groups = collections.defaultdict(list, {"raw writes": [one / 1e6 for one in writes]})
     for one in found:
         groups[one.when].append(one.late / 1e6)
-    lines = [f"{'freed - due (ms)':<18}{'claims':>8}{'least':>9}{'median':>9}{'99 %':>9}{'99.9 %':>9}{'most':>9}"]
+    lines = [f"{'freed - due (ms)':<18}{'count':>8}{'least':>9}{'median':>9}{'99 %':>9}{'99.9 %':>9}{'most':>9}"]
     for when, late in sorted(groups.items()):
         figures = [min(late), share(late, 0.5), share(late, 0.99), share(late, 0.999), max(late)]
         lines.append(f"{when:<18}{len(late):>8}" + "".join(f"{figure:>9.1f}" for figure in figures))
@@ -95,14 +96,19 @@ def crowd(found):
     return max(collections.Counter(one.due for one in found if one.when == GAP).values(), default=0)
 
 
-def too_late(found, floor=0, allowed=250 * SECOND // 1000, part=0.999):
-    """What is promised of lateness. `floor`: what as many writes as the crowd() of a takeover take the server; those of the
-    crowd wait for each other that long, whoever writes them, and so do those just behind it."""
+def too_late(found: list[Expiry], writes: list[int], burst: int = 0) -> list[str]:
+    """Judges lateness against the floor: raw writes of the same run, in ns.
+
+    `writes`: how long single ones took. `burst`: how long as many at once took as the crowd() of a takeover has claims.
+    The claims of that crowd wait for each other, whoever writes them, and so do those just behind it.
+    """
+    after_takeover = max(burst, share(writes, 0.99))
+    floors = [(QUIET, 0.5, share(writes, 0.5)), (QUIET, 0.99, share(writes, 0.99)), (GAP, 1, after_takeover), (BEHIND, 1, after_takeover)]
     wrong = []
-    for when in (QUIET, GAP, BEHIND):
-        late, limit = [one.late for one in found if one.when == when], allowed + (0 if when == QUIET else floor)
-        if late and share(late, part) > limit:
-            wrong.append(f"late: {when}: {part:.1%} within {share(late, part) / 1e6:.0f} ms, not within {limit / 1e6:.0f} ms")
+    for when, part, floor in floors:
+        late = [one.late for one in found if one.when == when]
+        if late and share(late, part) > FACTOR * floor:
+            wrong.append(f"late: {when}: {part:.0%} within {share(late, part) / 1e6:.0f} ms, more than {FACTOR} x the floor of {floor / 1e6:.0f} ms")
     wrong += [f"late: {one.name}: {one.late / SECOND:.1f} s after a cold start, its TTL is {one.ttl / SECOND:.1f} s, and nobody led for {one.outage / SECOND:.1f} s"
-              for one in found if one.when == COLD and one.late > one.ttl + one.outage + allowed]
+              for one in found if one.when == COLD and one.late > one.ttl + one.outage + FACTOR * after_takeover]
     return wrong

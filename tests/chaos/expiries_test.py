@@ -52,18 +52,19 @@ class Expiries(unittest.TestCase):
         self.assertEqual(expiries.crowd([]), 0)
         self.assertEqual(expiries.crowd([freed_at(1), freed_at(2), freed_at(2), freed_at(2, QUIET)]), 2)
 
-    def test_are_late(self):
-        def late(milliseconds, when, ttl=10):
-            return Expiry("a", 0, ttl * SECOND, milliseconds * SECOND // 1000, when, 0)
-        self.assertEqual(expiries.too_late([late(200, QUIET)] * 1000 + [late(900, QUIET)]), [])
-        self.assertEqual(len(expiries.too_late([late(200, QUIET)] * 100 + [late(900, QUIET)])), 1)
-        for when in (GAP, BEHIND):
-            self.assertEqual(len(expiries.too_late([late(251, when)])), 1)
-            self.assertEqual(expiries.too_late([late(349, when)], floor=SECOND // 10), [])
-            self.assertEqual(len(expiries.too_late([late(351, when)], floor=SECOND // 10)), 1)
-        self.assertEqual(len(expiries.too_late([late(251, QUIET)], floor=SECOND // 10)), 1)
-        self.assertEqual(expiries.too_late([late(10_000, COLD)]), [])
-        self.assertEqual(len(expiries.too_late([late(10_300, COLD)])), 1)
+    def test_are_late_by_the_raw_writes_of_the_run(self) -> None:
+        # kind of time, lateness of each claim, time of a burst, violations; raw writes take 10 in the median and 100 at the 99th percentile
+        cases = [(QUIET, [30] * 100, 0, 0), (QUIET, [31] * 100, 0, 1), (QUIET, [31] * 100, 1000, 1),
+                 (QUIET, [10] * 98 + [300] * 2, 0, 0), (QUIET, [10] * 98 + [301] * 2, 1000, 1), (QUIET, [10] * 1000 + [9000], 0, 0),
+                 *((when, [10] * 1000 + [late], burst, wrong) for when in (GAP, BEHIND)
+                   for late, burst, wrong in ((300, 0, 0), (301, 0, 1), (600, 200, 0), (601, 200, 1))),
+                 (COLD, [10_600], 200, 0), (COLD, [10_601], 200, 1)]
+        for unit in (SECOND // 100_000, SECOND // 10):  # the speed of the machine changes no verdict
+            writes = [10 * unit] * 98 + [100 * unit] * 2
+            for when, lateness, burst, wrong in cases:
+                with self.subTest(when=when, latest=max(lateness), burst=burst, unit=unit):
+                    found = [Expiry("a", 0, 10_000 * unit, late * unit, when, 0) for late in lateness]
+                    self.assertEqual(len(expiries.too_late(found, writes, burst * unit)), wrong)
 
 
 if __name__ == "__main__":
