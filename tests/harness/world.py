@@ -27,6 +27,7 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("KONDUCTOR_BUILD", ROOT / "build/dev"))
 THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; other targets run a short form of each check
+COVERAGE = bool(os.environ.get("KONDUCTOR_COVERAGE"))  # `make coverage`
 GROUP = "/apis/sync.konductor.io/v1"
 OTHER_GROUPS = {**dict.fromkeys(("pods", "events", "namespaces", "serviceaccounts", "configmaps", "services"), "/api/v1"),
                 **dict.fromkeys(("jobs", "cronjobs"), "/apis/batch/v1"), "deployments": "/apis/apps/v1",
@@ -217,6 +218,18 @@ class Operator:
                 values[key] = float(value)
         return values
 
+    def write_counters(self):
+        """Ends the processes of the plugins and then the operator, so that each calls exit(): tests/run/write_counters.c."""
+        if self.process.poll() is not None:
+            return
+        threads = pathlib.Path(f"/proc/{self.process.pid}/task")
+        with contextlib.suppress(OSError, subprocess.TimeoutExpired):  # a test may have suspended or killed one of them
+            for child in [int(pid) for file in threads.glob("*/children") for pid in file.read_text().split()]:
+                with os.fdopen(os.pidfd_open(child)) as ended:
+                    os.kill(child, signal.SIGRTMAX)
+                    select.select([ended], [], [], 5)
+            self.kill(signal.SIGTERM)
+
     def kill(self, how=signal.SIGKILL):
         if self.process and self.process.poll() is None:
             self.process.send_signal(how)
@@ -342,5 +355,7 @@ class World:
         operator = Operator(self, *flags, **options)
         try:
             yield operator.start()
+            if COVERAGE:
+                operator.write_counters()
         finally:
             operator.kill()
