@@ -5,15 +5,15 @@ export CCACHE_NOHASHDIR := 1
 export CCACHE_BASEDIR := $(CURDIR)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 JOBS ?= $(shell packaging/jobs)
-TESTS := unit test sdks faults integration e2e short-chaos sanitizers
+TESTS := unit test sdks lint faults integration e2e short-chaos sanitizers coverage
 
-.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish docs lint format clean
+.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish docs format clean
 
 help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
 setup: ## install all that development needs (Debian packages, Go); the other targets install only what they need
-	@packaging/setup --test --faults --lint --clang
+	@packaging/setup --test --faults --lint --clang --coverage
 
 build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/konductor/1/*.so
 	@packaging/setup
@@ -34,11 +34,13 @@ demo: ## the main job, five at a time: as root thirty pods of a Job on a node, e
 unit: ## unit tests and a short simulation; no root, no cluster. Here and below, T=REGEX picks tests by name
 test: ## make unit, then the main tests of each feature on a real control plane
 sdks: ## unit tests of the SDKs for Python and Go, with go vet and the race detector; no cluster
+lint: ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
 faults: ## the whole simulation, its deliberate faults, and the model of the grant protocol
 integration: ## the other tests on a real control plane, and those of the test cluster itself
 e2e: ## real Pods on a node; needs root
 short-chaos: ## two minutes of faults on a real API server, and how exactly claims expire
-sanitizers: ## unit tests and simulation under the sanitizers for addresses and undefined behaviour
+sanitizers: ## unit tests and a short simulation under the sanitizers for addresses and undefined behaviour
+coverage: ## the lines and branches that make test reaches in each folder, and a page with each line
 
 # All that are typed together are one run, with one sum at its end.
 $(TESTS): run-tests ; @:
@@ -103,10 +105,6 @@ publish: release ## copy the images and charts of a release to REGISTRY=HOST/PAT
 docs: ## the manual as a site with search, in build/site; fails at a broken link
 	@packaging/setup --docs
 	@/usr/bin/mkdocs build
-
-lint: ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
-	@packaging/setup --lint
-	@tests/run/lint $(if $(ALL),--all)
 
 format: ## clang-format in place
 	@packaging/setup --lint

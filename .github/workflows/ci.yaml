@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [bash .ci/run, make sanitizers]
+        command: [bash .ci/run, make verify T=address-sanitizer]
     container:
       image: debian:12
       options: --privileged --init # the tests start a Kubernetes node

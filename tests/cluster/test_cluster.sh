@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# test_cluster.sh [control_plane | node]
+# test_cluster.sh [--junitxml FILE] [control_plane | node]
 # Tests tests/cluster/cluster with real clusters in a folder of its own; with root the node as well.
 # KONDUCTOR_THOROUGH=1 (make verify): also what killed runs leave, ports that are taken, full disks, and fifty Jobs at a Barrier.
 # Builds the cluster's programs first if they are not in the cache yet.
@@ -10,6 +10,9 @@ cluster=$here/cluster
 work=$(mktemp -d "${TMPDIR:-/tmp}/konductor cluster test.XXXXXX") # with spaces, on purpose
 log=$work/last-command.log
 hidden=
+junit=/dev/null
+[[ ${1-} != --junitxml ]] || { junit=$2; shift 2; }
+cases=
 passed=0
 failed=0
 begin=$SECONDS
@@ -38,7 +41,13 @@ check() {
   fi
   printf '%-4s %s (%d ms)\n' "$verdict" "$name" $(((${EPOCHREALTIME/./} - start) / 1000))
   [[ $verdict == ok ]] || sed 's/^/       | /' "$log"
+  cases+="<testcase classname=\"$(basename -- "${BASH_SOURCE[1]}" .sh)\" name=\"$(attribute <<<"$name")\">"
+  [[ $verdict == ok ]] || cases+="<failure message=\"$(tail -n 1 "$log" | attribute)\"/>"
+  cases+=$'</testcase>\n'
 }
+
+# Prints its input as the value of an attribute in XML.
+attribute() { LC_ALL=C tr -cd '[:print:]' | sed 's/&/\&amp;/g; s/</\&lt;/g; s/"/\&quot;/g'; }
 
 # fails_saying STATUS TEXT COMMAND...: it ends with that status and says that.
 fails_saying() {
@@ -102,6 +111,7 @@ begin=$SECONDS # a first build is not part of the tests
 # shellcheck source=checks_node.sh
 if ((${#node[@]} > 0)); then . "$here/checks_node.sh"; else echo "the node is not tested: that needs root"; fi
 
+printf '<testsuite name="cluster" tests="%d" failures="%d">\n%s</testsuite>\n' $((passed + failed)) "$failed" "$cases" >"$junit"
 echo "$((SECONDS - begin)) s"
 echo "$passed passed, $failed failed"
 ((failed == 0))

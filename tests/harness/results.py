@@ -1,4 +1,4 @@
-"""A plugin of pytest: a line for each test, a second try for a few that fail, and the last lines, which tests/run/stages.py reads."""
+"""A plugin of pytest: a line for each test, and a second try for a few that fail."""
 import pytest
 
 from harness.fixtures import RUN_DIR, is_worker
@@ -31,6 +31,8 @@ def tail_of_the_log(world):
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item):
+    if getattr(item, "execution_count", 1) > 1:
+        item.user_properties[:] = [("unsteady", "true")]  # for tests/run/junit.py
     report = (yield).get_result()
     if report.failed:
         (failures_dir(item.config) / name_of(item.nodeid)).touch()
@@ -44,9 +46,6 @@ class Results:
 
     def __init__(self, config):
         self.config = config
-        self.passed, self.failed, self.tried_again = set(), set(), set()
-        self.skipped = {}  # the reason, by the name of the test
-        self.last_lines = []
 
     def say(self, text):
         self.config.pluginmanager.getplugin("terminalreporter").write_line(text.rstrip("\n"))
@@ -55,50 +54,25 @@ class Results:
     def pytest_report_teststatus(self):
         """No dots between the lines."""
         outcome = yield
-        outcome.force_result((outcome.get_result()[0], "", ""))
-
-    def pytest_collectreport(self, report):
-        if report.failed:
-            self.failed.add(report.nodeid)
+        category, _, word = outcome.get_result()
+        outcome.force_result((category, "", word))
 
     def pytest_runtest_logreport(self, report):
         name = name_of(report.nodeid)
         title = f"{name} ({report.duration:.1f} s)"
         if report.outcome == "rerun":  # pytest's own summary has only the last try
-            self.passed.discard(name)
-            self.tried_again.add(name)
             self.say("\n".join([f"AGAIN {title}", report.longreprtext, *(f"{heading}:\n{text}" for heading, text in report.sections)]))
         elif report.failed:
-            self.passed.discard(name)
-            self.failed.add(name)
             crash = getattr(report.longrepr, "reprcrash", None)
             reason = (crash.message if crash else report.longreprtext).partition("\n")[0]
             self.say(f"FAIL  {title}\n{reason}\n      again: tests/{report.nodeid.partition('/')[0]}/run --only '{name.partition('[')[0]}$'")
-        elif report.skipped:
-            self.skipped[name] = report.longrepr[2].removeprefix("Skipped: ")
-        elif report.when == "call":
-            self.passed.add(name)
+        elif report.passed and report.when == "call":
             self.say(f"{report.capstdout}ok    {title}")
 
     def pytest_sessionfinish(self, session):
-        if session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
-            self.last_lines = [f"no test matches {self.config.option.only!r}" if self.config.option.only else "no test matches"]
-            return
-        unsteady = self.tried_again & self.passed
-        self.last_lines = [*(f"SKIPPED {name}: {reason}" for name, reason in sorted(self.skipped.items())),
-                           *(f"UNSTEADY {name}: failed at first (above), and passed when it ran alone. Find out why." for name in sorted(unsteady))]
-        if unsteady and len(self.tried_again | self.failed) > MOST_AGAIN:
-            self.last_lines.append(f"More than {MOST_AGAIN} tests failed at first, so each of them counts as failed.")
-            self.passed -= unsteady
-            self.failed |= unsteady
-            session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
-        if session.exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED) and (self.passed or self.failed or self.skipped):
-            self.last_lines.append(f"{len(self.passed)} passed, {len(self.failed)} failed")
-
-    @pytest.hookimpl(trylast=True)
-    def pytest_unconfigure(self):
-        for line in self.last_lines:
-            self.say(line)
+        if session.exitstatus == pytest.ExitCode.OK and len(list(failures_dir(self.config).iterdir())) > MOST_AGAIN:
+            session.exitstatus = pytest.ExitCode.TESTS_FAILED
+            self.config.add_cleanup(lambda: print(f"More than {MOST_AGAIN} tests failed at first, so the run has failed."))
 
 
 def pytest_configure(config):

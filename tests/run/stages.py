@@ -7,6 +7,9 @@ import signal
 import subprocess
 import time
 from collections.abc import Iterator, Mapping
+from xml.etree import ElementTree
+
+import junit
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CORES = str(os.cpu_count() or 2)
@@ -16,29 +19,15 @@ NOTHING_MATCHES = 5  # the exit code of a runner that has no test of that name
 # What the tests on real servers run.
 PROGRAMS = ["plugin-api/all", "core/all", "plugins/all", "kondctl/all", "tests/plugins/all", "sim_differential_script"]
 
-CTEST = re.compile(r"\d+% tests passed, (\d+) tests failed out of (\d+)")
-PLAIN = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
-PYTEST = re.compile(r"^(?:(\d+) failed, )?(\d+) passed.* in [\d.]+s", re.MULTILINE)
-CTEST_FAILED = re.compile(r"^\s*\d+ - (\S+) \(([^)]+)\)", re.MULTILINE)
-PLAIN_FAILED = re.compile(r"^FAIL\s+(\S+).*\n((?:(?!FAIL |AGAIN |ok |=+ ).*\n)*)", re.MULTILINE)
-REASON = re.compile(r"^(?:[\w.]+(?:Error|Exception|Expired)\b|assert |Failed: ).*", re.MULTILINE)
+# The options by which a runner writes JUnit.
+JUNITXML = "--junitxml"
+CTEST_JUNIT = "--output-junit"
 # Thousands of passing lines hide the failing one.
 NOISE = re.compile(r"^\s+Start\s+\d+:|^\s*\d+/\d+ Test .*Passed|^\[\d+/\d+\]")
 
 
-def failures(text: str) -> Iterator[str]:
-    """A line for each test that failed, with what it said at last."""
-    yield from (f"{name}: {how}" for name, how in CTEST_FAILED.findall(text))
-    for name, said in PLAIN_FAILED.findall(text):
-        yield f"{name}: {(REASON.findall(said) or ['said no reason'])[-1][:400]}"
-
-
-def counts_in(text: str) -> list[tuple[int, int]]:
-    """How many tests passed and failed, by each closing line of a runner."""
-    # The runners that are made of pytest print its closing line before their own.
-    own = PLAIN.findall(text) or [(passed, failed or "0") for failed, passed in PYTEST.findall(text)]
-    return [*((int(total) - int(failed), int(failed)) for failed, total in CTEST.findall(text)),
-            *((int(passed), int(failed)) for passed, failed in own)]
+def junit_file(stage: str) -> pathlib.Path:
+    return ROOT / "build/junit" / f"{'-'.join(re.findall(r'[A-Za-z0-9.]+', stage))}.xml"
 
 
 @contextlib.contextmanager
@@ -61,40 +50,52 @@ class Stages:
 
     def __init__(self, only: str = "") -> None:
         self.only = only
-        self.passed = self.failed = 0
-        self.broken: list[str] = []
-        self.remarks: list[str] = []  # the lines that name skipped and unsteady tests
+        self.cases: list[junit.Case] = []
+        self.times: list[tuple[str, float, bool]] = []  # of each stage: its name, its seconds, and whether it was good
         self.prepared: dict[tuple[str, ...], bool] = {}
         os.environ.setdefault("CCACHE_NOHASHDIR", "1")
         os.environ.setdefault("CCACHE_BASEDIR", str(ROOT))
         os.environ.setdefault("CCACHE_SLOPPINESS", "pch_defines,time_macros")
 
-    def run(self, name: str, *command: str, env: Mapping[str, str] | None = None) -> bool:
-        """Counts the tests of a runner's closing line. A command that fails without one is one failure."""
+    def execute(self, name: str, command: list[str], env: Mapping[str, str] | None) -> tuple[int, str]:
+        """Returns the exit code, and the line that the command printed last."""
         print(f"\n=== {name}", flush=True)
-        began = time.monotonic()
-        lines = []
+        last = "it printed nothing"
         with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             for line in process.stdout or ():
-                lines.append(line)
                 if not NOISE.search(line):
                     print(line, end="", flush=True)
-        good = process.returncode == 0 or (bool(self.only) and process.returncode == NOTHING_MATCHES)
-        print(f"=== {name}: {'ok' if good else f'FAILED ({process.returncode})'} in {time.monotonic() - began:.0f} s", flush=True)
-        text = "".join(lines)
-        counts = counts_in(text)
-        self.passed += sum(passed for passed, _ in counts)
-        self.failed += max(sum(failed for _, failed in counts), not good)
-        self.remarks += [line.rstrip() for line in lines if line.startswith(("SKIPPED ", "UNSTEADY "))]
-        if not good:
-            self.broken += [name, *(f"  {failure}" for failure in failures(text))]
+                    last = line.strip() or last
+        return process.returncode, last[:400]
+
+    def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:
+        """Counts the tests in junit_file(name) if the command writes it. Any other command is one test, or counts only if it fails."""
+        began, file = time.monotonic(), junit_file(name)
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.unlink(missing_ok=True)
+        code, last = self.execute(name, list(command), env)
+        cases = [junit.Case(name)] if is_test and not writes_junit and code == 0 else []
+        error = f"exit code {code}: {last}" if code != 0 else ""
+        if writes_junit and self.only and code == NOTHING_MATCHES:
+            error = ""
+        elif writes_junit:
+            try:
+                cases = junit.read(file)
+            except (OSError, ElementTree.ParseError) as unreadable:
+                error = error or f"its results cannot be read: {unreadable}"
+        if error and not any(case.failure for case in cases):
+            cases.append(junit.Case(name, failure=error))
+        good, took = not any(case.failure for case in cases), time.monotonic() - began
+        print(f"=== {name}: {'ok' if good else f'FAILED ({code})'} in {took:.0f} s", flush=True)
+        self.cases += cases
+        self.times.append((name, took, good))
         return good
 
     def once(self, name: str, *command: str) -> bool:
         """For what several stages need."""
         if command not in self.prepared:
-            self.prepared[command] = self.run(name, *command)
+            self.prepared[command] = self.run(name, *command, is_test=False)
         return self.prepared[command]
 
     def setup(self, *tasks: str) -> bool:
@@ -107,17 +108,23 @@ class Stages:
         command = ["cmake", "--build", "--preset", preset, "-j", COMPILERS, *(["--target", *targets] if targets else [])]
         return self.configure(preset) and self.once(f"build {preset}", *command)
 
-    def ctest(self, preset: str, labels: str) -> bool:
+    def ctest(self, preset: str, labels: str, *options: str, env: Mapping[str, str] | None = None) -> bool:
+        name = f"tests {preset} ({labels})"
         chosen = ["-R", self.only, "--no-tests=ignore"] if self.only else []
-        return self.run(f"tests {preset} ({labels})", "ctest", "--preset", preset, "-j", CORES, "-L", labels, *chosen)
+        return self.run(name, "ctest", "--preset", preset, "-j", CORES, "-L", labels, *options, *chosen, CTEST_JUNIT, str(junit_file(name)),
+                        writes_junit=True, env=env)
 
-    def runner(self, name: str, *command: str) -> bool:
-        """For a command that knows --only."""
-        return self.run(name, *command, *(["--only", self.only] if self.only else []))
+    def runner(self, name: str, *command: str, env: Mapping[str, str] | None = None) -> bool:
+        """For a command that knows --junitxml. One that does not know --only must not be run with `only`."""
+        chosen = ["--only", self.only] if self.only else []
+        return self.run(name, *command, *chosen, JUNITXML, str(junit_file(name)), writes_junit=True, env=env)
 
-    def sum_up(self) -> None:
-        if self.remarks:
-            print("\n" + "\n".join(self.remarks))
-        if self.broken:
-            print("\nfailed:\n" + "\n".join(self.broken))
-        print(f"\n{self.passed} passed, {self.failed} failed")
+    def sum_up(self) -> bool:
+        """Prints the last lines. Returns whether nothing has failed."""
+        failed = [case for case in self.cases if case.failure]
+        passed = [case for case in self.cases if not case.failure and not case.skipped]
+        lines = [*(f"SKIPPED {case.name}: {case.skipped}" for case in self.cases if case.skipped),
+                 *(f"UNSTEADY {case.name}: failed at first, and passed when it ran alone. Find out why." for case in passed if case.is_unsteady),
+                 *(f"FAILED {case.name}: {case.failure}" for case in failed)]
+        print("", *lines, f"{len(passed)} passed, {len(failed)} failed", sep="\n", flush=True)
+        return not failed
