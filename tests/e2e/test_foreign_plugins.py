@@ -80,6 +80,7 @@ def is_served(world, ns, name):
     return {one["type"]: one["status"] for one in conditions}["Ready"] == "True"
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_a_plugin_arrives_by_an_init_container_or_in_the_operators_image(world):
     world.control("image", copied_into(world, "work.tar", BUSYBOX, "bookshelf.so", WITH_CP),

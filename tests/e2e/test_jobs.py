@@ -50,6 +50,7 @@ def reach_its_deadline(world: World, ns: str) -> None:
 ENDS: tuple[Callable[[World, str], None], ...] = (delete, delete_in_the_foreground, suspend, reach_its_deadline)
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_the_next_job_starts_after_pods_that_take_five_seconds_to_end(world: World) -> None:
     with jobs_program(world):

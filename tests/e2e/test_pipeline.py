@@ -34,6 +34,7 @@ def check_order(world: World, ns: str) -> None:
     assert most_at_once(transforms) <= 2, spans
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_three_nights_have_their_own_order_and_a_failed_load_fails_the_rest(world: World) -> None:
     with jobs_program(world), world.namespace(users=False) as ns:

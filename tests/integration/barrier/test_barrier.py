@@ -229,6 +229,7 @@ def test_a_failed_round_is_the_last(world):
         assert (after["phase"], after["state"]) == ("Failed", failed["state"]), after
 
 
+@pytest.mark.long
 def test_a_thousand_arrivals_open_it_exactly_at_the_last(world):
     with a_barrier(world, MANY) as ns:
         create_all(world, ns, "arrivals", [arrival(f"a{i:04d}", "b", f"job/{i}") for i in range(MANY - 1)])
@@ -290,6 +291,7 @@ def test_a_restart_keeps_count_deadline_and_verdict(world, ns):
         assert (after["phase"], after["state"]) == ("Failed", failed["state"]), after
 
 
+@pytest.mark.long
 def test_kubectl_explain_has_words_for_every_field(world):
     for kind, fields in (("barrier.spec", ("expected", "timeout", "quorum", "quorumPolicy", "reusable")),
                          ("barrier.status", ("phase", "arrived", "progress", "round", "openedRound", "deadline", "missing", "conditions")),

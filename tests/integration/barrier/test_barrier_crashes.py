@@ -162,10 +162,12 @@ def test_a_barrier_opens_once_wherever_its_operator_or_its_connection_dies(world
     side_by_side(world, lane_of(once_run, "barrier", WAYS))
 
 
+@pytest.mark.long
 def test_pods_are_counted_as_who_they_are_wherever_the_operator_or_its_connection_dies(world):
     side_by_side(world, lane_of(pods_run, "barrier-pods", WAYS))
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_rounds_open_and_fail_once_wherever_the_operator_or_its_connection_dies(world):
     side_by_side(world, lane_of(rounds_run, "barrier-rounds", WAYS))
@@ -175,6 +177,7 @@ def test_a_barrier_opens_once_wherever_the_leader_dies(world):
     side_by_side(world, lane_of(takeover_run, "barrier-standby", STANDBY_WAYS, True))
 
 
+@pytest.mark.long
 def test_changes_of_the_leader_around_the_deadline_give_one_verdict(world):
     """Every other barrier gets its last arrival just before its deadline; the leader is killed or stopped around it."""
     flags = lambda ns, number: (*ELECTION, "--leader-elect-namespace", ns, "--identity", f"op-{number}")

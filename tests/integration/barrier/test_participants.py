@@ -1,6 +1,7 @@
 """Kinds that count: who a claim stands for, whichever Pod it came in, and what one write of the primitive means for all."""
 import contextlib
 
+import pytest
 from harness.credentials import operator_user
 from harness.kinds import phase
 from harness.participants import index_of, job, kill, pods_of
@@ -221,6 +222,7 @@ class Watcher:
                     return
 
 
+@pytest.mark.long
 def test_an_operator_that_starts_into_a_crowd_counts_all_of_it(world):
     """Two hundred Pods, some of them gone meanwhile: those are not counted and hear why, and nobody is counted twice."""
     count, gone = 200, {f"a{i:03d}" for i in range(0, 200, 4)}

@@ -88,6 +88,7 @@ def test_three_hundred_waiters_on_a_hundred_permits_in_order(world, operator, ns
     assert granted() - before == 300
 
 
+@pytest.mark.long
 def test_a_thousand_permits_held_by_a_thousand_claims(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("big", 1000))
     create_all(world, ns, "permits", [permit(f"p{i:04d}", "big") for i in range(1001)])
@@ -102,6 +103,7 @@ def test_a_thousand_permits_held_by_a_thousand_claims(world, operator, ns):
     wait_for("the last one has it", lambda: all(phase(c) == "Granted" for c in world.api.list(ns, "permits")))
 
 
+@pytest.mark.long
 def test_nobody_is_lost_when_the_operator_is_killed_twenty_times(world, ns):
     operator = Operator(world).start()
     try:

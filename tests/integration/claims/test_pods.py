@@ -71,6 +71,7 @@ def test_a_claim_of_a_pod_of_another_uid_is_not_served(world, operator, ns):
     assert reason(ended) == "PodEnded"
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_three_hundred_pods_force_deleted_at_once_free_all_they_held(world):
     count = 300

@@ -77,6 +77,7 @@ def test_run_ends_its_command_and_gives_back(world, operator, ns):
             never_together(command, other)
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_run_kills_a_command_that_does_not_stop_within_its_grace_and_within_that_of_the_claim(world, operator, ns):
     world.api.create(ns, "bookshelves", BOOKSHELF.primitive("b"))

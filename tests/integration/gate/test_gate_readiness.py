@@ -411,6 +411,7 @@ SCENARIOS = (
     volume_claims, other_types_of_kubernetes, widget_through_changes, widgets_with_generations_in_conditions)
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_readiness_agrees_with_kstatus_in_every_stage(world):
     with new_scene(world) as scene:

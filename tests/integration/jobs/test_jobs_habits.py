@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import json
 
+import pytest
 from harness.jobs import LABEL, Jobs, Object, job, policies, starting_jobs
 from harness.kinds import semaphore
 from harness.pipelines import PREFIX, until_reason
@@ -83,6 +84,7 @@ def test_a_job_keeps_no_permit_while_its_window_is_closed(world: World) -> None:
         jobs.pod("windowed")
 
 
+@pytest.mark.long
 def test_a_job_starts_soon_after_its_namespace_is_allowed_and_a_typo_is_a_warning(world: World) -> None:
     with starting_jobs(world) as jobs, world.namespace() as shared:
         world.api.create(shared, "semaphores", semaphore("closed", 1))

@@ -7,6 +7,7 @@ import re
 import subprocess
 from collections.abc import Callable
 
+import pytest
 from harness.helm import Helm, helms
 from harness.jobs import Jobs, job, starting_jobs
 from harness.kinds import semaphore
@@ -110,6 +111,7 @@ def test_a_job_named_by_the_revision_is_upgraded_while_it_waits_runs_and_after_i
     with_both_helms(world, story)
 
 
+@pytest.mark.long
 def test_helm_waits_for_a_hook_and_replaces_one_that_waits_runs_or_has_ended(world: World) -> None:
     def story(release: Release) -> None:
         def upgrade_replaces_the_hook(meanwhile: Callable[[], None]) -> None:

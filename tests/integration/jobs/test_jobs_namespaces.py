@@ -71,6 +71,7 @@ def test_a_job_starts_when_an_open_gate_of_another_namespace_allows_it(world: Wo
         jobs.pod("a")
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_what_does_not_exist_and_what_is_not_allowed_give_the_same_events_at_the_same_time(world: World) -> None:
     with starting_jobs(world) as jobs, world.namespace() as home:

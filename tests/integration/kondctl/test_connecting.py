@@ -412,6 +412,7 @@ def test_a_client_certificate_that_expires_during_a_watch_is_replaced_on_disk(wo
         granted(world, ns, "after")
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_a_token_file_is_replaced_while_the_operator_runs(world):
     file = world.dir / "rotating-token"

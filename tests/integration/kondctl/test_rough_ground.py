@@ -174,6 +174,7 @@ def refused(world, ns, config, verb, *words):
     return done.stderr
 
 
+@pytest.mark.long
 def test_rights_that_are_taken_away_for_a_while_are_not_noticed_by_the_command(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     config = account(world, ns, "worker")
@@ -363,6 +364,7 @@ def test_arguments_as_long_as_can_be_reach_the_command(world):
 # ---- time
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_a_ttl_that_is_shorter_than_the_way_starts_no_command(world, operator, ns):
     with proxy_to(world.api.host.port) as proxy:

@@ -241,6 +241,7 @@ def test_a_missing_one_is_waited_for(world, operator, ns):
         assert code == 0 and "is Begun" in out, f"{code}: {err}"
 
 
+@pytest.mark.long
 def test_a_timeout_of_a_wait_is_kept_and_the_claim_stays(world):
     timeouts = Timeouts(world)
     with world.operator(), world.namespace() as ns, silent_server() as silent:

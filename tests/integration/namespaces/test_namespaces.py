@@ -192,6 +192,7 @@ def test_with_fairness_a_namespace_with_many_waiters_does_not_hold_up_the_first_
 # ---- a list that changes
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_a_namespace_taken_off_the_list_keeps_what_it_holds_and_gets_nothing_new(world):
     with teams(world) as team:

@@ -110,6 +110,7 @@ def once_run(lane: Lane, name: str) -> None:
     assert holders_over_time(lane.history.of(name), one_at_a_time) == [f"{name}-a", f"{name}-b"]
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_nothing_runs_after_a_success_wherever_the_operator_is_killed(world: World) -> None:
     side_by_side(world, (ONCE, "once.so", once_run, "once", KILLS))

@@ -108,6 +108,7 @@ def test_the_end_is_the_same_wherever_the_operator_or_its_connection_dies(world)
                  (BOOKSHELF, "bookshelf.so", bookshelf_run, "bookshelf", WAYS))
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_a_standby_takes_over_wherever_the_leader_dies(world):
     side_by_side(world, (SEMAPHORE, "semaphore.so", takeover_run, "standby", STANDBY_WAYS, True))

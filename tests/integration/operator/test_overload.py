@@ -41,6 +41,7 @@ def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world, operator, ns)
         assert one < max(crowded), "the crowd was served first, all of it"
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_who_creates_as_fast_as_it_can_costs_few_requests_and_little_memory(world):
     number, limit = 2000, 3

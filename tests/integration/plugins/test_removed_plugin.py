@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pytest
 from harness.checks import ready
 from harness.plugin_dirs import folder, put, with_other_plugins
 from harness.world import BUILD, Operator, World, wait_for
@@ -36,6 +37,7 @@ def status(world: World, ns: str, name: str) -> dict[str, Any]:
     return world.api.get(ns, "hooks", name)["status"]
 
 
+@pytest.mark.long
 def test_objects_of_a_removed_plugin_say_so_until_it_returns(world: World) -> None:
     with hooks(world, "removed-and-said") as plugins, world.namespace() as ns, world.operator(plugin_dir=plugins) as operator:
         for name in ("first", "second"):
@@ -55,6 +57,7 @@ def test_objects_of_a_removed_plugin_say_so_until_it_returns(world: World) -> No
             assert "notReady" not in status(world, ns, name)
 
 
+@pytest.mark.long
 def test_an_operator_without_the_plugin_says_nothing_if_another_has_it(world: World) -> None:
     with hooks(world, "served-by-another") as plugins, world.namespace() as ns, world.operator(plugin_dir=plugins):
         hook_is_served(world, ns, "h")

@@ -111,6 +111,7 @@ def pool_run(lane: Lane, name: str) -> None:
     assert holders_over_time(lane.history.of(name), no_item_twice) == [f"{name}-{claim}" for claim in "abcd"]
 
 
+@pytest.mark.long
 @pytest.mark.waits
 def test_no_item_is_given_twice_wherever_the_operator_is_killed(world: World) -> None:
     side_by_side(world, (POOL, "pool.so", pool_run, "pool", KILLS))
