@@ -1,47 +1,109 @@
-"""The two tables in docs/benchmarks.md, each between its marks; all around them is written by hand."""
+#!/usr/bin/python3
+"""Writes the plot, and the tables of three pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
+from __future__ import annotations
+
 import dataclasses
+from collections.abc import Iterable, Sequence
+from pathlib import Path
 
-import machine
-from figures import table
+import plot
+from figures import Figure, table
+from results import Result, load
 
-# The figures that matter most to users, in plain words. The long table leaves them out.
+ROOT = Path(__file__).resolve().parents[2]
+RESULTS = ROOT / "tests/bench/results.json"
+
+# The figures that matter most to users: their plain words, and whether the README repeats them.
 HEADLINES = {
-    "command: kondctl semaphore run q -- true, p50": "`kondctl semaphore run` takes a free permit, runs `true` and releases it",
-    "handoff: 10 holders, p50": "a released permit reaches the next client",
-    "handoff: 10,000 holders, p50": "the same beside 10,000 holders",
-    "grants with 1,000 waiting": "grants while 1,000 claims wait",
-    "50 × 1 s through 3, kondctl run": "50 commands of one second run three at a time",
-    "jobs: from the end of a Pod to the next Job's Pod, p50": "a Job's Pod ends, and the next waiting Job gets its Pod",
-    "barrier: 1,000 watchers, p50": "a Barrier opens for 1,000 waiting clients",
-    "election: leader killed, Lease, p50": "a leader is killed, and the next one leads (TTL 15 s)",
-    "300 pods gone at once: from the end of a pod to its claim free, at most": "300 Pods are deleted at once: the longest time until a Pod's permit is free",
-    "operator: memory, 10,000 claims": "the operator's memory with 10,000 claims",
+    "command: kondctl semaphore run q -- true, p50": ("`kondctl semaphore run` takes a free permit, runs `true` and releases it", True),
+    "handoff: 10 holders, p50": ("a released permit reaches the next client", True),
+    "handoff: 10,000 holders, p50": ("the same beside 10,000 holders", True),
+    "grants with 1,000 waiting": ("grants while 1,000 claims wait", True),
+    "50 × 1 s through 3, kondctl run": ("50 commands of one second run three at a time", False),
+    "jobs: from the end of a Pod to the next Job's Pod, p50": ("a Job's Pod ends, and the next waiting Job gets its Pod", False),
+    "barrier: 1,000 watchers, p50": ("a Barrier opens for 1,000 waiting clients", True),
+    "election: leader killed, Lease, p50": ("a leader is killed, and the next one leads (TTL 15 s)", False),
+    "300 pods gone at once: from the end of a pod to its claim free, at most":
+        ("300 Pods are deleted at once: the longest time until a Pod's permit is free", False),
+    "operator: memory, 10,000 claims": ("the operator's memory with 10,000 claims", True),
+    "operator: memory, at most": ("the operator's peak memory with 100,000 claims", True),
 }
 
 
-def headline(words, figure):
-    if figure.unit == "ms" and figure.value >= 1000:
-        figure = dataclasses.replace(figure, value=figure.value / 1000, unit="s", limit=figure.limit and figure.limit / 1000)
-    limit = figure.limit_shown and f"{'keeps' if figure.holds else 'MISSES'} its limit of {figure.limit_shown}"
-    return [words, f"**{figure.shown}**", "; ".join(filter(None, [figure.note, limit]))]
-
-
-def markdown(head, rows):
+def markdown(head: str, rows: Iterable[Sequence[str]]) -> str:
     return "\n".join([head, *("| " + " | ".join(cell.replace("|", "\\|") for cell in row) + " |" for row in rows)])
 
 
-def between_marks(text, name, content):
-    begin, end = f"<!-- {name}: written by `make bench DOCS=1` -->", f"<!-- end of {name} -->"
-    before, _, rest = text.partition(begin)
-    _, found, after = rest.partition(end)
-    if not found:
-        raise ValueError(f"benchmarks.md lacks the marks between which the {name} stand: {begin} and {end}")
-    return f"{before}{begin}\n\n{content}\n\n{end}{after}"
+def in_seconds_if_long(figure: Figure) -> Figure:
+    if figure.unit != "ms" or figure.value < 1000:
+        return figure
+    return dataclasses.replace(figure, value=figure.value / 1000, unit="s", limit=figure.limit and figure.limit / 1000)
 
 
-def rewrite(path, figures, described):
-    named = {figure.what: figure for figure in figures}
-    first = markdown("| what | value | |\n|---|---:|---|", (headline(words, named[what]) for what, words in HEADLINES.items()))
-    first += f"\n\nTimes are medians, unless a row says otherwise.\nMeasured on: {machine.sentence(described)}"
-    others = markdown("| what | value | limit | holds | |\n|---|---:|---:|---|---|", table(one for one in figures if one.what not in HEADLINES))
-    path.write_text(between_marks(between_marks(path.read_text(), "headlines", first), "figures", others))
+def remark(figure: Figure) -> str:
+    limit = figure.limit_shown and f"{'keeps' if figure.holds else 'MISSES'} its limit of {figure.limit_shown}"
+    return "; ".join(filter(None, [figure.note, limit]))
+
+
+def machines(results: dict[str, Result]) -> str:
+    """The machine of most scenarios, and then the exceptions."""
+    scenarios: dict[str, list[str]] = {}
+    for name, result in results.items():
+        if result.figures:
+            scenarios.setdefault(result.machine, []).append(f"`{name}`")
+    usual, *others = sorted(scenarios, key=lambda one: -len(scenarios[one]))
+    return "\n\n".join([f"Measured on: {usual}", *(f"Measured on, for {', '.join(scenarios[one])}: {one}" for one in others)])
+
+
+def missed(results: dict[str, Result]) -> str:
+    rows = []
+    for name, result in results.items():
+        rows += [[f"`{name}`", one.what, one.shown, one.limit_shown, one.note] for one in result.figures if one.holds is False]
+    unknown = ", ".join(f"`{name}`" for name, result in results.items() if not result.figures)
+    parts = [markdown("| scenario | what | value | limit | |\n|---|---|---:|---:|---|", rows)] if rows else []
+    parts += [f"These scenarios have missed a limit, and have no published figures: {unknown}."] if unknown else []
+    return "\n\n".join(parts) or "All figures keep their limits."
+
+
+def other_figures(results: dict[str, Result]) -> str:
+    rows = []
+    for name, result in results.items():
+        others = table(one for one in result.figures if one.what not in HEADLINES and one.holds is not False)
+        rows += [["" if number else f"`{name}`", what, value, limit, note] for number, (what, value, limit, _, note) in enumerate(others)]
+    return markdown("| scenario | what | value | limit | |\n|---|---|---:|---:|---|", rows)
+
+
+def with_tables(page: str, **tables: str) -> str:
+    text = (ROOT / page).read_text()
+    for name, content in tables.items():
+        begin, end = f"<!-- {name}: written by `make bench DOCS=1` -->", f"<!-- end of {name} -->"
+        before, _, rest = text.partition(begin)
+        _, found, after = rest.partition(end)
+        if not found:
+            raise ValueError(f"{page} lacks the marks between which the {name} stand: {begin} and {end}")
+        text = f"{before}{begin}\n\n{content}\n\n{end}{after}"
+    return text
+
+
+def pages(results: dict[str, Result]) -> dict[str, str]:
+    """The text of each file, by its path in the repository."""
+    figures = [figure for result in results.values() for figure in result.figures]
+    named = {figure.what: in_seconds_if_long(figure) for figure in figures}
+    headlines = [(words, named[what], in_readme) for what, (words, in_readme) in HEADLINES.items() if what in named]
+    long = markdown("| what | value | |\n|---|---:|---|", ([words, f"**{one.shown}**", remark(one)] for words, one, _ in headlines))
+    short = markdown("| what | value |\n|---|---:|", ([words, one.shown] for words, one, in_readme in headlines if in_readme))
+    tables = {
+        "README.md": {"headlines": short},
+        "docs/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise.\n{machines(results)}", "misses": missed(results)},
+        "tests/bench/README.md": {"figures": other_figures(results)},
+    }
+    return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}
+
+
+def rewrite() -> None:
+    for page, text in pages(load(RESULTS)).items():
+        (ROOT / page).write_text(text)
+
+
+if __name__ == "__main__":
+    rewrite()

@@ -26,6 +26,6 @@ def describe():
 
 
 def sentence(described):
+    cluster = f"Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine; " if described["kubernetes"] else ""
     return (f"{described['processor']}, {described['cores']} cores, {described['memory']} of memory; {described['system']}, "
-            f"Linux {described['kernel']}; Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine; "
-            f"load average before the run {described['load before']}.")
+            f"Linux {described['kernel']}; {cluster}load average before the run {described['load before']}.")

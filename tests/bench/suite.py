@@ -8,15 +8,15 @@ import election
 import finished
 import footprint
 import gathering
-from harness.world import ROOT
+from harness.world import BUILD, ROOT
 import keys
 import latency
 import machine
 import observing
 import overload
 import peers
-import plot
 import rates
+import results
 import scale
 import scraping
 import sdks
@@ -24,7 +24,7 @@ import starting
 import throughput
 import views
 from driver_program import driver
-from figures import print_table
+from figures import Figure, print_table
 from rig import Rig
 
 SCENARIOS = {
@@ -62,11 +62,13 @@ BY_DEFAULT = [name for name, scenario in SCENARIOS.items() if scenario.by_defaul
 def run(chosen, docs, claims=None):
     """0 where everything could be measured, however it came out."""
     described = machine.describe()
-    rig, failed = Rig(driver(), claims), []
+    rig, failed, measured = Rig(driver(), claims), [], {}
     try:
         for name in chosen:
             try:
+                before = len(rig.figures)
                 rig.run(name, SCENARIOS[name])
+                measured[name] = rig.figures[before:]
             except Exception:  # a scenario may fail in any way; the others go on
                 failed.append(name)
                 traceback.print_exc()
@@ -76,15 +78,25 @@ def run(chosen, docs, claims=None):
     print("\nAll figures")
     print_table(rig.figures)
     write(rig, described)
-    if docs and not failed:
-        document.rewrite(ROOT / "docs/benchmarks.md", rig.figures, described)
-        (ROOT / "docs/benchmarks.svg").write_text(plot.svg(rig.figures))
+    if docs:
+        publish({name: figures for name, figures in measured.items() if figures}, described)
     missed = [figure.what for figure in rig.figures if figure.holds is False]
     if missed:
         print(f"\nover their limit: {'; '.join(missed)}")
     if failed:
-        print(f"\nnot measured: {', '.join(failed)}" + ("; the documentation stays as it was" if docs else ""))
+        print(f"\nnot measured: {', '.join(failed)}" + ("; their published figures stay as they were" if docs else ""))
     return 1 if failed else 0
+
+
+def publish(measured: dict[str, list[Figure]], described: dict[str, str]) -> None:
+    programs = [BUILD / "bin/konductor", BUILD / "bin/kondctl", *(BUILD / "lib/konductor/1").glob("*.so")]
+    fingerprint = results.fingerprint(programs, described["processor"])
+    new = {name: results.Result(machine.sentence(described), fingerprint, figures) for name, figures in measured.items()}
+    merged = results.merged(results.load(document.RESULTS), new)
+    results.save(document.RESULTS, {name: merged[name] for name in SCENARIOS if name in merged})
+    document.rewrite()
+    if repeated := [name for name in new if merged[name] is not new[name]]:
+        print(f"\nnot published, because the first run of these programs counts: {', '.join(repeated)}")
 
 
 def write(rig, described):
