@@ -5,7 +5,7 @@ import sys
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from harness.pages import commands_of
+from harness.pages import commands_of, steps_of
 
 # name, page, commands
 PAGES = [
@@ -25,6 +25,10 @@ class Pages(unittest.TestCase):
         for name, page, commands in PAGES:
             with self.subTest(name):
                 self.assertEqual(commands_of(page), commands)
+
+    def test_steps_have_the_output_below_their_command(self) -> None:
+        page = "```\nmake\n```\n```yaml\na: b\n```\n```console\n$ quiet &\n$ loud\none\n\ntwo\n```\n"
+        self.assertEqual(steps_of(page), [("make", None), ("quiet &", ""), ("loud", "one\n\ntwo\n")])
 
 
 if __name__ == "__main__":

@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 from harness.buildah import Buildah, contents_of
 from harness.node import BUSYBOX
-from harness.pages import commands_of
+from harness.pages import commands_of, steps_of
+from harness.terminal import terminal
 from harness.world import BUILD, ROOT, World
 from stage import most_at_once
 
@@ -72,9 +73,22 @@ class Reader:
                 os.killpg(typed.pid, signal.SIGTERM)
         assert typed.returncode == 0, f"the last line that is typed here ends with {typed.returncode}:\n{said[-4000:]}"
 
-    def follow(self, page: str) -> None:
-        typed = [command for command in commands_of((self.clone / page).read_text()) if not LEFT_OUT.match(command)]
+    def read(self, page: str) -> str:
+        return (self.clone / page).read_text()
+
+    def follow(self, text: str) -> None:
+        typed = [command for command in commands_of(text) if not LEFT_OUT.match(command)]
         self.shell(STAND_INS.format(buildah=shlex.join(self.buildah.command), cluster=self.cluster) + "\n".join([*typed, ""]))
+
+    def takes_the_tour(self) -> None:
+        with terminal(self.clone, environment(), self.clone.parent / "screen", PATIENCE) as shell:
+            try:
+                for command, output in steps_of(self.read("docs/tour.md")):
+                    shell.types(command, output)
+            except BaseException:
+                if (end := self.clone / "build/end-demo").exists():
+                    subprocess.run([end], check=False)
+                raise
 
     def completes(self, job: str) -> None:
         self.shell(f"kubectl --kubeconfig {self.cluster}/kubeconfig wait --for=condition=Complete job/{job} --timeout=300s")
@@ -102,11 +116,11 @@ def most_pods_at_work(world: World, cluster: Path, job: str) -> int:
 @pytest.mark.alone
 def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) -> None:
     with reader(world) as user:
-        user.follow("README.md")
-        user.follow("docs/tour.md")
+        user.follow(user.read("README.md"))
+        user.takes_the_tour()
         user.completes("first")
         assert most_pods_at_work(world, user.cluster, "first") == 2
-        user.follow("docs/examples/README.md")
+        user.follow(user.read("docs/examples/README.md"))
         user.completes("init-container")
 
 
@@ -114,7 +128,8 @@ def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) 
 @pytest.mark.alone
 def test_install_page_works_as_typed_and_the_dockerfile_builds_the_images_of_make_image(world: World) -> None:
     with reader(world) as user:
-        user.follow("docs/install.md")
+        install, heading, uninstall = user.read("docs/install.md").partition("\n## Uninstall\n")
+        user.follow(install + user.read("docs/upgrade.md") + heading + uninstall)
         made = contents_of(user.clone / "build/konductor-image.tar")
         for target in ("konductor", "operator", "cli"):
             name = f"konductor.io/{target}:dev"

@@ -16,5 +16,16 @@ def commands_of(text: str) -> list[str]:
     return found
 
 
+def steps_of(text: str) -> list[tuple[str, str | None]]:
+    """Each command, and the output that the page shows for it. A block without prompts shows none."""
+    found: list[tuple[str, str | None]] = []
+    for block in BLOCK.finditer(text):
+        if block[1] in TYPED and block[2].startswith("$ "):
+            found += re.findall(r"^\$ (.*)\n((?:(?!\$ ).*\n)*)", block[2], re.MULTILINE)
+        else:
+            found += [(command, None) for command in commands_of(block[0])]
+    return found
+
+
 def first_block(text: str, language: str) -> str:
     return next(block for found, block in BLOCK.findall(text) if found == language)
