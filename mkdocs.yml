@@ -3,10 +3,12 @@ site_name: Konductor
 site_dir: build/site
 strict: true
 hooks: [packaging/docs_site.py]
+extra_css: [site.css]
 theme:
   name: material
   font: false # would be loaded from Google
-  features: [navigation.indexes, navigation.tabs, search.highlight]
+  # toc.integrate leaves the width to code and tables. navigation.indexes would take "Examples" for the index of its part, and hide it.
+  features: [navigation.tabs, toc.integrate, search.highlight]
   palette:
   - {media: "(prefers-color-scheme: light)", scheme: default, toggle: {icon: material/weather-night, name: Dark}}
   - {media: "(prefers-color-scheme: dark)", scheme: slate, toggle: {icon: material/weather-sunny, name: Light}}

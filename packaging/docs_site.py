@@ -16,9 +16,11 @@ PLAIN_SEARCH = """<script>var __search = {transform: query => query.replace(/["*
 
 
 def with_siblings(title: str, page: str) -> dict[str, Any]:
-    """A README.md brings the other pages of its directory."""
-    others = sorted(str(one.relative_to(DOCS)) for one in (DOCS / page).parent.glob("*.md") if one.name != "README.md")
-    return {title: [page, *others] if page.endswith("README.md") and others else page}
+    """A README.md brings the other pages of its directory, in the order of its links."""
+    text = (DOCS / page).read_text()
+    files = sorted((DOCS / page).parent.glob("*.md"), key=lambda one: (text.find(f"]({one.name}"), one.name))
+    others = [str(one.relative_to(DOCS)) for one in files if one.name != "README.md"]
+    return {title: [{"Overview": page}, *others] if page.endswith("README.md") and others else page}
 
 
 def on_config(config: Any) -> None:
@@ -54,6 +56,11 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
 
     markdown = re.sub(r"\[(?P<text>[^]]+)\]\((?P<path>\.\./[^)#]+)[^)]*\)", retarget, markdown)
     return re.sub(r"(?m)^\|.*", with_plain_bars, markdown)
+
+
+def on_page_content(html: str, **_: Any) -> str:
+    """Keeps a flag or a name in one line: see site.css."""
+    return re.sub(r"<code>([^<\s]{1,32})</code>", r'<code class="word">\1</code>', html)
 
 
 def on_post_page(html: str, **_: Any) -> str:
