@@ -7,7 +7,7 @@
 #include <exception>
 
 int main(int argc, char** argv) {
-  using namespace konductor::app;
+  using namespace konductor::engine;
   try {
     if (const auto code = konductor::core::serve_if_child(argc, argv, konductor::kube::thread_now)) return *code;
     const auto options = parse_options(argc, argv);

@@ -65,7 +65,8 @@ endif()
 foreach(target konductor_kube_values konductor_kube_config konductor_kube_client
     konductor_core_model konductor_core_observe konductor_core_decision
     konductor_operator_claims konductor_operator_primitives konductor_operator_policies konductor_operator_engine konductor_core_manifests konductor_core_loader
-    konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller konductor_kondctl_claim konductor_order
+    konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller konductor_jobs_manifests
+    konductor_kondctl_claim konductor_order
     ${simulated_plugins}
     konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_soak sim_soak)
   target_compile_options(${target} PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
