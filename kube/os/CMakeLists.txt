@@ -16,6 +16,7 @@ konductor_library(kube_os
     pipe.hpp
     process.hpp
   LINK konductor::kube_config konductor::kube_client Threads::Threads
+  LINK_PRIVATE OpenSSL::SSL OpenSSL::Crypto # asio_impl.cpp has all of Asio
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h> ${konductor_asio_headers})
 
 # Every target that includes Asio must agree on these, or two versions of its inline code meet in one program.

@@ -24,9 +24,10 @@ konductor_test(NAME unit_core
     decision/claim_index_test.cpp
     decision/claim_view_test.cpp
     decision/decision_test.cpp
-    observe/observed_view_property_test.cpp
     observe/observed_view_test.cpp
     observe/pending_needs_test.cpp
+  APART
+    observe/observed_view_property_test.cpp
   LINK konductor::core_decision konductor::core_observe nlohmann_json::nlohmann_json)
 
 konductor_test(NAME unit_drivers

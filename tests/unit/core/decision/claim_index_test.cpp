@@ -14,8 +14,6 @@
 namespace konductor::core {
 namespace {
 
-using namespace engine;
-
 const std::vector<std::string> names{"a", "b", "c", "d", "e", "f", "g", "h"};
 const std::vector<kube::NamespacedName> widgets{{"ns", "w"}, {"ns", "v"}};
 

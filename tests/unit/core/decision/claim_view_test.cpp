@@ -6,8 +6,6 @@
 namespace konductor::core {
 namespace {
 
-using namespace engine;
-
 using testing::ElementsAre;
 using testing::IsEmpty;
 

@@ -9,7 +9,6 @@
 namespace konductor::core {
 namespace {
 
-using namespace engine;
 using namespace kube;
 
 using test::Ticket;

@@ -9,8 +9,6 @@
 namespace konductor::engine {
 namespace {
 
-using namespace jobs;
-
 using testing::HasSubstr;
 using testing::Not;
 
