@@ -6199,8 +6199,8 @@ spec:
   validations:
   - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
     messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
-  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no value>')"
-    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
   variables:
   - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'onceclaims' ? 'key' : request.resource.group == 'sync.konductor.io' && request.resource.resource == 'permits' ? 'key' : ''"
     name: field
