@@ -80,22 +80,14 @@ void ClaimAcquirer::create(const Job& job, const Need& need, const Terms& terms,
 }
 
 void ClaimAcquirer::reorder(const KeptClaim& claim, const Terms& terms) {
-  patch(claim, reorder_claim(claim, terms));
+  send(claim, Verb::patch, reorder_claim(claim, terms));
 }
 
 bool ClaimAcquirer::confirm(const Job& job, const KeptClaim& claim) {
   auto& state = jobs_[job.key()];
   if (std::exchange(state.confirmed_for, job.resource_version) != job.resource_version) state.confirmed.clear();
   if (state.confirmed.contains(claim.claim.metadata.uid)) return true;
-  send(claim, "get", kube::get(claim.kind->claim_resource(), claim.claim.metadata.name),
-       [this, key = job.key(), asked = claim.claim.metadata.uid,
-        kind = use_.view.index_of(*claim.kind)](const json& object) {
-         const std::string& uid = kube::text_at(object, "metadata.uid");
-         if (uid != asked) use_.view.lose_claim(key, asked);
-         if (!use_.view.put_claim(kind, object)) return false;
-         jobs_[key].confirmed.insert(uid);
-         return true;
-       });
+  send(claim, Verb::get, kube::get(claim.kind->claim_resource(), claim.claim.metadata.name));
   return false;
 }
 
@@ -103,18 +95,14 @@ void ClaimAcquirer::renew(const KnownJob& known, Now now) {
   for (const auto& kept : known.claims) {
     if (kept.kind->mode != core::Mode::granted || is_terminal(kept.claim.status.phase)) continue;
     const auto age = unrenewed_for(kept, now);
-    if (age >= use_.settings.renew) return patch(kept, renew_claim(kept, now.server));
+    if (age >= use_.settings.renew) return send(kept, Verb::patch, renew_claim(kept, now.server));
     use_.due.add(kept.job_key(), now.mono + use_.settings.renew - age);
   }
 }
 
 void ClaimAcquirer::release(const KeptClaim& claim, const char* outcome) {
-  if (outcome != nullptr) return patch(claim, core::report_outcome(*claim.kind, claim.claim, outcome));
-  send(claim, "delete", core::remove_claim(*claim.kind, claim.claim),
-       [this, key = claim.job_key(), uid = claim.claim.metadata.uid](const json&) {
-         use_.view.lose_claim(key, uid);
-         return true;
-       });
+  if (outcome != nullptr) return send(claim, Verb::patch, core::report_outcome(*claim.kind, claim.claim, outcome));
+  send(claim, Verb::remove, core::remove_claim(*claim.kind, claim.claim));
 }
 
 void ClaimAcquirer::forget(const std::string& key) {
@@ -122,25 +110,25 @@ void ClaimAcquirer::forget(const std::string& key) {
   jobs_.erase(key);
 }
 
-void ClaimAcquirer::patch(const KeptClaim& claim, kube::Request request) {
-  send(claim, "patch", std::move(request), [this, kind = use_.view.index_of(*claim.kind)](const json& object) {
-    return use_.view.put_claim(kind, object);
-  });
-}
-
 /// Sends a request about a claim that exists. If the claim is gone meanwhile, that is no failure.
-void ClaimAcquirer::send(const KeptClaim& claim, const char* verb, kube::Request request, TakeClaim take) {
-  const auto doing = verb_on_claim(verb, *claim.kind, claim.claim.metadata.key);
-  auto take_answer = [this, doing, key = claim.job_key(), uid = claim.claim.metadata.uid, take = std::move(take)](
-                         const Result<json>& answer, Now) -> Result<Answered> {
+void ClaimAcquirer::send(const KeptClaim& claim, Verb verb, kube::Request request) {
+  const char* word = verb == Verb::get ? "get" : verb == Verb::patch ? "patch" : "delete";
+  const auto doing = verb_on_claim(word, *claim.kind, claim.claim.metadata.key);
+  auto take = [this, verb, doing, key = claim.job_key(), uid = claim.claim.metadata.uid,
+               kind = use_.view.index_of(*claim.kind)](const Result<json>& answer, Now) -> Result<Answered> {
+    if (!answer && answer.error().code != Errc::not_found) return answer.error();
+    if (!answer || verb == Verb::remove) {
+      use_.view.lose_claim(key, uid);
+      return answer ? Answered::succeeded : Answered::undecided;
+    }
+    const std::string& shown_uid = kube::text_at(*answer, "metadata.uid");
+    if (verb == Verb::get && shown_uid != uid) use_.view.lose_claim(key, uid);
     // This must be a failure. Without a pause, the unchanged view would ask for the same request at once.
-    if (answer && !take(*answer)) return claim_names_no_job(doing);
-    if (answer) return Answered::succeeded;
-    if (answer.error().code != Errc::not_found) return answer.error();
-    use_.view.lose_claim(key, uid);
-    return Answered::undecided;
+    if (!use_.view.put_claim(kind, *answer)) return claim_names_no_job(doing);
+    if (verb == Verb::get) jobs_[key].confirmed.insert(shown_uid);
+    return Answered::succeeded;
   };
-  use_.outbox.send({claim.job_key(), doing, std::move(take_answer)}, std::move(request));
+  use_.outbox.send({claim.job_key(), doing, std::move(take)}, std::move(request));
 }
 
 }  // namespace konductor::jobs

@@ -49,18 +49,16 @@ class ClaimAcquirer {
   void forget(const std::string& key);
 
  private:
+  enum class Verb { get, patch, remove };
   struct PerJob {
     kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
     StateTimer awaited;                     // of the UID of the awaited_claim()
     std::string confirmed_for;              // resourceVersion of the Job when `confirmed` was begun
     std::set<std::string> confirmed;        // UIDs of claims that the API server has shown since then
   };
-  /// Takes the object that the API server has answered. Returns false if it is no claim of a Job.
-  using TakeClaim = std::function<bool(const nlohmann::json&)>;
 
   void set_demand(const std::string& key, std::optional<Demand> demand);
-  void send(const KeptClaim& claim, const char* verb, kube::Request request, TakeClaim take);
-  void patch(const KeptClaim& claim, kube::Request request);
+  void send(const KeptClaim& claim, Verb verb, kube::Request request);
 
   Uses use_;
   std::map<std::string, PerJob> jobs_;  // by their keys
