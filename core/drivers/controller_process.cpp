@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <exception>
 #include <utility>
 
@@ -39,6 +40,10 @@ kube::ElectorSettings election_settings(const ControllerOptions& options, const 
 
 }  // namespace
 
+void exit_at_termination() {
+  for (const int number : {SIGTERM, SIGINT}) std::signal(number, [](int) { std::_Exit(0); });
+}
+
 ControllerProcess::ControllerProcess(const ControllerOptions& options, Settings settings)
     : options_(options), settings_(std::move(settings)), pacer_(options.kube_api_qps, options.kube_api_burst) {}
 
@@ -63,6 +68,8 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   });
   start();
   context_.run();
+  signals.clear();
+  exit_at_termination();
   return {};
 }
 

@@ -20,6 +20,10 @@
 
 namespace konductor::core {
 
+/// From now on SIGTERM and SIGINT end the process at once, with exit code 0. This is for the time before
+/// ControllerProcess::run(), when it holds nothing: the first process of a container would ignore these signals.
+void exit_at_termination();
+
 /// The parts that `konductor` and `konductor jobs` have in common: the event loop, the connections to the API server,
 /// the leader election, the probes, and the shutdown. A subclass adds the watches and the work. Its members may refer
 /// to client(), pacer() and executor(), because C++ destroys them before the members of this class.

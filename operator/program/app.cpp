@@ -236,6 +236,7 @@ int print_result(std::string_view text) {
 }
 
 int run(const Options& options) {
+  if (options.task != Task::manifests) core::exit_at_termination();
   // `konductor manifests` prints its result. So its log has only warnings and errors.
   core::start_log(options.task == Task::manifests ? "warning" : options.log_level, options.log_format);
   std::signal(SIGPIPE, SIG_IGN);

@@ -82,7 +82,8 @@ class Injector:
 
     def terminate(self, _):
         leader = self.rig.leader()
-        if leader is None:
+        # The lock may name a replica that has just started again. No program can handle a signal before its main().
+        if leader is None or not leader.lines:
             return False
         leader.signal(signal.SIGTERM)
         return f"op-{leader.number}"

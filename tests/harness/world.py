@@ -168,10 +168,10 @@ class Operator:
 
     def start(self, ready=True):
         self.log = open(self.world.dir / self.log_name, "ab")
+        self.lines, self.port = [], None
         self.process = subprocess.Popen(
             self.command(), stdout=self.log, stderr=subprocess.PIPE, text=True, errors="replace", start_new_session=True,
             env={**os.environ, **self.env})
-        self.lines, self.port = [], None
         threading.Thread(target=self._read, daemon=True).start()
         if ready:
             wait_for("the operator is ready", self.is_ready, 30)
