@@ -1,5 +1,6 @@
 #!/usr/bin/python3
-"""Writes the plot, and the tables of three pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
+"""Writes the plot, and the tables of three pages, from machine import LOAD_BEFORE
+from results.json. Each table stands between two marks; the rest of a page is prose."""
 from __future__ import annotations
 
 import dataclasses
@@ -8,6 +9,7 @@ from pathlib import Path
 
 import plot
 from figures import Figure, table
+from machine import LOAD_BEFORE
 from results import Result, load
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -46,13 +48,20 @@ def remark(figure: Figure) -> str:
 
 
 def machines(results: dict[str, Result]) -> str:
-    """The machine of most scenarios, and then the exceptions."""
-    scenarios: dict[str, list[str]] = {}
+    """The machine of most scenarios, and then the exceptions. Runs that differ only in their load share a sentence."""
+    loads: dict[str, dict[str, str]] = {}  # by machine and scenario
     for name, result in results.items():
         if result.figures:
-            scenarios.setdefault(result.machine, []).append(f"`{name}`")
-    usual, *others = sorted(scenarios, key=lambda one: -len(scenarios[one]))
-    return "\n\n".join([f"Measured on: {usual}", *(f"Measured on, for {', '.join(scenarios[one])}: {one}" for one in others)])
+            machine, _, load_before = result.machine.removesuffix(".").partition(LOAD_BEFORE)
+            loads.setdefault(machine, {})[f"`{name}`"] = load_before
+
+    def with_load(machine: str) -> str:
+        ordered = sorted(set(loads[machine].values()) - {""}, key=float)
+        span = f"{ordered[0]} to {ordered[-1]}" if len(ordered) > 1 else "".join(ordered)
+        return f"{machine}{span and LOAD_BEFORE}{span}."
+
+    usual, *others = sorted(loads, key=lambda one: -len(loads[one]))
+    return "\n\n".join([f"Measured on: {with_load(usual)}", *(f"Measured on, for {', '.join(loads[one])}: {with_load(one)}" for one in others)])
 
 
 def missed(results: dict[str, Result]) -> str:

@@ -4,6 +4,8 @@ import pathlib
 import platform
 import re
 
+LOAD_BEFORE = "; load average before the run "
+
 
 def first(pattern, file, otherwise="unknown"):
     try:
@@ -26,6 +28,6 @@ def describe():
 
 
 def sentence(described):
-    cluster = f"Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine; " if described["kubernetes"] else ""
+    cluster = f"; Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine" if described["kubernetes"] else ""
     return (f"{described['processor']}, {described['cores']} cores, {described['memory']} of memory; {described['system']}, "
-            f"Linux {described['kernel']}; {cluster}load average before the run {described['load before']}.")
+            f"Linux {described['kernel']}{cluster}{LOAD_BEFORE}{described['load before']}.")

@@ -26,7 +26,7 @@ def metrics(rig: Rig, primitives: int = 2000, claims: int = 5, permits: int = 2,
     rig.keep("metrics: a scrape", [times])
     what = f"a scrape beside {primitives * claims:,} claims of {primitives:,} semaphores"
     rig.add(*latency("metrics", what, times),
-            Figure("metrics", "the slowest of them", max(times), "ms", 1, 50),
+            Figure("metrics", f"the slowest of {scrapes} scrapes", max(times), "ms", 1, 50),
             Figure("metrics", "operator: CPU of a scrape", used, "ms", 1),
             ratio("metrics", "acquire with four scrapes a second / without", beside, alone, 1.25))
 
