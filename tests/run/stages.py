@@ -5,8 +5,12 @@ import pathlib
 import re
 import signal
 import subprocess
+import tempfile
+import threading
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import CancelledError, ThreadPoolExecutor
+from typing import IO
 from xml.etree import ElementTree
 
 import junit
@@ -30,19 +34,29 @@ def junit_file(stage: str) -> pathlib.Path:
     return ROOT / "build/junit" / f"{'-'.join(re.findall(r'[A-Za-z0-9.]+', stage))}.xml"
 
 
+def start_on_idle_time(command: Sequence[str], output: IO[str] | int, env: Mapping[str, str] | None = None) -> subprocess.Popen[bytes]:
+    """The command gets only what others leave of the processors. Ctrl-C does not reach it: call interrupt()."""
+    process = subprocess.Popen(["chrt", "--idle", "0", *command], cwd=ROOT, env={**os.environ, **(env or {})}, start_new_session=True,
+                               stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
+    with contextlib.suppress(OSError):  # where the kernel shares by session, a priority counts only within one
+        pathlib.Path(f"/proc/{process.pid}/autogroup").write_text("19", encoding="ascii")
+    return process
+
+
+def interrupt(process: subprocess.Popen[bytes]) -> None:
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGINT)
+    process.wait()
+
+
 @contextlib.contextmanager
 def in_background(*command: str) -> Iterator[None]:
-    """Meanwhile the command runs, on what is left of the processors. It must be one that a later stage can go on with."""
-    process = subprocess.Popen(["nice", "-n", "19", *command], cwd=ROOT, start_new_session=True,
-                               stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    with contextlib.suppress(OSError):  # where the kernel shares by session, nice counts only within one
-        pathlib.Path(f"/proc/{process.pid}/autogroup").write_text("19", encoding="ascii")
+    """Meanwhile the command runs, on idle time. It must be one that a later stage can go on with."""
+    process = start_on_idle_time(command, subprocess.DEVNULL)
     try:
         yield
     finally:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGINT)
-        process.wait()
+        interrupt(process)
 
 
 class Stages:
@@ -57,24 +71,32 @@ class Stages:
         os.environ.setdefault("CCACHE_BASEDIR", str(ROOT))
         os.environ.setdefault("CCACHE_SLOPPINESS", "pch_defines,time_macros")
 
-    def execute(self, name: str, command: list[str], env: Mapping[str, str] | None) -> tuple[int, str]:
-        """Returns the exit code, and the line that the command printed last."""
-        print(f"\n=== {name}", flush=True)
+    def say(self, line: str) -> None:
+        print(line, flush=True)
+
+    def show(self, output: Iterable[str]) -> str:
+        """Returns the last line."""
         last = "it printed nothing"
+        for line in output:
+            if not NOISE.search(line):
+                self.say(line.removesuffix("\n"))
+                last = line.strip() or last
+        return last[:400]
+
+    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, str]:
+        """Returns the exit code, and the line that the command printed last."""
         with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-            for line in process.stdout or ():
-                if not NOISE.search(line):
-                    print(line, end="", flush=True)
-                    last = line.strip() or last
-        return process.returncode, last[:400]
+            last = self.show(process.stdout or ())
+        return process.returncode, last
 
     def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:
         """Counts the tests in junit_file(name) if the command writes it. Any other command is one test, or counts only if it fails."""
         began, file = time.monotonic(), junit_file(name)
         file.parent.mkdir(parents=True, exist_ok=True)
         file.unlink(missing_ok=True)
-        code, last = self.execute(name, list(command), env)
+        self.say(f"\n=== {name}")
+        code, last = self.execute(command, env)
         cases = [junit.Case(name)] if is_test and not writes_junit and code == 0 else []
         error = f"exit code {code}: {last}" if code != 0 else ""
         if writes_junit and self.only and code == NOTHING_MATCHES:
@@ -87,7 +109,7 @@ class Stages:
         if error and not any(case.failure for case in cases):
             cases.append(junit.Case(name, failure=error))
         good, took = not any(case.failure for case in cases), time.monotonic() - began
-        print(f"=== {name}: {'ok' if good else f'FAILED ({code})'} in {took:.0f} s", flush=True)
+        self.say(f"=== {name}: {'ok' if good else f'FAILED ({code})'} in {took:.0f} s")
         self.cases += cases
         self.times.append((name, took, good))
         return good
@@ -128,3 +150,54 @@ class Stages:
                  *(f"FAILED {case.name}: {case.failure}" for case in failed)]
         print("", *lines, f"{len(passed)} passed, {len(failed)} failed", sep="\n", flush=True)
         return not failed
+
+
+class IdleStages(Stages):
+    """Stages on idle time, for a thread of their own. They keep their output in `lines`."""
+
+    def __init__(self, foreground: Stages) -> None:
+        super().__init__(foreground.only)
+        self.prepared = foreground.prepared
+        self.lines: list[str] = []
+        self.lock = threading.Lock()  # guards the next two
+        self.process: subprocess.Popen[bytes] | None = None
+        self.is_cancelled = False
+
+    def say(self, line: str) -> None:
+        self.lines.append(line)
+
+    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, str]:
+        with tempfile.TemporaryFile("w+", errors="replace") as output:
+            with self.lock:
+                if self.is_cancelled:
+                    raise CancelledError
+                self.process = process = start_on_idle_time(command, output, env)
+            code = process.wait()
+            output.seek(0)
+            return code, self.show(output)
+
+    def cancel(self) -> None:
+        with self.lock:
+            self.is_cancelled = True
+            if self.process and self.process.returncode is None:
+                interrupt(self.process)
+
+
+@contextlib.contextmanager
+def beside(stages: Stages, work: Callable[[Stages], None]) -> Iterator[None]:
+    """Meanwhile the work runs, on idle time. The end of the block waits for it, prints its output, and adds its results to `stages`.
+
+    The block and the work must not install packages, and only one of them may build in a preset.
+    """
+    idle = IdleStages(stages)
+    with ThreadPoolExecutor(1) as thread:
+        running = thread.submit(work, idle)
+        try:
+            yield
+            stages.say("\n=== waiting for the stages that run on idle time")
+            running.result()
+        finally:
+            idle.cancel()
+            stages.say("\n".join(idle.lines))
+    stages.cases += idle.cases
+    stages.times += [(f"{name}, on idle time", took, good) for name, took, good in idle.times]

@@ -11,7 +11,7 @@ target_link_libraries(sim_differential_script PRIVATE konductor_sim_model konduc
 
 find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 add_test(NAME fault_proxy COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/support/fault_proxy/fault_proxy_test.py)
-set_tests_properties(fault_proxy PROPERTIES LABELS faults)
+set_tests_properties(fault_proxy PROPERTIES LABELS proxy) # reads a clock, which the tests of `faults` do not
 
 # A plugin compiled into the program: no dlopen, and so no clash of the one symbol that each exports.
 function(konductor_sim_plugin name source)
