@@ -239,9 +239,9 @@ def test_a_wall_clock_that_is_an_hour_off_changes_nothing(world):
 
                 def timed_out():
                     began = time.monotonic()
-                    words = ("semaphore", "run", "q", "-n", ns, "--wait", "--timeout", "1s", "--", "true")
+                    words = ("semaphore", "run", "q", "-n", ns, "--wait", "--timeout", "4s", "--", "true")
                     done = world.kondctl(*words, **moved)
-                    assert 1 <= time.monotonic() - began < 30, done
+                    assert 4 <= time.monotonic() - began < 30, done
                     return done
                 withdraws(timed_out())
                 command.touch("go")
