@@ -1,6 +1,5 @@
 #!/usr/bin/python3
-"""Writes the plot, and the tables of three pages, from machine import LOAD_BEFORE
-from results.json. Each table stands between two marks; the rest of a page is prose."""
+"""Writes the plot, and the tables of three pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
 from __future__ import annotations
 
 import dataclasses
