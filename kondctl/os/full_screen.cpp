@@ -18,7 +18,7 @@ namespace {
 // The alternate screen, no cursor, and no wrapping: a wide character then cannot push a line into the next one.
 constexpr std::string_view entering = "\x1b[?1049h\x1b[?25l\x1b[?7l";
 constexpr std::string_view leaving = "\x1b[0m\x1b[?7h\x1b[?25h\x1b[?1049l";
-constexpr std::array heard{SIGWINCH, SIGTSTP, SIGCONT, SIGUSR1, SIGUSR2};
+constexpr std::array screen_signals{SIGWINCH, SIGTSTP, SIGCONT, SIGUSR1, SIGUSR2};
 
 void write_all(std::string_view text) {
   while (!text.empty()) {
@@ -52,7 +52,7 @@ bool FullScreen::is_possible() {
 
 FullScreen::FullScreen(const boost::asio::any_io_executor& executor, Hooks hooks)
     : hooks_(std::move(hooks)), keys_(executor), signals_(executor) {
-  hear(signals_, heard);
+  hear(signals_, screen_signals);
   await_signals(signals_, [this](int number) { on_signal(number); });
   enter();
   // Asio makes its files non-blocking. Standard input would stay so for the shell, so this opens the terminal again.

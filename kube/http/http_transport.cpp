@@ -30,7 +30,7 @@ namespace {
 
 constexpr std::size_t read_size = std::size_t{16} << 10U;  // one TLS record
 constexpr int proxy_authentication_required = 407;
-constexpr std::uint32_t max_head = std::uint32_t{64} << 10U;
+constexpr std::uint32_t longest_answer_head = std::uint32_t{64} << 10U;
 
 /// Reads Retry-After: seconds, or a date, which is compared with the server's own Date.
 int retry_after(std::string_view text, std::string_view date) {
@@ -49,7 +49,7 @@ class AnswerParser final : public http::basic_parser<false> {
  public:
   AnswerParser(std::size_t max_body, const StreamSink* sink) : max_body_(max_body), sink_(sink) {
     eager(true);
-    header_limit(max_head);
+    header_limit(longest_answer_head);
     body_limit(max_body);
   }
 
