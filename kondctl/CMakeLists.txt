@@ -10,6 +10,7 @@ konductor_library(kondctl_claim
     acquire/held_claim.cpp
     acquire/hold_machine.cpp
     acquire/joint_grant.cpp
+    acquire/joint_machine.cpp
     acquire/lifetime_words.cpp
     acquire/place_in_line.cpp
     acquire/renewals.cpp
@@ -17,6 +18,7 @@ konductor_library(kondctl_claim
     acquire/standby.cpp
     acquire/stdio_lines.cpp
     acquire/stdio_machine.cpp
+    acquire/waiting_claim.cpp
     acquire/withdrawal.cpp
     claim/claim_codec.cpp
     claim/claim_host.cpp
@@ -53,6 +55,7 @@ konductor_library(kondctl_claim
     acquire/held_claim.hpp
     acquire/hold_machine.hpp
     acquire/joint_grant.hpp
+    acquire/joint_machine.hpp
     acquire/lifetime_words.hpp
     acquire/place_in_line.hpp
     acquire/renewals.hpp
@@ -60,6 +63,7 @@ konductor_library(kondctl_claim
     acquire/standby.hpp
     acquire/stdio_lines.hpp
     acquire/stdio_machine.hpp
+    acquire/waiting_claim.hpp
     acquire/withdrawal.hpp
     claim/claim_codec.hpp
     claim/claim_host.hpp
@@ -182,10 +186,8 @@ add_custom_command(OUTPUT ${embedded_dashboard}
 konductor_library(kondctl_views
   SOURCES
     why/graph/build.cpp
-    why/graph/build_claims.cpp
-    why/graph/build_needs.cpp
-    why/graph/build_primitives.cpp
-    why/graph/build_workers.cpp
+    why/graph/absence.cpp
+    why/graph/claim_links.cpp
     why/graph/cures.cpp
     why/graph/deadlock.cpp
     why/graph/facts.cpp
@@ -194,9 +196,15 @@ konductor_library(kondctl_views
     why/graph/inventory.cpp
     why/graph/leadership.cpp
     why/graph/lookup.cpp
+    why/graph/need_links.cpp
+    why/graph/owner_links.cpp
     why/graph/pod_facts.cpp
+    why/graph/primitive_node.cpp
+    why/graph/snapshot.cpp
     why/graph/source.cpp
+    why/graph/wait_links.cpp
     why/graph/wording.cpp
+    why/graph/worker_node.cpp
     why/views/feed.cpp
     why/views/keys.cpp
     why/views/site.cpp
@@ -207,7 +215,8 @@ konductor_library(kondctl_views
     ${embedded_dashboard}
   HEADERS
     why/graph/build.hpp
-    why/graph/builder.hpp
+    why/graph/absence.hpp
+    why/graph/claim_links.hpp
     why/graph/cures.hpp
     why/graph/deadlock.hpp
     why/graph/facts.hpp
@@ -216,9 +225,15 @@ konductor_library(kondctl_views
     why/graph/inventory.hpp
     why/graph/leadership.hpp
     why/graph/lookup.hpp
+    why/graph/need_links.hpp
+    why/graph/owner_links.hpp
     why/graph/pod_facts.hpp
+    why/graph/primitive_node.hpp
+    why/graph/snapshot.hpp
     why/graph/source.hpp
+    why/graph/wait_links.hpp
     why/graph/wording.hpp
+    why/graph/worker_node.hpp
     why/views/feed.hpp
     why/views/keys.hpp
     why/views/picture.hpp
@@ -273,6 +288,7 @@ konductor_library(kondctl
     holding/command_run.cpp
     holding/hold_run.cpp
     holding/joint_tenure.cpp
+    holding/reentry.cpp
     holding/stdio_run.cpp
     holding/tenure.cpp
     verbs/acquire.cpp
@@ -320,6 +336,7 @@ konductor_library(kondctl
     holding/command_run.hpp
     holding/hold_run.hpp
     holding/joint_tenure.hpp
+    holding/reentry.hpp
     holding/stdio_run.hpp
     holding/tenure.hpp
     verbs/actions.hpp

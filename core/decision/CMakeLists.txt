@@ -6,6 +6,7 @@ konductor_library(core_decision
     description.cpp
     holder_lines.cpp
     holder_reach.cpp
+    reserving.cpp
     turns.cpp
   HEADERS
     claim_index.hpp
@@ -15,6 +16,7 @@ konductor_library(core_decision
     description.hpp
     holder_lines.hpp
     holder_reach.hpp
+    reserving.hpp
     turns.hpp
   LINK konductor::core_model
   LINK_PRIVATE nlohmann_json::nlohmann_json

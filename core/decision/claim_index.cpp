@@ -16,7 +16,8 @@ std::int64_t units_of(const Claim& claim) noexcept {
 }
 
 bool has_place_of(const Claim& left, const Claim& right) noexcept {
-  return std::tie(left.spec.priority, left.spec.asked_at) == std::tie(right.spec.priority, right.spec.asked_at);
+  return std::tie(left.status.is_reserved, left.spec.priority, left.spec.asked_at) ==
+         std::tie(right.status.is_reserved, right.spec.priority, right.spec.asked_at);
 }
 
 void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {

@@ -1,5 +1,6 @@
 #include "core/decision/decision.hpp"
 
+#include "core/decision/reserving.hpp"
 #include "core/decision/turns.hpp"
 #include "kube/values/resource_version.hpp"
 
@@ -106,20 +107,13 @@ class Builder {
       decision_.claims.push_back(nullptr);
       ++decision_.holding;
     }
-    const auto& primitive = input_.primitive;
-    const Observation observation{.ns = primitive.name.ns,
-                                  .name = primitive.name.name,
-                                  .uid = primitive.uid,
-                                  .generation = primitive.generation,
-                                  .spec = primitive.spec,
-                                  .state = primitive.state,
-                                  .now = input_.now.time_since_epoch().count(),
-                                  .max_grants = input_.max_grants,
-                                  .claims = facts_,
-                                  .observed = input_.observed,
-                                  .created = primitive.created,
-                                  .left_out = left_out_};
-    auto plan = input_.kind.decide(observation);
+    Observation observation = observation_of(input_.primitive, input_.now);
+    observation.now = input_.now.time_since_epoch().count();
+    observation.max_grants = input_.max_grants;
+    observation.claims = facts_;
+    observation.observed = input_.observed;
+    observation.left_out = left_out_;
+    auto plan = decide_with_reservations(input_.kind, observation);
     if (!plan) return plan.error();
     decision_.plan = std::move(*plan);
     sort_verdicts();
@@ -153,7 +147,8 @@ class Builder {
 
   static void hold(ClaimFacts& facts, const PendingGrant& entry) {
     if (facts.state != ClaimState::revoking) facts.state = ClaimState::granted;
-    facts.units = entry.units;
+    if (facts.outcome != grant_unused) facts.units = entry.units;
+    facts.intent = Intent::acquire;
     facts.token = entry.token;
     facts.given = entry.given;
     facts.reason = {};
@@ -238,12 +233,15 @@ Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& vi
 }
 
 ClaimFacts stored_facts(const Claim& claim) {
+  constexpr std::int64_t highest_priority = 1'000'000;  // that the CRDs allow; a plugin may sort the claims again
+  const bool waits = claim.status.phase == Phase::pending;
   return {.state = state_of(claim),
           .uid = claim.metadata.uid,
           .key = claim.metadata.key,
           .holder = claim.spec.holder,
-          .units = holds(claim.status.phase) ? claim.status.held_units : claim.spec.units,
-          .priority = claim.spec.priority,
+          .units = holds(claim.status.phase) && claim.spec.outcome != grant_unused ? claim.status.held_units
+                                                                                   : claim.spec.units,
+          .priority = claim.status.is_reserved ? highest_priority : claim.spec.priority,
           .created = claim.spec.asked_at,
           .token = claim.status.token,
           .no_wait = !claim.spec.wait,
@@ -257,8 +255,10 @@ ClaimFacts stored_facts(const Claim& claim) {
           .granted_at = claim.status.granted_time,
           .successor = claim.spec.successor,
           .given = claim.status.given,
-          .reason = claim.status.phase == Phase::pending && claim.status.acknowledged ? claim.status.reason
-                                                                                      : std::string_view{}};
+          .reason = waits && claim.status.acknowledged ? claim.status.reason : std::string_view{},
+          .intent = waits ? claim.spec.intent : Intent::acquire,
+          .work = claim.spec.work,
+          .is_overtaken = claim.spec.is_overtaken};
 }
 
 }  // namespace konductor::core

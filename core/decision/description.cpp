@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <charconv>
 #include <fmt/format.h>
+#include <map>
 
 namespace konductor::core {
 namespace {
@@ -36,6 +37,7 @@ Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
 Usage usage_in_status(const KindDeclaration& kind, const json& object) {
   const std::int64_t used = kube::integer_at(object, "status.inUse").value_or(-1);
   std::int64_t limit = kube::integer_at(object, kind.scales() ? kind.scale.spec : "status.available").value_or(-1);
+  if (used < 0 && limit == 0 && kind.scales()) return {true, 0, 0, "paused"};
   if (used < 0 || limit < 0 || (!kind.scales() && __builtin_add_overflow(used, limit, &limit))) return {};
   return {true, limit, used};
 }
@@ -69,6 +71,26 @@ Dependency dependency_in_result(const json& result, const std::vector<Dependency
   return found;
 }
 
+/// A claim whose identity is held, and that has a reason of the plugin's own, waits behind these holders.
+std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaims claims) {
+  constexpr std::size_t most = 64;
+  std::map<std::string_view, Blockers> holders;
+  std::vector<Blockers> blocked;
+  for (std::size_t i = 0; i < claims.size(); ++i) {
+    const Claim& claim = *claims[i];
+    const std::string_view identity = identity_of(claim, kind);
+    if (identity.empty()) continue;
+    Blockers& same = holders[identity];
+    if (holds(claim.status.phase)) {
+      same.is_cut = same.behind.size() == most;
+      if (!same.is_cut) same.behind.push_back(i);
+    } else if (!same.behind.empty() && !waits_for_its_turn(claim)) {
+      blocked.emplace_back(same).claim = i;
+    }
+  }
+  return blocked;
+}
+
 }  // namespace
 
 Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive) {
@@ -88,7 +110,11 @@ Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive) {
 
 Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, kube::WallTime now,
                        std::optional<AllClaims> claims) {
-  if (!kind.facts.describe) return derive_facts(kind, primitive);
+  if (!kind.facts.describe) {
+    Facts facts = derive_facts(kind, primitive);
+    facts.blocked = blockers_by_identity(kind, claims.value_or(AllClaims{}));
+    return facts;
+  }
   std::vector<ClaimFacts> shown;
   for (const Claim* claim : claims.value_or(AllClaims{})) shown.push_back(stored_facts(*claim));
   const json* stored = kube::member(*primitive.object, "status");
@@ -96,6 +122,25 @@ Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, 
   FactsQuestion question{observation_of(primitive, now), claims.has_value(), status};
   question.primitive.claims = shown;
   return kind.facts.describe(question);
+}
+
+Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const json> object, kube::WallTime now,
+                       std::optional<AllClaims> claims) {
+  const auto primitive = parse_primitive(std::move(object));
+  return primitive ? describe(kind, *primitive, now, claims) : primitive.error();
+}
+
+std::vector<Dependency> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns, std::string spec) {
+  Primitive unstored;
+  unstored.name.ns = ns;
+  unstored.spec = std::move(spec);
+  unstored.state = "{}";
+  unstored.object = std::make_shared<const json>();
+  auto facts = describe(kind, unstored, {});
+  if (!facts) return {};
+  for (Dependency& one : facts->dependencies)
+    if (one.ns.empty()) one.ns = ns;
+  return std::move(facts->dependencies);
 }
 
 }  // namespace konductor::core

@@ -19,4 +19,12 @@ using AllClaims = std::span<const Claim* const>;
 /// The adapter for kinds without the extension. It reads only what docs/plugins.md names for them, and no message.
 [[nodiscard]] Facts derive_facts(const KindDeclaration& kind, const Primitive& primitive);
 
+/// Like the other describe(), for a primitive as the API server shows it.
+[[nodiscard]] Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const nlohmann::json> object,
+                                     kube::WallTime now, std::optional<AllClaims> claims = std::nullopt);
+
+/// Returns what a primitive with this spec would wait for in the namespace `ns`.
+[[nodiscard]] std::vector<Dependency> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns,
+                                                           std::string spec);
+
 }  // namespace konductor::core

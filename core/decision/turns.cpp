@@ -46,8 +46,8 @@ ClaimIndex::Ordered in_turn(const ClaimIndex::Ordered& claims, const std::map<st
   std::int64_t priority = 0;
   for (auto* known : claims) {
     const Claim& claim = known->claim;
-    if (claim.status.phase != Phase::pending) {
-      line.push_back(known);  // the order of holders does not matter
+    if (claim.status.phase != Phase::pending || claim.status.is_reserved) {
+      line.push_back(known);  // the order of holders does not matter, and reserved claims have had their turn
       continue;
     }
     if (claim.spec.priority != priority) {

@@ -85,7 +85,11 @@ konductor_claim c_claim(const ClaimFacts& claim) {
           .successor = borrow(claim.successor),
           .last_served = claim.last_served,
           .given = borrow(claim.given),
-          .reason = borrow(claim.reason)};
+          .reason = borrow(claim.reason),
+          .work_created = claim.work.created,
+          .work_sequence = claim.work.sequence,
+          .is_announced = claim.intent == Intent::announce ? 1 : 0,
+          .is_overtaken = claim.is_overtaken ? 1 : 0};
 }
 
 /// The input of one decide in the structs of the ABI; its buffers are kept from one decide to the next.

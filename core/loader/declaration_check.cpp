@@ -244,12 +244,16 @@ std::string why_not_group(const std::string& group) {
 std::string why_not_grants(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool has_any = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||
-                       kind.holders_report || kind.always_waits;
+                       kind.has_outcomes() || kind.always_waits;
   if (has_any && kind.mode != Mode::granted)
     return "identity_field, given_word, use_within and traits are for kinds of mode KONDUCTOR_MODE_GRANTED";
   if (kind.use_within != 0 && (kind.use_within < 2 * second || kind.use_within > 3600 * second))
     return "use_within: must be from 2 s to an hour, in microseconds";
-  if (kind.consumes() && kind.holders_report) return "traits: consumed grants have no holder that could report";
+  if (kind.consumes() && kind.has_outcomes()) return "traits: consumed grants have no holder that could report";
+  if (kind.hears_unused && kind.sees_first)
+    return "traits: KONDUCTOR_HEARS_UNUSED needs KONDUCTOR_SEES_ALL, because the report is on a holder";
+  if (kind.orders_work && (kind.identity_field.empty() || kind.consumes()))
+    return "traits: KONDUCTOR_ORDERS_WORK needs an identity_field, and grants that are held";
   const auto& word = kind.given_word;
   if (word.empty()) return {};
   if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))

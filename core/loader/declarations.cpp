@@ -241,7 +241,10 @@ void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& read
   kind.use_within = from.use_within;
   kind.holders_report = (from.traits & KONDUCTOR_HOLDERS_REPORT) != 0;
   kind.always_waits = (from.traits & KONDUCTOR_ALWAYS_WAITS) != 0;
-  if (from.traits > (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS))
+  kind.hears_unused = (from.traits & KONDUCTOR_HEARS_UNUSED) != 0;
+  kind.orders_work = (from.traits & KONDUCTOR_ORDERS_WORK) != 0;
+  if (from.traits >
+      (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED | KONDUCTOR_ORDERS_WORK))
     reader.fail("traits: this host does not know " + std::to_string(from.traits));
 }
 

@@ -53,7 +53,7 @@ class FactsSink {
     facts_.dependencies.push_back({static_cast<Dependency::Progress>(one.progress), take_text(one.group),
                                    take_text(one.type), take_text(one.namespace_name), take_text(one.object_name),
                                    take_text(one.label_selector), take_text(one.owner), take_text(one.title),
-                                   take_text(one.message)});
+                                   take_text(one.message), one.needs_no_run != 0});
   }
 
   void changes_at(std::int64_t time) {

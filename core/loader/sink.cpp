@@ -76,6 +76,7 @@ Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
   gives_ = !kind.given_word.empty();
   consumes_ = kind.consumes();
   holders_report_ = kind.holders_report;
+  has_outcomes_ = kind.has_outcomes();
 }
 
 void Sink::begin(const Observation& observation) {
@@ -162,7 +163,8 @@ std::string Sink::take_given(konductor_str text, VerdictKind kind) {
 
 /// Returns what is wrong with a verdict that follows from a report, as the end of a sentence, or an empty text.
 std::string Sink::check_report(const ClaimFacts& claim, VerdictKind kind) const {
-  if (!holders_report_) return ", but its kind does not declare KONDUCTOR_HOLDERS_REPORT";
+  if (!(kind == VerdictKind::finish ? has_outcomes_ : holders_report_))
+    return ", but its kind does not declare KONDUCTOR_HOLDERS_REPORT";
   const bool waiting = claim.state == ClaimState::waiting;
   if (kind == VerdictKind::satisfied) return waiting ? "" : ", which does not wait";
   return waiting || claim.outcome.empty() ? ", which has reported no outcome" : "";
@@ -177,6 +179,8 @@ std::string Sink::check_transition(std::size_t index, VerdictKind kind) const {
     trouble = check_report(claim, kind);
   } else if (kind == VerdictKind::grant && consumes_) {
     trouble = " to be held, although its kind declares use_within";
+  } else if (claim.intent == Intent::announce && (kind == VerdictKind::grant || kind == VerdictKind::grant_consume)) {
+    trouble = ", which is only announced";
   } else if (kind == VerdictKind::discard) {
     if (grants) trouble = ", but claims of this kind are not only counted";
   } else if (!grants && kind != VerdictKind::wait && kind != VerdictKind::deny) {

@@ -61,6 +61,7 @@ class Sink {
   bool gives_ = false;
   bool consumes_ = false;
   bool holders_report_ = false;
+  bool has_outcomes_ = false;
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;

@@ -7,7 +7,8 @@ namespace konductor::core {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Usage, is_stated, limit, used, summary)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Availability, answer, message, since)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blockers, claim, behind, is_cut, until)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Dependency, progress, group, type, ns, name, label_selector, owner, title, message)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Dependency, progress, group, type, ns, name, label_selector, owner, title, message,
+                                   needs_no_run)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, usage, availability, blocked, dependencies, changes_at)
 
 std::string write_facts(const Result<Facts>& facts) {

@@ -104,7 +104,7 @@ void add_rules_of_reporting(std::vector<PlacedRule>& rules) {
 }
 
 void add_rules_of_traits(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
-  if (kind.holders_report) add_rules_of_reporting(rules);
+  if (kind.has_outcomes()) add_rules_of_reporting(rules);
   if (!kind.given_word.empty()) add_rules_of_kept(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;

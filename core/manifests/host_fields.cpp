@@ -135,13 +135,14 @@ json successor() {
       253, R"(^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$)");
 }
 
-json outcome() {
+json outcome(const KindDeclaration& kind) {
   auto schema = text(
       "outcome is how the holder's work has ended. The holder sets it once, and does not delete the claim. The "
       "operator "
       "records it, and then ends the claim.",
       16);
-  schema["enum"] = json::array({"Failed", "Succeeded"});
+  if (kind.holders_report) schema["enum"] = json::array({"Failed", "Succeeded"});
+  if (kind.hears_unused) schema["enum"].push_back("Unused");
   return schema;
 }
 
@@ -282,7 +283,7 @@ json claim_spec_properties(const KindDeclaration& kind) {
       "priority orders the queue: a higher one is served first. Default: the priority of the object that the claim "
       "asks. It can be changed only while the claim waits.");
   if (!kind.own_successor) properties["successor"] = successor();
-  if (kind.holders_report) properties["outcome"] = outcome();
+  if (kind.has_outcomes()) properties["outcome"] = outcome(kind);
   if (kind.offers_lifetime())
     properties["lifetime"] = claim_lifetime(
         "lifetime says what ends the claim. Pod: the end of its Pod. TTL: no renewal for its ttl. UntilReleased: only "
@@ -305,7 +306,7 @@ json claim_status_properties(const KindDeclaration& kind) {
       "holder is asked to leave. Denied, Expired and Revoked are final.",
       16);
   phase["enum"] = {"Pending", "Granted", "Denied", "Expired", "Revoking", "Revoked"};
-  if (kind.holders_report) {
+  if (kind.has_outcomes()) {
     phase["enum"].push_back("Finished");
     phase["description"] = phase["description"].get<std::string>() + " So is Finished: the outcome is recorded.";
   }

@@ -7,12 +7,14 @@ konductor_library(core_model
     event_write.cpp
     future_state.cpp
     identity.cpp
+    intent.cpp
     ledger.cpp
     namespace_view.cpp
     participant.cpp
     primitive.cpp
     primitive_status.cpp
     readiness.cpp
+    reservation.cpp
     running_pods.cpp
     upkeep.cpp
     wait_verdict.cpp
@@ -28,6 +30,7 @@ konductor_library(core_model
     facts.hpp
     future_state.hpp
     identity.hpp
+    intent.hpp
     kind.hpp
     ledger.hpp
     namespace_view.hpp
@@ -36,6 +39,8 @@ konductor_library(core_model
     primitive.hpp
     primitive_status.hpp
     readiness.hpp
+    reasons.hpp
+    reservation.hpp
     reserved_words.hpp
     running_pods.hpp
     upkeep.hpp

@@ -101,7 +101,25 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.renew_time = kube::text_at(object, "spec.renewTime");
   if (kind.offers_lifetime()) claim.spec.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
   if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");
-  if (kind.holders_report) claim.spec.outcome = kube::text_at(object, "spec.outcome");
+  if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
+}
+
+/// Ignores what the kind does not take: such a claim simply asks for its grant.
+void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
+  const json* annotations = kube::find_path(object, "metadata.annotations");
+  if (annotations == nullptr || !(kind.consumes() || kind.orders_work)) return;
+  const auto said = [annotations](const char* key) {
+    const json* value = kube::member(*annotations, key);
+    return value == nullptr ? std::string_view{} : std::string_view(kube::text_at(*value, ""));
+  };
+  const Intent intent = parse_intent(said(intent_annotation));
+  if (intent == (kind.consumes() ? Intent::reserve : Intent::announce)) claim.spec.intent = intent;
+  if (!kind.orders_work) return;
+  claim.spec.is_overtaken = !said(overtaken_annotation).empty();
+  if (said(work_annotation).empty()) return;
+  // Work from the future would displace all that comes later.
+  if (const auto age = parse_work_age(said(work_annotation)); age && age->created <= claim.spec.asked_at)
+    claim.spec.work = *age;
 }
 
 /// Reads whom the claim stands for: as its spec says, as the operator found out, or itself if it names no Pod.
@@ -148,8 +166,12 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
     claim.status.granted_time = time->time_since_epoch().count();
   claim.status.bound_uid = kube::text_at(object, "status.primitiveUID");
   if (!kind.given_word.empty()) claim.status.given = kube::text_at(object, "status.given");
-  if (const json* granted = kube::condition_of(object, "Granted"))
-    claim.status.reason = kube::text_at(*granted, "reason");
+  const json* granted = kube::condition_of(object, "Granted");
+  if (granted == nullptr) return;
+  claim.status.reason = kube::text_at(*granted, "reason");
+  if (claim.status.reason == exceeds_limit) claim.status.excess = kube::text_at(*granted, "message");
+  claim.status.is_reserved =
+      kind.consumes() && claim.status.phase == Phase::pending && claim.status.reason == units_reserved;
 }
 
 }  // namespace
@@ -196,6 +218,7 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
     if (owner.kind == kind.names.kind && owner.api_version.starts_with(kind.group))
       claim.metadata.owner_uid = owner.uid;
   read_spec(object, kind, claim);
+  read_work(object, kind, claim);
   read_status(object, kind, claim);
   read_participant(object, kind, claim);
   if (kind.mode == Mode::counted) read_counted(object, kind, claim);
@@ -219,14 +242,18 @@ std::string_view identity_of(const Claim& claim, const KindDeclaration& kind) {
   return index < claim.spec.fields.size() ? claim.spec.fields[index].text : std::string_view{};
 }
 
+bool waits_for_its_turn(const Claim& claim) noexcept {
+  return claim.status.reason == queued || claim.status.reason == "Waiting";
+}
+
 bool is_superseded(const Claim& claim) noexcept {
   return (claim.status.phase == Phase::denied || claim.status.phase == Phase::revoking) &&
          claim.status.reason == superseded;
 }
 
 bool served_before(const Claim& left, const Claim& right) noexcept {
-  return std::tie(right.spec.priority, left.spec.asked_at, left.metadata.key) <
-         std::tie(left.spec.priority, right.spec.asked_at, right.metadata.key);
+  return std::tie(right.status.is_reserved, right.spec.priority, left.spec.asked_at, left.metadata.key) <
+         std::tie(left.status.is_reserved, left.spec.priority, right.spec.asked_at, right.metadata.key);
 }
 
 }  // namespace konductor::core

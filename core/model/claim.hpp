@@ -23,6 +23,7 @@ enum class Phase { pending, granted, revoking, denied, expired, revoked, finishe
 /// The values of a claim's spec.outcome.
 inline constexpr const char* work_succeeded = "Succeeded";
 inline constexpr const char* work_failed = "Failed";
+inline constexpr const char* grant_unused = "Unused";
 
 /// The value of a claim's status.primitiveUID if no primitive may grant it. It is no UID, so a suspended operator does
 /// not publish a grant of a deleted primitive on this claim.
@@ -61,10 +62,15 @@ struct Claim {
     std::string outcome;     // spec.outcome: how the holder's work has ended; empty: it has not reported
     std::int64_t round = 0;  // the round that it counts in; 0: none
     std::vector<FieldValue> fields;
+    // These come from annotations.
+    Intent intent = Intent::acquire;
+    bool is_overtaken = false;
+    WorkAge work;
   };
   struct Status {
     Phase phase = Phase::pending;
     bool acknowledged = false;                               // the operator has written a phase
+    bool is_reserved = false;                                // it waits with the reason units_reserved
     std::int64_t held_units = 0;                             // status.units while it holds, else 0
     std::int64_t granted_ttl = 0;                            // status.ttl; 0: not given
     ClaimLifetime granted_lifetime = ClaimLifetime::unsaid;  // status.lifetime, which was promised with the grant
@@ -72,9 +78,10 @@ struct Claim {
     std::int64_t token = 0;
     std::string bound_uid;  // status.primitiveUID
     std::string granted_at;
-    std::int64_t granted_time = 0;   // granted_at as a time; 0 if the claim does not hold
-    std::string reason;              // reason of its condition Granted
-    std::string given;               // the value of its grant
+    std::int64_t granted_time = 0;  // granted_at as a time; 0 if the claim does not hold
+    std::string reason;             // reason of its condition Granted
+    std::string given;              // the value of its grant
+    std::string excess;  // with the reason exceeds_limit: the message, whose numbers follow the primitive's spec
     std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
     std::string conditions;          // of a claim that is only counted: all its conditions, as JSON, or empty
     std::string served;              // status of its condition Served; empty: it has no such condition
@@ -88,6 +95,11 @@ struct Claim {
 
   /// Returns whether the claim was granted units that are consumed, and holds nothing.
   [[nodiscard]] bool is_used_up() const noexcept { return status.phase == Phase::granted && status.held_units == 0; }
+  /// Returns whether the claim waits for its own work, and not for its primitive.
+  [[nodiscard]] bool stands_by() const noexcept {
+    return status.phase == Phase::pending &&
+           (spec.intent == Intent::announce || (spec.intent == Intent::reserve && status.is_reserved));
+  }
   /// Returns whether the holder has reported its outcome, and the operator has yet to record it.
   [[nodiscard]] bool awaits_record() const noexcept { return holds(status.phase) && !spec.outcome.empty(); }
   /// Returns whether the claim asks a primitive of another namespace.
@@ -111,7 +123,10 @@ Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& k
 /// Returns whether a newer claim takes the place of this one.
 [[nodiscard]] bool is_superseded(const Claim& claim) noexcept;
 
-/// Returns whether `left` is served first: by priority (higher first), then age, then name.
+/// Returns whether the reason of a waiting claim only says that it is not its turn.
+[[nodiscard]] bool waits_for_its_turn(const Claim& claim) noexcept;
+
+/// Returns whether `left` is served first: reserved claims, then by priority (higher first), then age, then name.
 [[nodiscard]] bool served_before(const Claim& left, const Claim& right) noexcept;
 
 /// Returns the value of the kind's identity_field, or an empty text. The result refers to the claim.

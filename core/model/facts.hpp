@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-/// What a kind states about one primitive, in C++ values. konductor/abi/facts.h has the contract.
+/// The facts that a kind states about one primitive. konductor/abi/facts.h has the contract.
 namespace konductor::core {
 
 struct Usage {
@@ -29,7 +29,7 @@ struct Availability {
   bool operator==(const Availability&) const = default;
 };
 
-/// What keeps one claim waiting. Claims are named by their index in the question.
+/// The claims that keep one claim waiting. Claims are named by their index in the question.
 struct Blockers {
   std::size_t claim = 0;
   std::vector<std::size_t> behind = {};
@@ -50,6 +50,7 @@ struct Dependency {
   std::string owner = {};
   std::string title = {};
   std::string message = {};
+  bool needs_no_run = false;  // a workload can meet it without running
 
   [[nodiscard]] bool is_selection() const { return !label_selector.empty() || !owner.empty(); }
   bool operator==(const Dependency&) const = default;

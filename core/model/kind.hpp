@@ -2,6 +2,7 @@
 
 #include "core/model/command.hpp"
 #include "core/model/plan.hpp"
+#include "core/model/reasons.hpp"
 #include "kube/values/error.hpp"
 #include "kube/values/resource.hpp"
 
@@ -14,33 +15,6 @@ namespace konductor::core {
 /// The API group of kinds that declare none.
 inline constexpr const char* api_group = "sync.konductor.io";
 inline constexpr const char* api_version = "v1";
-
-/// The only reason of a wait verdict that the host knows: the claim asks for more than its primitive can ever serve as
-/// it stands. If the claim does not wait, it is denied with this reason instead of `not_now`. kondctl reports a
-/// refusal, whether it waits or not.
-inline constexpr const char* exceeds_limit = "ExceedsLimit";
-/// Reason of a denial: the claim does not wait, and it is not its turn.
-inline constexpr const char* not_now = "Unavailable";
-/// Reason of a denial or a revocation: a newer claim takes the place of this one. Its owner must not ask again, because
-/// the new claim would then be the newest.
-inline constexpr const char* superseded = "Superseded";
-
-/// Reason of a denial, for kinds whose holders report: somebody else has done this work.
-inline constexpr const char* done_already = "DoneAlready";
-
-/// Reason of a claim that waits, if the plugin gives none. A new claim may have it before the first decision, because
-/// the operator binds it to its primitive then.
-inline constexpr const char* queued = "Queued";
-/// Reason of a claim that asks a primitive of another namespace. Either there is no such primitive, or it does not
-/// allow the claim's namespace. Nobody learns which: a claim must not reveal what another namespace has.
-inline constexpr const char* not_available = "NotAvailable";
-/// A claim's condition that says how certain its participant is. It is absent if the participant is certain.
-inline constexpr const char* participant_condition = "Participant";
-/// A claim's condition that says how its primitive of another namespace has decided: True if it has opened, False if it
-/// has failed. The claim's owner needs no right there to read this. It is absent before.
-inline constexpr const char* served_condition = "Served";
-/// The reason of a claim whose primitive does not exist is the primitive's kind with this suffix.
-inline constexpr const char* not_found_suffix = "NotFound";
 
 /// The most bytes of a claim's identity_field.
 inline constexpr std::size_t longest_identity = 253;
@@ -149,8 +123,10 @@ struct KindDeclaration {
   std::string identity_field;   // in a claim's spec; one holder has a claim for each value; may be empty
   std::string given_word;       // what people call the value of a grant; empty: grants carry none
   std::int64_t use_within = 0;  // microseconds after which a consumed grant is void; 0: grants are held
-  bool holders_report = false;  // claims have spec.outcome
+  bool holders_report = false;  // holders report how their work has ended
   bool always_waits = false;
+  bool hears_unused = false;  // owners report a grant that they give back before any work began
+  bool orders_work = false;   // claims with an identity say how old their work is, and can be announced
   /// The host has had these fields since minor 1. Each flag is true if the plugin declares the field itself: then the
   /// host leaves it to the plugin.
   bool own_priority = false;    // spec.priority of the primitive
@@ -178,6 +154,8 @@ struct KindDeclaration {
   [[nodiscard]] bool offers_fairness() const { return mode == Mode::granted && !own_fairness; }
   [[nodiscard]] bool scales() const { return !scale.spec.empty(); }
   [[nodiscard]] bool consumes() const { return use_within > 0; }
+  /// Returns whether claims have spec.outcome.
+  [[nodiscard]] bool has_outcomes() const { return holders_report || hears_unused; }
   /// Returns "widget.example.com". People can always call the kind so.
   [[nodiscard]] std::string full_name() const { return names.singular + "." + group; }
   /// Returns the shortest name that means this kind, in commands and in labels of Jobs.

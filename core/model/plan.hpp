@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/facts.hpp"
+#include "core/model/intent.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -47,9 +48,12 @@ struct ClaimFacts {
   std::string_view participant;  // empty if the kind has no participant field
   std::int64_t granted_at = 0;
   std::string_view successor;
-  std::int64_t last_served = 0;  // the newest token of its namespace; 0: none, or only long ago
-  std::string_view given;        // the value of its grant
-  std::string_view reason;       // why it waits, as its status says
+  std::int64_t last_served = 0;     // the newest token of its namespace; 0: none, or only long ago
+  std::string_view given;           // the value of its grant
+  std::string_view reason;          // why it waits, as its status says
+  Intent intent = Intent::acquire;  // of a claim that waits
+  WorkAge work = {};
+  bool is_overtaken = false;
 };
 
 enum class ObservedState { present, absent, unsynced, forbidden, not_installed, too_many, malformed, deleted };

@@ -10,8 +10,8 @@ namespace konductor::core {
 /// kinds. A plugin must not declare such a word.
 [[nodiscard]] constexpr bool is_reserved_word(std::string_view word) {
   constexpr auto reserved = std::to_array<std::string_view>({"wait", "for", "stop", "priority", "timeout", "on-failure",
-                                                             "pod-replacement-policy", "started", "running", "waiting",
-                                                             "gave-back", "token", "run-uid"});
+                                                             "on-replace", "pod-replacement-policy", "started",
+                                                             "running", "waiting", "gave-back", "token", "run-uid"});
   return std::ranges::find(reserved, word) != reserved.end();
 }
 

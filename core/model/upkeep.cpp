@@ -1,5 +1,6 @@
 #include "core/model/upkeep.hpp"
 
+#include "core/model/reservation.hpp"
 #include "kube/values/time.hpp"
 
 #include <algorithm>
@@ -47,6 +48,7 @@ kube::Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::D
 
 std::string clock_stamp(const Claim& claim) {
   if (is_terminal(claim.status.phase)) return "ended";
+  if (claim.status.is_reserved) return waiting_stamp + (", reserved/" + claim.spec.renew_time);
   return (holds(claim.status.phase) ? std::to_string(claim.status.token) : waiting_stamp) + "/" + claim.spec.renew_time;
 }
 
@@ -73,7 +75,9 @@ Upkeep upkeep(const Claim& claim, const Sightings& seen, std::optional<kube::Dur
   result.end = ended_by_pod(claim, pod);
   if (result.end) return result;
   // A waiting claim with a Pod lives as long as the Pod. One without a Pod must be renewed, like a holder.
-  if (!ttl || (!holds(claim.status.phase) && !claim.spec.pod_uid.empty())) return result;
+  if (!holds(claim.status.phase) && !claim.spec.pod_uid.empty()) ttl.reset();
+  if (claim.status.is_reserved) ttl = std::min(ttl.value_or(reservation_ttl), reservation_ttl);
+  if (!ttl) return result;
   const kube::MonoTime expiry = seen.stamp + *ttl;
   if (now < expiry) {
     result.due = expiry;

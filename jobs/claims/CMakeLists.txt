@@ -9,6 +9,7 @@ konductor_library(jobs_claims
     terms.cpp
     wait_queues.cpp
     watched_primitive.cpp
+    work_order.cpp
   HEADERS
     claim_fields.hpp
     claim_step.hpp
@@ -19,6 +20,7 @@ konductor_library(jobs_claims
     terms.hpp
     wait_queues.hpp
     watched_primitive.hpp
-  LINK konductor::jobs_workloads
+    work_order.hpp
+  LINK konductor::jobs_workloads konductor::core_decision
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube_values)

@@ -72,4 +72,18 @@ Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind) {
   return fields;
 }
 
+Result<std::pair<std::string, std::string>> item_field(std::string_view text, const core::KindDeclaration& kind) {
+  const std::string name = kube::in_lower_case(text.substr(0, text.find('=')));
+  text.remove_prefix(name.size() + 1);
+  std::vector<std::string> names;
+  for (const auto& field : settable_fields(kind)) {
+    if (kube::in_lower_case(names.emplace_back(field.name)) != name) continue;
+    auto value = text.empty() ? std::string{} : value_for(field, text, kind);
+    if (!value) return Error{Errc::invalid, fmt::format("the {} {}", field.name, value.error().detail)};
+    return std::pair(field.name, std::move(*value));
+  }
+  return Error{Errc::invalid, fmt::format("a {} takes {} here. For units, write KIND/NAME=UNITS", kind.names.singular,
+                                          names.empty() ? "no field" : "only " + joined(names))};
+}
+
 }  // namespace konductor::jobs

@@ -1,5 +1,6 @@
 #include "jobs/claims/claim_step.hpp"
 
+#include "core/model/reservation.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
@@ -21,10 +22,14 @@ constexpr auto shortest_refused_claim = std::chrono::seconds{10};
 Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kube::WallTime now) {
   for (const auto& kept : claims) {
     const auto& claim = kept.claim;
-    const bool is_needed = std::ranges::any_of(needs.all, [&kept](const Need& need) { return is_for(kept, need); });
+    const auto need = std::ranges::find_if(needs.all, [&kept](const Need& one) { return is_for(kept, one); });
     const bool is_refused = claim.status.phase == Phase::denied && claim.status.reason == core::not_available &&
                             now >= kube::WallTime{kube::Duration{claim.metadata.created}} + shortest_refused_claim;
-    if (!is_needed || is_refused || claim.status.phase == Phase::revoking) return drop_claim(kept);
+    const bool has_lapsed = kept.kind->consumes() && claim.status.phase == Phase::expired;  // it was reserved
+    if (need == needs.all.end() || is_refused || has_lapsed || claim.status.phase == Phase::revoking)
+      return drop_claim(kept);
+    if (need->is_overtaken && !claim.spec.is_overtaken && claim.status.phase == Phase::pending)
+      return {Step::Kind::overtake, nullptr, &kept};
   }
   return {};
 }
@@ -33,8 +38,13 @@ Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kub
 Step wait_to_pass(const Need& need, const std::vector<KeptClaim>& claims) {
   // After a change of its spec the primitive may be open again in a moment.
   const bool keeps_place_in_line = need.watched != nullptr && need.watched->state.is_unanswered;
-  for (const auto& claim : claims)
-    if (claim.kind->mode == Mode::granted && (claim.holds() || !keeps_place_in_line)) return drop_claim(claim);
+  for (const auto& kept : claims) {
+    const auto& claim = kept.claim;
+    const bool may_stay =
+        keeps_place_in_line || (claim.spec.intent == core::Intent::announce && claim.spec.is_overtaken);
+    if (kept.kind->mode == Mode::granted && (kept.holds() || claim.status.is_reserved || !may_stay))
+      return drop_claim(kept);
+  }
   if (need.is_own()) return need.is_current() ? Step{} : Step{Step::Kind::make, &need, nullptr};
   const bool may_ask = need.kind->mode != Mode::observed && (is_answered_on_claim(need) || !need.primitive_uid.empty());
   return may_ask && claim_for(need, claims) == nullptr ? Step{Step::Kind::ask, &need, nullptr} : Step{};
@@ -54,31 +64,108 @@ Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& clai
     return {Step::Kind::reorder, nullptr, &awaited};
   // A consumed grant comes with time, whoever holds what. So the Job can wait for it with all its other grants.
   if (!situation.has_waited || (awaited.kind->consumes() && has_prospects(awaited.claim))) return {};
-  bool keeps = situation.insists && has_prospects(awaited.claim);
-  for (const auto& need : needs.all) {
+  const bool insists = situation.insists && has_prospects(awaited.claim);
+  std::vector<bool> met;
+  met.reserve(needs.all.size());
+  for (const auto& need : needs.all) met.push_back(is_met(need, claims));
+  const auto stages = stages_of(met, true);
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    const Need& need = needs.all[i];
     if (need.kind->mode != Mode::granted || need.kind->consumes()) continue;
     const auto* claim = claim_for(need, claims);
-    const bool holds = claim != nullptr && claim->holds();
-    keeps = keeps && holds;
-    if (holds && !keeps) return {Step::Kind::give_back, nullptr, claim};
+    if (claim != nullptr && claim->holds() && !(insists && stages[i] == NeedStage::met))
+      return {Step::Kind::give_back, nullptr, claim};
   }
   return {};
 }
 
-/// Takes one need after the other.
+core::Reservation reservation_of(const KeptClaim* kept, kube::WallTime now) {
+  using core::Reservation;
+  if (kept == nullptr) return Reservation::absent;
+  if (kept->holds()) return kept->is_void(now) ? Reservation::spoiled : Reservation::granted;
+  const bool asks = kept->claim.spec.intent == core::Intent::acquire;
+  if (kept->claim.status.is_reserved) return asks ? Reservation::confirmed : Reservation::reserved;
+  return asks && kept->claim.status.phase == Phase::pending ? Reservation::spoiled : Reservation::waiting;
+}
+
+/// Gets several grants that soon become void. The Job has all its other needs.
+Step take_together(std::span<const Need> consumed, const std::vector<KeptClaim>& claims, const Situation& situation) {
+  using Next = core::ReservationStep::Kind;
+  std::vector<core::Reservation> states;
+  for (const Need& need : consumed) states.push_back(reservation_of(claim_for(need, claims), situation.now));
+  const auto next = core::next_reservation_step(states, situation.waited, situation.yields);
+  const Need& need = consumed[next.need];
+  const KeptClaim* claim = claim_for(need, claims);
+  switch (next.kind) {
+    case Next::reserve: return {.kind = Step::Kind::ask, .need = &need, .intent = core::Intent::reserve};
+    case Next::confirm: return {Step::Kind::confirm, nullptr, claim};
+    case Next::drop: return drop_claim(*claim);
+    case Next::yield: return {Step::Kind::yield, nullptr, claim};
+    case Next::start: return {Step::Kind::start};
+    case Next::rest: break;
+  }
+  return {.rest_for = next.rest_for};
+}
+
+/// A Job that has to wait shows itself to the older work that it may displace.
+Step announce(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation,
+              bool only_overtaken = false) {
+  for (const Need& need : needs.all) {
+    if (only_overtaken && !need.is_overtaken) continue;
+    if (situation.may_announce && need.has_ordered_work() && claim_for(need, claims) == nullptr)
+      return {.kind = Step::Kind::ask, .need = &need, .intent = core::Intent::announce};
+  }
+  return {};
+}
+
+/// `lacked` is the first need that is not met, and is a grant.
+Step take_in_order(const Need& lacked, const std::vector<KeptClaim>& claims, const Needs& needs,
+                   const Situation& situation) {
+  // The Job has lost an earlier grant, so it could not use this one in time.
+  for (const auto& kept : claims)
+    if (kept.kind->consumes() && !lacked.kind->consumes() && has_prospects(kept.claim)) return drop_claim(kept);
+  if (const auto* awaited = awaited_claim(claims)) {
+    const Step step = wait_for_grant(*awaited, claims, needs, situation);
+    const bool is_queued = step.kind == Step::Kind::rest && situation.has_waited && has_prospects(awaited->claim);
+    return is_queued ? announce(claims, needs, situation) : step;
+  }
+  if (!situation.is_first && std::ranges::none_of(claims, &KeptClaim::holds)) return announce(claims, needs, situation);
+  const auto* claim = claim_for(lacked, claims);
+  if (claim == nullptr) return {Step::Kind::ask, &lacked, nullptr};
+  return claim->claim.stands_by() ? Step{Step::Kind::confirm, nullptr, claim} : Step{};
+}
+
 Step go_on_waiting(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
   const auto lacked = std::ranges::find_if(needs.all, [&claims](const Need& need) { return !is_met(need, claims); });
+  const auto consumed = std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); });
+  if (lacked >= consumed && needs.all.end() - consumed > 1) {
+    const auto* awaited = awaited_claim(claims);
+    const Step step = awaited == nullptr ? Step{} : wait_for_grant(*awaited, claims, needs, situation);
+    return step.kind != Step::Kind::rest ? step : take_together({consumed, needs.all.end()}, claims, situation);
+  }
   // The operator deletes the claim of a void grant. The Job then asks again.
   const bool has_void = std::ranges::any_of(claims, [&](const KeptClaim& one) { return one.is_void(situation.now); });
   if (lacked == needs.all.end())
     return needs.all.empty() || has_void ? Step{} : Step{Step::Kind::start, nullptr, nullptr};
-  if (lacked->kind->mode != Mode::granted) return wait_to_pass(*lacked, claims);
-  if (const auto* awaited = awaited_claim(claims)) return wait_for_grant(*awaited, claims, needs, situation);
-  const bool may_ask = situation.is_first || std::ranges::any_of(claims, &KeptClaim::holds);
-  return may_ask && claim_for(*lacked, claims) == nullptr ? Step{Step::Kind::ask, &*lacked, nullptr} : Step{};
+  if (lacked->kind->mode == Mode::granted) return take_in_order(*lacked, claims, needs, situation);
+  // The newer Job may be deleted before this one can pass. So its primitive must judge this one now.
+  const Step step = wait_to_pass(*lacked, claims);
+  return step.kind != Step::Kind::rest ? step : announce(claims, needs, situation, /*only_overtaken=*/true);
 }
 
 }  // namespace
+
+std::vector<NeedStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim) {
+  std::vector<NeedStage> stages;
+  bool lacks_one = false;
+  for (const bool is_there : met) {
+    const NeedStage if_lacked = lacks_one || has_waiting_claim ? NeedStage::later : NeedStage::next;
+    const NeedStage if_met = lacks_one ? NeedStage::out_of_order : NeedStage::met;
+    stages.push_back(is_there ? if_met : if_lacked);
+    lacks_one = lacks_one || !is_there;
+  }
+  return stages;
+}
 
 Step drop_claim(const KeptClaim& claim) {
   return {claim.holds() ? Step::Kind::spend : Step::Kind::remove, nullptr, &claim};
@@ -100,8 +187,9 @@ const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& n
 }
 
 const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
-  const auto found = std::ranges::find_if(
-      claims, [](const KeptClaim& one) { return one.kind->mode == Mode::granted && !one.holds(); });
+  const auto found = std::ranges::find_if(claims, [](const KeptClaim& one) {
+    return one.kind->mode == Mode::granted && !one.holds() && !one.claim.stands_by();
+  });
   return found == claims.end() ? nullptr : &*found;
 }
 

@@ -17,9 +17,12 @@ struct Step {
     rest,       // nothing, until something changes
     make,       // create the Job's own primitive `need`, or give it the present list
     ask,        // create the claim for `need`
+    confirm,    // let `claim`, which is announced or reserved, ask for its grant
+    overtake,   // say on `claim`, which waits, that a newer Job has started
+    yield,      // delete `claim`, which is reserved, because the Job waits too long for another one
     reorder,    // give `claim`, which waits, the Job's priority
     start,      // the Job has all that it needs: let it run
-    fail,       // the Job waits in vain: end it
+    fail,       // the Job waits in vain, or is replaced: end it
     complete,   // somebody else has done the Job's work: end it
     spend,      // the Job no longer asks for `claim`, which holds: mark it, so that nobody starts the Job with it
     give_back,  // the same, because the Job lacks another claim
@@ -29,7 +32,9 @@ struct Step {
   Kind kind = Kind::rest;
   const Need* need = nullptr;
   const KeptClaim* claim = nullptr;
-  const char* outcome = nullptr;  // for `remove`: report this on the claim, and do not delete it yet
+  const char* outcome = nullptr;                // for `remove`: report this on the claim, and do not delete it yet
+  core::Intent intent = core::Intent::acquire;  // for `ask`
+  std::optional<kube::Duration> rest_for = {};  // for `rest`: time alone changes the step then
 };
 
 /// A step depends on these facts, and on the Job's own objects.
@@ -38,13 +43,25 @@ struct Situation {
   bool is_first = true;          // WaitQueues::is_first()
   bool insists = false;          // WaitQueues::insists()
   bool has_waited = false;       // the awaited_claim() was not granted at once
-  const Job* deleted = nullptr;  // the last state of a Job that no longer exists, if it had finished
+  const Job* deleted = nullptr;  // the last state of a Job that no longer exists, if that is known
+  kube::Duration waited{0};      // for the awaited_claim(), since the operator's answer
+  int yields = 0;                // the Job's steps `yield`
+  bool may_announce = true;      // false: the operator has granted a claim that was only announced
 };
 
 /// Returns the next step towards all the claims of these needs, for a workload that has not started. It does not depend
 /// on how the workload is held back or started, so it is never `fail`, `complete` or `hold`.
 [[nodiscard]] Step next_claim_step(const std::vector<KeptClaim>& claims, const Needs& needs,
                                    const Situation& situation);
+
+enum class NeedStage {
+  met,           // and so are all needs before it
+  out_of_order,  // it is met, but an earlier need is not. The Job gives such a grant back, also if it insists
+  next,          // the Job asks for it now
+  later
+};
+/// `met` has an element for each need, in their order. A Job whose claim waits asks for nothing else meanwhile.
+[[nodiscard]] std::vector<NeedStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim);
 
 /// Returns the step that begins to get rid of a claim which no Pod has used.
 [[nodiscard]] Step drop_claim(const KeptClaim& claim);

@@ -47,6 +47,13 @@ void set_priority(json& claim, std::optional<std::int64_t> priority) {
   claim["metadata"]["annotations"][priority_annotation] = priority ? json(std::to_string(*priority)) : json();
 }
 
+/// Changes the claim only if it is still as it was seen.
+kube::Request patch_claim(const KeptClaim& kept, json patch) {
+  patch["metadata"]["uid"] = kept.claim.metadata.uid;
+  patch["metadata"]["resourceVersion"] = kept.claim.metadata.resource_version;
+  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
+}
+
 }  // namespace
 
 bool KeptClaim::is_void(kube::WallTime now) const {
@@ -113,7 +120,25 @@ const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claim
   return found == claims.end() ? nullptr : &*found;
 }
 
-kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at) {
+void drop_unexpected_identities(std::vector<Need>& needs, const std::vector<KeptClaim>& claims,
+                                const std::set<std::string>& refusing) {
+  for (Need& need : needs) {
+    const auto keeps_it = [&need](const Need& other) {
+      return &other != &need && other.shares_identity &&
+             other.fields.at(other.kind->identity_field) == need.fields.at(need.kind->identity_field);
+    };
+    if (!need.shares_identity || std::ranges::none_of(needs, keeps_it)) continue;
+    Need plain = need;
+    plain.shares_identity = false;
+    plain.fields.erase(need.kind->identity_field);
+    const auto* claim = claim_for(plain, claims);
+    if (refusing.contains(to_string(need)) || (claim != nullptr && !is_terminal(claim->claim.status.phase)))
+      need = std::move(plain);
+  }
+}
+
+kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at,
+                           core::Intent intent) {
   const auto& kind = *need.kind;
   json spec = {{kind.primitive_field, need.primitive},
                {"holder", job.type->singular + "/" + job.name.name},
@@ -139,6 +164,8 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
     object["spec"].update(fields);
     object["metadata"]["annotations"][job_fields_annotation] = fields.dump();
   }
+  core::describe_work(object, intent, need.work);
+  if (need.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
   if (!job.type->is_batch_job()) object["metadata"]["annotations"][job_kind_annotation] = name_on_claims(*job.type);
   // Without an owner, a claim that is older than its primitive would count for an earlier one of that name.
   if (kind.claim_lifetime == core::Lifetime::with_primitive && !need.primitive_uid.empty()) {
@@ -157,10 +184,17 @@ kube::Request renew_claim(const KeptClaim& kept, kube::WallTime server_now) {
 }
 
 kube::Request reorder_claim(const KeptClaim& kept, const Terms& terms) {
-  json patch = {
-      {"metadata", {{"uid", kept.claim.metadata.uid}, {"resourceVersion", kept.claim.metadata.resource_version}}}};
+  json patch;
   set_priority(patch, terms.priority);
-  return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
+  return patch_claim(kept, std::move(patch));
+}
+
+kube::Request confirm_claim(const KeptClaim& kept) {
+  return patch_claim(kept, {{"metadata", {{"annotations", {{core::intent_annotation, nullptr}}}}}});
+}
+
+kube::Request mark_overtaken(const KeptClaim& kept) {
+  return patch_claim(kept, {{"metadata", {{"annotations", {{core::overtaken_annotation, "true"}}}}}});
 }
 
 }  // namespace konductor::jobs

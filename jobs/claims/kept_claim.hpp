@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -76,8 +77,18 @@ struct KeptClaim {
 /// Returns the claim that asks exactly for that, or null.
 [[nodiscard]] const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims);
 
+/// Takes the shared identity from each need whose primitive takes none, as long as another need keeps it. `refusing`
+/// has primitive_of() the claims that were denied for their identity. A claim that lives without one shows the same.
+void drop_unexpected_identities(std::vector<Need>& needs, const std::vector<KeptClaim>& claims,
+                                const std::set<std::string>& refusing);
+
 /// Creates the claim for a need of the Job. `asked_at` orders claims that are created in the same second.
-[[nodiscard]] kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at);
+[[nodiscard]] kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at,
+                                         core::Intent intent = core::Intent::acquire);
+/// Lets a claim that is announced or reserved ask for its grant.
+[[nodiscard]] kube::Request confirm_claim(const KeptClaim& claim);
+/// Says on a waiting claim that newer work has started.
+[[nodiscard]] kube::Request mark_overtaken(const KeptClaim& claim);
 /// Gives a waiting claim the priority of its Job.
 [[nodiscard]] kube::Request reorder_claim(const KeptClaim& claim, const Terms& terms);
 /// Shows the operator that somebody still takes care of the claim.

@@ -177,6 +177,17 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
   add(reading, where, std::move(need));
 }
 
+/// Reads "FIELD=VALUE", which belongs to the item before it.
+void read_item_field(std::string_view item, bool has_item, Reading& reading) {
+  const std::string where = std::string("annotation ") + for_annotation + ": " + kube::quoted(item);
+  if (!has_item) return reading.refuse(where + " must follow the KIND/NAME that it is for");
+  Need& need = reading.needs.back();
+  auto field = item_field(item, *need.kind);
+  if (!field) return reading.refuse(where + ": " + field.error().detail);
+  if (!need.fields.insert(std::move(*field)).second)
+    reading.refuse(where + ": " + to_string(need) + " has one already");
+}
+
 bool has_a_label(const Job& job, Kinds kinds) {
   return job.labels.contains(wait_label) ||
          std::ranges::any_of(kinds, [&job](const auto& kind) { return job.labels.contains(label_for(job, kind)); });
@@ -200,8 +211,14 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
 
 void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
-  for (const auto& item : items_of(job, for_annotation, job.labels.contains(wait_label), reading))
-    read_item(item, job, kinds, reading);
+  const std::size_t of_labels = reading.needs.size();
+  for (const auto& item : items_of(job, for_annotation, job.labels.contains(wait_label), reading)) {
+    if (item.find('=') < item.find('/') && kind_called(item.substr(0, item.find('=')), kinds) == nullptr) {
+      read_item_field(item, reading.needs.size() > of_labels, reading);
+    } else {
+      read_item(item, job, kinds, reading);
+    }
+  }
   for (const auto& kind : kinds) {
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);
@@ -237,11 +254,15 @@ void read_grants(const Job& job, Reading& reading) {
     const auto& kind = *need.kind;
     auto fields = fields_of(job, kind);
     if (!fields) return reading.refuse(fields.error().detail);
+    need.shares_identity = fields->contains(kind.identity_field) && !need.fields.contains(kind.identity_field);
+    for (const auto& [name, value] : need.fields) {
+      fields->erase(name);
+      if (!value.empty()) fields->emplace(name, value);
+    }
     need.fields = std::move(*fields);
     const auto is_rival = [&](const Need& other) {
-      return &other != &need &&
-             ((kind.holders_report && other.kind->holders_report) || (kind.consumes() && other.kind->consumes()) ||
-              (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
+      return &other != &need && ((kind.holders_report && other.kind->holders_report) ||
+                                 (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
     };
     if (const auto rival = std::ranges::find_if(needs, is_rival); rival != needs.end())
       return reading.refuse(

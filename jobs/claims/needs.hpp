@@ -23,12 +23,18 @@ struct Need {
   std::int64_t round = 0;               // 0: none is named
   std::vector<std::string> items = {};  // not empty: the primitive is made for this Job, from this list
   Texts fields = {};                    // more members of the claim's spec, from the Job's annotations
+  bool shares_identity = false;  // its identity comes from the annotation for all needs, and may be meant for another
   // The state of the primitive, unless the Job's claim has the answer. needs_of() does not know it.
   std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
   bool is_open = false;
   const WatchedPrimitive* watched = nullptr;  // valid until the view changes
+  // Only if has_ordered_work(). needs_of() does not know these either.
+  core::WorkAge work = {};
+  bool is_overtaken = false;  // a newer Job with this primitive and identity has started
 
   [[nodiscard]] bool is_own() const { return !items.empty(); }
+  /// Returns whether newer Jobs may displace this one.
+  [[nodiscard]] bool has_ordered_work() const { return kind->orders_work && fields.contains(kind->identity_field); }
   /// Returns whether `watched` exists, and is not made from a former list of the Job.
   [[nodiscard]] bool is_current() const;
 };

@@ -1,5 +1,6 @@
 #include "jobs/claims/own_primitive.hpp"
 
+#include "core/decision/description.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
@@ -11,6 +12,16 @@
 #include <map>
 
 namespace konductor::jobs {
+namespace {
+
+nlohmann::json spec_with_items(const Need& need) {
+  const auto& fields = need.kind->for_job;
+  nlohmann::json spec;
+  for (const auto& item : need.items) spec[fields.list_field].push_back({{fields.item_field, item}});
+  return spec;
+}
+
+}  // namespace
 
 std::string name_of_own_primitive(const Job& job) {
   constexpr std::size_t of_uid = 10;
@@ -24,9 +35,8 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   const auto& kind = *need.kind;
   json object;
   json& metadata = object["metadata"];
-  json& spec = object["spec"];
+  json& spec = object["spec"] = spec_with_items(need);
   metadata["annotations"][prefix + kind.for_job.word] = joined(need.items);
-  for (const auto& item : need.items) spec[kind.for_job.list_field].push_back({{kind.for_job.item_field, item}});
   if (need.watched != nullptr) {
     metadata["resourceVersion"] = need.watched->resource_version;
     return kube::strict(kube::merge_patch(kind.primitive_resource(), {job.name.ns, need.primitive}, object));
@@ -41,16 +51,14 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
 }
 
-std::vector<std::string> jobs_awaited_by(const std::vector<std::string>& items) {
+std::vector<std::string> jobs_awaited_by(const Need& need, const std::string& ns) {
   const auto& type = workload_types().front();
   std::vector<std::string> names;
-  for (const auto& typed : items) {
-    const std::string item = kube::in_lower_case(typed);
-    const auto slash = item.find('/');
-    const std::string word = item.substr(0, item.find_first_of("./"));
-    if (slash == std::string::npos || (word != type.singular && word != type.resource.plural)) continue;
-    if (item.ends_with("=exists") || item.ends_with("=deleted") || item.find('{') != std::string::npos) continue;
-    names.push_back(item.substr(slash + 1, item.find_first_of("@=:", slash) - slash - 1));
+  for (auto& one : core::dependencies_in_spec(*need.kind, ns, spec_with_items(need).dump())) {
+    const std::string word = kube::in_lower_case(one.type);
+    const bool is_job = (word == type.singular || word == type.resource.plural) &&
+                        (one.group.empty() || one.group == type.resource.group);
+    if (is_job && one.ns == ns && !one.is_selection() && !one.needs_no_run) names.push_back(std::move(one.name));
   }
   return names;
 }

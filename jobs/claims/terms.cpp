@@ -26,6 +26,11 @@ Result<Terms> terms_of(const Job& job) {
     } else if (key == on_failure_annotation) {
       if (word != "fail" && word != "wait") return wrong("write Fail or Wait");
       terms.fails_with_its_need = word == "fail";
+    } else if (key == on_replace_annotation) {
+      if (word != "cancel" && word != "finish") return wrong("write Cancel or Finish");
+      terms.ends_when_replaced = word == "cancel";
+      if (terms.ends_when_replaced && !job.type->can_be_failed())
+        return wrong(fmt::format("Konductor cannot cancel a {}, so remove the annotation", job.type->kind));
     } else if (key == replacement_annotation) {
       if (word != "failed" && word != "terminatingorfailed") return wrong("write Failed or TerminatingOrFailed");
       terms.keeps_replacement_policy = word != "failed";

@@ -15,6 +15,7 @@ struct Terms {
   std::optional<kube::Duration> timeout;    // the Job fails when it has waited so long
   std::optional<bool> fails_with_its_need;  // absent: only if the primitive was made for the Job
   bool keeps_replacement_policy = false;    // the Job controller may replace a Pod that is still terminating
+  bool ends_when_replaced = false;          // it is ended while it runs, if newer work asks it to leave
 };
 
 /// The error is the message for people.

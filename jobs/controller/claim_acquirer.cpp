@@ -1,6 +1,7 @@
 #include "jobs/controller/claim_acquirer.hpp"
 
 #include "core/model/claim_writes.hpp"
+#include "core/model/reservation.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
@@ -41,12 +42,17 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
   set_demand(key, demand_of(known.job ? &*known.job : nullptr, known.claims, needs));
   Situation situation{.now = now.server, .is_first = queues_.is_first(key), .insists = queues_.insists(key)};
   if (known.deleted) situation.deleted = &*known.deleted;
+  auto& state = jobs_[key];
+  for (const auto& kept : known.claims)
+    if (kept.holds() && kept.claim.spec.intent == core::Intent::announce) state.may_announce = false;
+  situation.may_announce = state.may_announce;
+  situation.yields = state.yields;
   const auto* awaited = awaited_claim(known.claims);
   if (awaited == nullptr || !awaited->claim.status.acknowledged) return situation;
-  const auto waited_at =
-      jobs_[key].awaited.since(awaited->claim.metadata.uid, now.mono) + use_.settings.give_back_after;
-  situation.has_waited = now.mono >= waited_at;
-  if (!situation.has_waited && std::ranges::any_of(known.claims, &KeptClaim::holds)) use_.due.add(key, waited_at);
+  const auto since = state.awaited.since(awaited->claim.metadata.uid, now.mono);
+  situation.waited = now.mono - since;
+  situation.has_waited = situation.waited >= use_.settings.give_back_after;
+  if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
   return situation;
 }
 
@@ -67,7 +73,8 @@ void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
                    write_own_primitive(job, need));
 }
 
-void ClaimAcquirer::create(const Job& job, const Need& need, const Terms& terms, Now now) {
+void ClaimAcquirer::create(const Job& job, const Step& step, const Terms& terms, Now now) {
+  const Need& need = *step.need;
   const auto doing = verb_on_claim("create", *need.kind, "for job " + to_string(job.name));
   auto take = [this, doing, kind = use_.view.index_of(*need.kind)](const Result<json>& answer,
                                                                    Now) -> Result<Answered> {
@@ -76,17 +83,25 @@ void ClaimAcquirer::create(const Job& job, const Need& need, const Terms& terms,
     return Answered::succeeded;
   };
   last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});
-  use_.outbox.send({job.key(), doing, std::move(take)}, create_claim(job, need, terms, last_requested_));
+  use_.outbox.send({job.key(), doing, std::move(take)}, create_claim(job, need, terms, last_requested_, step.intent));
 }
 
-void ClaimAcquirer::reorder(const KeptClaim& claim, const Terms& terms) {
-  send(claim, Verb::patch, reorder_claim(claim, terms));
+void ClaimAcquirer::take_step(const Step& step, const Job& job, const Terms& terms, Now now) {
+  switch (step.kind) {
+    case Step::Kind::make: return write_primitive(job, *step.need, now);
+    case Step::Kind::ask: return create(job, step, terms, now);
+    case Step::Kind::confirm: return send(*step.claim, Verb::patch, confirm_claim(*step.claim));
+    case Step::Kind::overtake: return send(*step.claim, Verb::patch, mark_overtaken(*step.claim));
+    case Step::Kind::reorder: return send(*step.claim, Verb::patch, reorder_claim(*step.claim, terms));
+    case Step::Kind::yield: ++jobs_[job.key()].yields; return release(*step.claim, nullptr);
+    default: return;
+  }
 }
 
-bool ClaimAcquirer::confirm(const Job& job, const KeptClaim& claim) {
+bool ClaimAcquirer::verify(const Job& job, const KeptClaim& claim) {
   auto& state = jobs_[job.key()];
-  if (std::exchange(state.confirmed_for, job.resource_version) != job.resource_version) state.confirmed.clear();
-  if (state.confirmed.contains(claim.claim.metadata.uid)) return true;
+  if (std::exchange(state.verified_for, job.resource_version) != job.resource_version) state.verified.clear();
+  if (state.verified.contains(claim.claim.metadata.uid)) return true;
   send(claim, Verb::get, kube::get(claim.kind->claim_resource(), claim.claim.metadata.name));
   return false;
 }
@@ -95,8 +110,9 @@ void ClaimAcquirer::renew(const KnownJob& known, Now now) {
   for (const auto& kept : known.claims) {
     if (kept.kind->mode != core::Mode::granted || is_terminal(kept.claim.status.phase)) continue;
     const auto age = unrenewed_for(kept, now);
-    if (age >= use_.settings.renew) return send(kept, Verb::patch, renew_claim(kept, now.server));
-    use_.due.add(kept.job_key(), now.mono + use_.settings.renew - age);
+    const auto pause = kept.claim.status.is_reserved ? core::reservation_ttl / 3 : use_.settings.renew;
+    if (age >= pause) return send(kept, Verb::patch, renew_claim(kept, now.server));
+    use_.due.add(kept.job_key(), now.mono + pause - age);
   }
 }
 
@@ -125,7 +141,7 @@ void ClaimAcquirer::send(const KeptClaim& claim, Verb verb, kube::Request reques
     if (verb == Verb::get && shown_uid != uid) use_.view.lose_claim(key, uid);
     // This must be a failure. Without a pause, the unchanged view would ask for the same request at once.
     if (!use_.view.put_claim(kind, *answer)) return claim_names_no_job(doing);
-    if (verb == Verb::get) jobs_[key].confirmed.insert(shown_uid);
+    if (verb == Verb::get) jobs_[key].verified.insert(shown_uid);
     return Answered::succeeded;
   };
   use_.outbox.send({claim.job_key(), doing, std::move(take)}, std::move(request));

@@ -33,14 +33,12 @@ class ClaimAcquirer {
   /// Call this when the Job asks for nothing any more.
   void leave_queue(const std::string& key) { set_demand(key, std::nullopt); }
 
-  // One function for each of the steps make, ask and reorder.
-  void write_primitive(const Job& job, const Need& need, kube::Now now);
-  void create(const Job& job, const Need& need, const Terms& terms, kube::Now now);
-  void reorder(const KeptClaim& claim, const Terms& terms);
+  /// Takes one of the steps make, ask, confirm, overtake, yield and reorder.
+  void take_step(const Step& step, const Job& job, const Terms& terms, kube::Now now);
 
   /// Returns whether the claim still existed when this state of the Job was known. Otherwise asks the API server. The
   /// view of the claims may be old, and show a claim that another replica has deleted.
-  bool confirm(const Job& job, const KeptClaim& claim);
+  bool verify(const Job& job, const KeptClaim& claim);
   /// Renews the claim that needs it first. Otherwise the Job is due again when one does.
   void renew(const KnownJob& known, kube::Now now);
   /// Reports the outcome on the claim, or deletes the claim if `outcome` is null. No Pod may still use it.
@@ -53,10 +51,14 @@ class ClaimAcquirer {
   struct PerJob {
     kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
     StateTimer awaited;                     // of the UID of the awaited_claim()
-    std::string confirmed_for;              // resourceVersion of the Job when `confirmed` was begun
-    std::set<std::string> confirmed;        // UIDs of claims that the API server has shown since then
+    std::string verified_for;               // resourceVersion of the Job when `verified` was begun
+    std::set<std::string> verified;         // UIDs of claims that the API server has shown since then
+    int yields = 0;                         // of the Situation, like the next one
+    bool may_announce = true;
   };
 
+  void write_primitive(const Job& job, const Need& need, kube::Now now);
+  void create(const Job& job, const Step& step, const Terms& terms, kube::Now now);
   void set_demand(const std::string& key, std::optional<Demand> demand);
   void send(const KeptClaim& claim, Verb verb, kube::Request request);
 

@@ -76,7 +76,8 @@ Explanation on_claim(const Need& need, const KeptClaim& kept) {
   const auto& claim = kept.claim;
   if (!claim.status.acknowledged) return on_silence(need);
   if (claim.status.reason.empty()) return {};
-  if (is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit)
+  if (is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit ||
+      claim.status.reason == core::order_unknown)
     return {{true, claim.status.reason, words_for(kept)}};
   const PlanEvent waits{false, waiting_reason, words_for(kept)};
   if (claim.status.reason == core::not_available) return {waits, {true, claim.status.reason, waits.message}};
@@ -111,6 +112,12 @@ Explanation on_watched(const Job& job, const Need& need, const KeptClaim* claim)
   return {on_closed(need), on_condition(need, state.missing), words.empty() ? "" : ": " + words};
 }
 
+bool is_worth_telling(const KeptClaim& kept) {
+  const auto& claim = kept.claim;
+  return !kept.holds() && !claim.status.is_reserved &&
+         (!claim.stands_by() || claim.status.reason == core::order_unknown);
+}
+
 Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
   std::vector<std::string> grants;
   for (const auto& need : needs.all) {
@@ -119,7 +126,7 @@ Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, con
       if (!is_met(need, claims)) return on_watched(job, need, claim);
       continue;
     }
-    if (claim != nullptr && !claim->holds()) return on_claim(need, *claim);
+    if (claim != nullptr && is_worth_telling(*claim)) return on_claim(need, *claim);
     grants.push_back(to_string(need));
   }
   if (is_first || std::ranges::any_of(claims, &KeptClaim::holds)) return {};

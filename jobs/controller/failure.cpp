@@ -28,11 +28,13 @@ std::optional<kube::WallTime> deadline_of(const Job& job, const Needs& needs) {
 
 std::optional<Failure> failure_of(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs,
                                   kube::WallTime now) {
-  if (!job.suspended || job.is_over()) return std::nullopt;
+  const bool may_be_replaced = needs.terms.ends_when_replaced && !job.is_cancelled && !job.is_failing;
+  if (job.is_over() || !(job.suspended || may_be_replaced)) return std::nullopt;
   std::optional<Failure> failure;
   for (const auto& need : needs.all) {
     if (const auto* claim = claim_for(need, claims); claim != nullptr && is_superseded(claim->claim))
       return Failure{{true, core::superseded, to_string(need) + ": " + claim->message}, job.type->can_be_failed()};
+    if (!job.suspended) continue;
     auto why = why_failed(need, claims);
     if (!why) continue;
     const bool ends_job = job.type->can_be_failed() && needs.terms.fails_with_its_need.value_or(need.is_own());

@@ -10,7 +10,7 @@
 
 namespace konductor::jobs {
 
-/// Why a suspended Job waits in vain.
+/// Why a suspended Job waits in vain, or why a running one is to be cancelled.
 struct Failure {
   core::PlanEvent why;
   bool ends_job = false;  // otherwise the Job goes on waiting

@@ -110,9 +110,12 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
   termination_.reset(key);
   if (job == nullptr) return;
   switch (step.kind) {
-    case Step::Kind::make: return claims_.write_primitive(*job, *step.need, now);
-    case Step::Kind::ask: return claims_.create(*job, *step.need, needs.terms, now);
-    case Step::Kind::reorder: return claims_.reorder(*step.claim, needs.terms);
+    case Step::Kind::make:
+    case Step::Kind::ask:
+    case Step::Kind::confirm:
+    case Step::Kind::overtake:
+    case Step::Kind::yield:
+    case Step::Kind::reorder: return claims_.take_step(step, *job, needs.terms, now);
     case Step::Kind::start: return workloads_.start(*job, known.claims, needs.terms, now);
     case Step::Kind::hold: return workloads_.hold(*job);
     case Step::Kind::spend:
@@ -120,6 +123,7 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
     case Step::Kind::fail:
     case Step::Kind::complete: return workloads_.end(*job, reason, step.kind == Step::Kind::fail, now);
     case Step::Kind::rest:
+      if (step.rest_for) due_.add(key, now.mono + *step.rest_for);
       // Between two reasons a Job has none for a moment. The last one stays meanwhile.
       if (!reason.reason.empty() || needs.all.empty() || !job->suspended) reporter_.annotate(*job, reason, now);
       return;

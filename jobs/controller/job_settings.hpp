@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/reservation.hpp"
 #include "kube/values/time.hpp"
 
 #include <chrono>
@@ -18,7 +19,7 @@ struct JobSettings {
   /// or deleted meanwhile.
   kube::Duration first_pod_delay = std::chrono::seconds{10};
   /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
-  kube::Duration give_back_after = std::chrono::milliseconds{500};
+  kube::Duration give_back_after = core::brief_wait;
   /// The watch may lack a primitive this long after it was written.
   kube::Duration watch_lag = std::chrono::milliseconds{500};
   kube::Duration warn_after = std::chrono::seconds{30};  // of a name that does not exist, or a silent operator

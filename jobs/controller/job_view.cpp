@@ -42,18 +42,20 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   const std::string key = job->key();
   const bool is_known = jobs_.contains(key);
   if (event.kind == ViewEvent::Kind::remove) {
-    if (is_known && job->finished) see(std::move(*job), marks.number());
+    work_order_.remove(key);
+    if (!is_known) return {};
     lose_job(key);
-    return is_known ? Keys{key} : Keys{};
+    jobs_.at(key).deleted = std::move(*job);
+    return {key};
   }
-  if (!is_known && !job->must_be_held_again()) {
-    // If claims are kept for a Job that is over, they lead to it.
-    if (job->is_over()) return {};
-    const auto needs = jobs::needs_of(*job, kinds_);
-    if (needs.all.empty() && needs.event.reason.empty()) return {};
-  }
+  const auto needs = jobs::needs_of(*job, kinds_);
+  Keys changed = work_order_.put(*job, needs.all, {marks.number(), event.is_added});
+  // If claims are kept for a Job that is over, they lead to it.
+  const bool asks = !job->is_over() && !(needs.all.empty() && needs.event.reason.empty());
+  if (!is_known && !job->must_be_held_again() && !asks) return changed;
   see(std::move(*job), marks.number());
-  return {key};
+  changed.push_back(key);
+  return changed;
 }
 
 std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& event) {
@@ -114,6 +116,7 @@ std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
 }
 
 std::vector<std::string> JobView::lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks) {
+  work_order_.remove_unlisted(type, marks.number());
   Keys gone;
   for (const auto& [key, known] : jobs_)
     if (known.job && known.job->type == &type && marks.shows_gone(known.list, known.job->rv)) gone.push_back(key);
@@ -139,7 +142,8 @@ void JobView::index(const std::string& key, KnownJob& known) {
   for (const auto& need : jobs::needs_of(*known.job, kinds_).all) {
     if (is_answered_on_claim(need)) continue;
     waits_.emplace(known.primitives.emplace_back(primitive_key(*known.job, need)), key);
-    if (need.is_own() && known.job->type->is_batch_job()) known.awaited_jobs = jobs_awaited_by(need.items);
+    if (need.is_own() && known.job->type->is_batch_job())
+      known.awaited_jobs = jobs_awaited_by(need, known.job->name.ns);
   }
   if (!known.awaited_jobs.empty()) followers_[known.job->name] = key;
 }
@@ -161,6 +165,10 @@ void JobView::see(KeptClaim claim) {
   auto& job = jobs_[claim.job_key()];
   const auto lost = job.lost.find(claim.claim.metadata.uid);
   if (lost != job.lost.end() && claim.claim.metadata.rv <= lost->second) return;
+  if (const auto& status = claim.claim.status; status.phase == core::Phase::denied) {
+    job.refusing.erase(primitive_of(claim));
+    if (status.reason == core::identity_unexpected) job.refusing.insert(primitive_of(claim));
+  }
   auto& claims = job.claims;
   const auto known = std::ranges::find_if(claims, [&claim](const KeptClaim& one) {
     return one.kind == claim.kind && one.claim.metadata.name == claim.claim.metadata.name;
@@ -263,7 +271,9 @@ const KnownJob* JobView::find(const std::string& key) const {
 
 Needs JobView::needs_of(const Job& job) const {
   auto needs = jobs::needs_of(job, kinds_);
+  if (const auto* known = find(job.key())) drop_unexpected_identities(needs.all, known->claims, known->refusing);
   for (auto& need : needs.all) {
+    work_order_.describe(job, need);
     if (is_answered_on_claim(need)) continue;
     const auto watched = primitives_.find(primitive_key(job, need));
     if (watched == primitives_.end()) continue;

@@ -4,6 +4,7 @@
 #include "jobs/claims/kept_claim.hpp"
 #include "jobs/claims/needs.hpp"
 #include "jobs/claims/watched_primitive.hpp"
+#include "jobs/claims/work_order.hpp"
 #include "jobs/controller/list_marks.hpp"
 #include "jobs/workloads/job.hpp"
 
@@ -24,7 +25,7 @@ using PrimitiveKey = std::pair<std::size_t, kube::NamespacedName>;
 /// A Job that waits for something, or that this program keeps claims for.
 struct KnownJob {
   std::optional<Job> job;
-  std::optional<Job> deleted;     // its last state, if it had finished when it was deleted
+  std::optional<Job> deleted;     // its last state, if it had finished or a watch has shown its deletion
   std::uint64_t first_rv = 0;     // of the first state that was seen; orders Jobs that were created in one second
   bool is_gone = false;           // it no longer exists. If this is false and `job` is absent, nobody has looked yet
   bool may_return = false;        // it only counts as gone because its type is not served
@@ -34,6 +35,7 @@ struct KnownJob {
   std::map<std::string, std::uint64_t> lost;
   std::vector<PrimitiveKey> primitives;   // that it waits for; its own one is the first
   std::vector<std::string> awaited_jobs;  // the names of the Jobs that its own primitive waits for
+  std::set<std::string> refusing;         // for drop_unexpected_identities()
 };
 
 /// The state of the cluster as this program knows it: Jobs, the claims that it keeps for them, primitives that let Jobs
@@ -78,6 +80,7 @@ class JobView {
   [[nodiscard]] std::string key_of(const kube::NamespacedName& follower) const;
   /// Returns how many Jobs wait for the same primitive and are served before this claim. Other workloads can be, too.
   [[nodiscard]] std::size_t jobs_before(const KeptClaim& claim) const;
+  [[nodiscard]] const WorkOrder& work_order() const { return work_order_; }
   [[nodiscard]] const std::map<std::string, KnownJob>& jobs() const { return jobs_; }
   [[nodiscard]] const std::vector<core::KindDeclaration>& kinds() const { return kinds_; }
   /// `kind` is an element of kinds().
@@ -116,6 +119,7 @@ class JobView {
   std::set<std::pair<PrimitiveKey, std::string>> waits_;   // the keys of the Jobs that wait for each primitive
   std::map<kube::NamespacedName, std::string> followers_;  // the keys of the Jobs that wait for other Jobs
   core::NamespaceView namespaces_;
+  WorkOrder work_order_;
   std::vector<ListMarks> job_marks_;  // by type
   std::vector<ListMarks> claim_marks_;
   std::vector<ListMarks> primitive_marks_;

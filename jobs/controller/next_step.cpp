@@ -8,8 +8,19 @@
 namespace konductor::jobs {
 namespace {
 
-/// Returns what to report on a claim of a Job that is over, or null. `job` is null if nobody saw how it ended.
+bool has_start_mark(const Job& job, const std::string& mark) {
+  return fmt::format(",{},", job.annotation(started_annotation)).find("," + mark + ",") != std::string::npos;
+}
+
+/// The Job has given the claim back, or has ended while it waited.
+bool was_unused(const KeptClaim& claim, const Job& job) {
+  return has_start_mark(job, unused_mark + claim.claim.metadata.uid) ||
+         ((job.suspended || job.is_cancelled) && !was_started_with(job, claim));
+}
+
+/// Returns what to report on a claim that its Job needs no more, or null. `job` is null if nobody saw how it ended.
 const char* outcome_for(const KeptClaim& claim, const Job* job) {
+  if (claim.kind->hears_unused && claim.holds() && job != nullptr && was_unused(claim, *job)) return core::grant_unused;
   if (!claim.kind->holders_report || !claim.holds()) return nullptr;
   if (job == nullptr || !job->finished || !was_started_with(*job, claim)) return nullptr;
   if (job->suspended && !job->type->can_restart) return nullptr;  // this program has ended it while it waited
@@ -19,14 +30,14 @@ const char* outcome_for(const KeptClaim& claim, const Job* job) {
 }  // namespace
 
 bool was_started_with(const Job& job, const KeptClaim& claim) {
-  return fmt::format(",{},", job.annotation(started_annotation)).find("," + claim.claim.metadata.uid + ",") !=
-         std::string::npos;
+  return has_start_mark(job, claim.claim.metadata.uid);
 }
 
 Step next_step(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
   const bool is_over = job == nullptr || job->is_over();
   if (job != nullptr && job->must_be_held_again()) return {Step::Kind::hold, nullptr, nullptr};
-  if (!is_over && !job->suspended) return {};
+  if (!is_over && !job->suspended)
+    return {failure_of(*job, claims, needs, situation.now) ? Step::Kind::fail : Step::Kind::rest};
   const bool may_run_again = job != nullptr && !job->deleting && job->type->can_restart;
   for (const auto& claim : claims) {
     if (claim.claim.awaits_record() || !(is_over || was_started_with(*job, claim))) continue;

@@ -17,7 +17,8 @@ constexpr const char* component = "konductor-jobs";  // source of the Events
 /// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
 std::string place_in_line(const JobView& view, const KnownJob& known) {
   const auto waits = std::ranges::find_if(known.claims, [](const KeptClaim& one) {
-    return one.kind->mode == core::Mode::granted && one.claim.status.phase == core::Phase::pending;
+    return one.kind->mode == core::Mode::granted && one.claim.status.phase == core::Phase::pending &&
+           !one.claim.stands_by();
   });
   const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits);
   if (ahead == 0) return {};
@@ -49,7 +50,11 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
   } else if (!late.empty()) {
     use_.due.add(key, warn_at);
   }
-  publish(key, explanation.event, now, explanation.progress);
+  if (publish(key, explanation.event, now, explanation.progress) && explanation.event.reason == core::order_unknown) {
+    // A Job that has its grant learns nothing from its own claim.
+    for (const Need& need : needs.all)
+      for (const auto& other : use_.view.work_order().tied_with(job, need)) publish(other, explanation.event, now);
+  }
   return explanation.event;
 }
 

@@ -9,7 +9,7 @@ namespace konductor::jobs {
 
 void WorkloadWriter::start(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms, kube::Now now) {
   for (const auto& claim : claims)
-    if (!use_.claims.confirm(job, claim)) return;
+    if (!use_.claims.verify(job, claim)) return;
   use_.termination.on_start(job.key(), now.mono);
   const auto announce = [this, key = job.key()](kube::Now then) {
     if (const auto* known = use_.view.find(key)) use_.reporter.publish(key, start_event(known->claims), then);
@@ -22,7 +22,7 @@ void WorkloadWriter::hold(const Job& job) {
 }
 
 void WorkloadWriter::spend(const Job& job, const KeptClaim& claim, bool is_given_back) {
-  if (!use_.claims.confirm(job, claim)) return;
+  if (!use_.claims.verify(job, claim)) return;
   const auto mark_unused = [this, key = job.key(), uid = claim.claim.metadata.uid](kube::Now) {
     use_.termination.on_unused(key, uid);
   };

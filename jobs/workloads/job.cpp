@@ -57,8 +57,8 @@ void read_state(const json& object, Job& job) {
   job.suspended = job.is_held && !job.is_running;
   const auto has = [&](const FieldValue& value) { return has_value(object, hold.path, value); };
   job.is_cancelled = type.can_be_cancelled() && (has(hold.cancel) || std::ranges::any_of(hold.graceful.values, has));
-  job.finished = shows_any(object, type.finished) ||
-                 (job.suspended && type.is_batch_job() && has_condition(object, failing_condition));
+  job.is_failing = type.is_batch_job() && has_condition(object, failing_condition);
+  job.finished = shows_any(object, type.finished) || (job.suspended && job.is_failing);
   job.succeeded = shows_any(object, type.succeeded);
   const auto unmet = std::ranges::find_if(type.required, [&object](const Sign& sign) { return !shows(object, sign); });
   if (unmet != type.required.end()) job.unmet = &*unmet;

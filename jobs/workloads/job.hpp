@@ -34,6 +34,7 @@ struct Job {
   bool is_running = false;      // it has the running_annotation, and keeps its claims while it is held
   bool suspended = false;       // it is held, and needs new claims to go on
   bool is_cancelled = false;    // its controller will end it, and runs at most its cleanup
+  bool is_failing = false;      // it has the failing_condition
   bool finished = false;        // it is complete or has failed, or is suspended and going to fail
   bool succeeded = false;       // it is complete
   bool deleting = false;        // the Job controller creates no more Pods for it

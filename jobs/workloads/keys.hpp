@@ -21,11 +21,14 @@ inline constexpr const char* stop_annotation = "sync.konductor.io/stop";
 inline constexpr const char* priority_annotation = "sync.konductor.io/priority";
 inline constexpr const char* timeout_annotation = "sync.konductor.io/timeout";
 inline constexpr const char* on_failure_annotation = "sync.konductor.io/on-failure";
+inline constexpr const char* on_replace_annotation = "sync.konductor.io/on-replace";
 inline constexpr const char* replacement_annotation = "sync.konductor.io/pod-replacement-policy";
 
 /// Has the UIDs of all claims that the Job was ever started with, or has given back, separated by commas. It is never
 /// started with one of them again: a replica with an old view may be about to delete that claim.
 inline constexpr const char* started_annotation = "sync.konductor.io/started";
+/// With this in front, a UID in the started_annotation says that no work began under the claim.
+inline constexpr const char* unused_mark = "unused-";
 /// Has the Job's own UID from its start until its claims may go. Only Jobs that keep their claims while they are
 /// suspended have it. A copy of the Job has another UID, and so it waits.
 inline constexpr const char* running_annotation = "sync.konductor.io/running";
@@ -47,8 +50,9 @@ inline constexpr const char* admission_name = "sync.konductor.io/jobs";
 /// As a number of units: as many as the Job runs Pods at once.
 inline constexpr const char* one_for_each_pod = "pods";
 
-inline constexpr std::array written_by_people = {for_annotation,     stop_annotation,       priority_annotation,
-                                                 timeout_annotation, on_failure_annotation, replacement_annotation};
+inline constexpr std::array written_by_people = {for_annotation,        stop_annotation,       priority_annotation,
+                                                 timeout_annotation,    on_failure_annotation, on_replace_annotation,
+                                                 replacement_annotation};
 inline constexpr std::array written_by_program = {started_annotation,   running_annotation, waiting_annotation,
                                                   gave_back_annotation, token_annotation,   run_label};
 

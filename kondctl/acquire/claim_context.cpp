@@ -46,4 +46,13 @@ void ClaimContext::retry(RequestSlot& slot, Ask ask, const Error& error) {
   if (!std::exchange(said_unreachable, true)) note_waiting(error.detail + "; trying again");
 }
 
+void ClaimContext::on_second_look(const Result<nlohmann::json>& answer) {
+  if (answer) {
+    not_ready = why_not_ready(*answer);
+  } else if (answer.error().code == Errc::not_found) {
+    not_ready = "it was deleted";
+    last_error.reset();
+  }
+}
+
 }  // namespace konductor::kondctl

@@ -36,6 +36,8 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
 
   /// Reads the answer to a request, and remembers whether the request succeeded.
   Result<nlohmann::json> read(const Answered& event, Ask asked);
+  /// Takes the answer to another look at the primitive.
+  void on_second_look(const Result<nlohmann::json>& answer);
   /// Plans the same request again after a pause. Tells the user the first time.
   void retry(RequestSlot& slot, Ask ask, const Error& error);
 };

@@ -79,6 +79,8 @@ class ClaimMachine::Impl {
   }
 
   ClaimStep resume(const DialogueEvent& event, Now now);
+  void confirm(std::vector<std::string> enclosing);
+  [[nodiscard]] ClaimStanding standing() const;
 
  private:
   enum class Stage {
@@ -128,6 +130,32 @@ ClaimMachine& ClaimMachine::operator=(ClaimMachine&&) noexcept = default;
 
 ClaimStep ClaimMachine::resume(const DialogueEvent& event, Now now) {
   return impl_->resume(event, now);
+}
+
+void ClaimMachine::confirm(std::vector<std::string> enclosing) {
+  impl_->confirm(std::move(enclosing));
+}
+
+ClaimStanding ClaimMachine::standing() const {
+  return impl_->standing();
+}
+
+void ClaimMachine::Impl::confirm(std::vector<std::string> enclosing) {
+  context_.wish.enclosing = std::move(enclosing);
+  // If a reserved claim has to be made again, the new one must be reserved too.
+  if (context_.wish.intent == core::Intent::announce) context_.wish.intent = core::Intent::acquire;
+  if (stage_ == Stage::waiting) waiting_.confirm();
+}
+
+ClaimStanding ClaimMachine::Impl::standing() const {
+  ClaimStanding standing{.is_withdrawn = stage_ == Stage::withdrawing, .work = context_.wish.work};
+  if (view() == nullptr) return standing;
+  standing.uid = view()->claim.metadata.uid;
+  const auto& status = view()->claim.status;
+  standing.is_queued = view()->answered && status.phase == core::Phase::pending && !status.is_reserved;
+  if (status.is_reserved)
+    standing.reservation = waiting_.is_confirmed() ? core::Reservation::confirmed : core::Reservation::reserved;
+  return standing;
 }
 
 ClaimStep ClaimMachine::Impl::resume(const DialogueEvent& event, Now now) {
@@ -220,6 +248,8 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
   Establishing::Next next = establishing_.on_answer(asked.ask, answer, wish, judge_it);
   if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
     stage_ = Stage::waiting;
+    // Work that asks again must not count as newer than the work that came meanwhile.
+    if (wish.work.created == 0) wish.work.created = claim->view.claim.spec.asked_at;
     return advance(waiting_.begin(*claim, asked.at));
   }
   if (const auto* ask = std::get_if<NextAsk>(&next)) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/reservation.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
@@ -43,13 +44,24 @@ struct ClaimOutcome {
     core::ClaimLifetime of_primitive = core::ClaimLifetime::unsaid;  // spec.lifetime of the primitive
     MonoTime lost_at;                                                // the claim is lost then, unless it is renewed
     bool adopted = false;                                            // an earlier process of this holder had created it
-    std::uint64_t watch = 0;  // id of the watch that still runs on the claim; 0: none does
-    std::string claim = {};   // its name, which is not always the wished one
-    std::string given = {};   // the value of the grant
-    bool is_used_up = false;  // nothing is held, so there is nothing to renew, to lose or to release
+    std::uint64_t watch = 0;             // id of the watch that still runs on the claim; 0: none does
+    std::string claim = {};              // its name, which is not always the wished one
+    std::string given = {};              // the value of the grant
+    bool is_used_up = false;             // nothing is held, so there is nothing to renew, to lose or to release
+    MonoTime void_at = MonoTime::max();  // no work may start after this time
   };
   std::optional<Grant> grant;
   bool is_done_already = false;  // no grant, because somebody else has done the work
+  bool leaves_claim = false;     // the claim could not be withdrawn, and the message says so
+};
+
+/// How a claim stands while its machine runs.
+struct ClaimStanding {
+  bool is_queued = false;     // the operator has answered that it waits
+  bool is_withdrawn = false;  // the machine has given up, and deletes the claim
+  core::Reservation reservation = core::Reservation::waiting;
+  core::WorkAge work;    // known once the claim exists
+  std::string uid = {};  // likewise
 };
 
 struct ClaimStep : DialogueStep {
@@ -72,6 +84,10 @@ class ClaimMachine {
   ClaimMachine& operator=(ClaimMachine&&) noexcept;
 
   [[nodiscard]] ClaimStep resume(const DialogueEvent& event, Now now);
+  /// Lets a claim that is announced or reserved ask for its grant, in the next resume(). `enclosing` is that of
+  /// ClaimWish by now.
+  void confirm(std::vector<std::string> enclosing);
+  [[nodiscard]] ClaimStanding standing() const;
 
  private:
   class Impl;

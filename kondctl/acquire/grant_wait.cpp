@@ -2,6 +2,7 @@
 
 #include "core/model/upkeep.hpp"
 #include "kondctl/acquire/claim_words.hpp"
+#include "kondctl/claim/enclosing.hpp"
 #include "kondctl/claim/holder_names.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
@@ -19,8 +20,6 @@ using core::Phase;
 using nlohmann::json;
 
 constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
-// A condition's time has whole seconds, and the clocks of two operators differ by up to another one.
-constexpr auto stamp_error = std::chrono::seconds{2};
 constexpr auto holders_fresh_for = std::chrono::seconds{10};
 
 GrantWait::GrantWait(ClaimContext& context)
@@ -43,7 +42,9 @@ GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
   context_.step.claim = view().claim.metadata.uid;
   watch_.look_at(context_.now.mono);
   // An adopted claim may end soon, because the earlier process has stopped renewing it.
-  if (!context_.wish.pod) renewal_.plan(Ask::renew, claim_.adopted ? context_.now.mono : sent + ttl() / 3);
+  if (!context_.wish.pod || context_.wish.intent == core::Intent::reserve)
+    renewal_.plan(Ask::renew, claim_.adopted ? context_.now.mono : sent + renewal_pause());
+  if (context_.wish.intent == core::Intent::acquire) confirm();
   if (!view().claim.metadata.resource_version.empty()) watch();
   return observe(claim.view, sent);
 }
@@ -54,6 +55,15 @@ void GrantWait::end() {
   renewal_.clear();
   line_.clear();
   progress_.nothing();
+}
+
+void GrantWait::confirm() {
+  claim_.is_confirmed = true;
+  if (claim_.must_confirm()) renewal_.plan(Ask::renew, context_.now.mono);
+}
+
+Duration GrantWait::renewal_pause() const {
+  return (context_.wish.intent == core::Intent::reserve ? std::min(ttl(), core::reservation_ttl) : ttl()) / 3;
 }
 
 // ---- events
@@ -76,7 +86,7 @@ GrantWait::Next GrantWait::on_answer(const Answered& event) {
   const Result<json> answer = context_.read(event, asked->ask);
   if (asked->ask == Ask::refresh) return on_refresh(answer, asked->at);
   if (asked->ask == Ask::renew) return on_confirm(answer, asked->at);
-  on_second_look(answer);
+  context_.on_second_look(answer);
   return {};
 }
 
@@ -118,11 +128,14 @@ GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent)
 }
 
 GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent) {
-  const Duration third = ttl() / 3;
+  const Duration third = renewal_pause();
   if (answer) {
     renewal_.plan(Ask::renew, sent + third);
     const auto view = view_of_claim(*answer, *context_.wish.kind);
     if (!view) return {};
+    // This renewal was under way before confirm().
+    if (claim_.must_confirm() && view->claim.spec.intent != core::Intent::acquire)
+      renewal_.plan(Ask::renew, context_.now.mono + conflict_delay_.next());
     const bool granted =
         view->claim.status.phase == Phase::granted && view->claim.metadata.uid == claim_.view.claim.metadata.uid;
     if (!granted) return observe(*view, sent);
@@ -137,20 +150,13 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
     renewal_.plan(Ask::renew, context_.now.mono + third);
   } else if (is_retryable(error.code)) {
     context_.plan(renewal_, {Ask::renew, error});
+  } else if (claim_.must_confirm()) {
+    return GiveUp{failure(error)};
   } else if (!std::exchange(said_no_renewal_, true)) {
     context_.note(
         fmt::format("the waiting claim cannot be renewed, and expires when its TTL is over: {}", error.detail));
   }
   return {};
-}
-
-void GrantWait::on_second_look(const Result<json>& answer) {
-  if (answer) {
-    context_.not_ready = why_not_ready(*answer);
-  } else if (answer.error().code == Errc::not_found) {
-    context_.not_ready = "it was deleted";
-    context_.last_error.reset();
-  }
 }
 
 // ---- what becomes of the claim
@@ -161,6 +167,8 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   const core::Claim& claim = view.claim;
   const ClaimWish& wish = context_.wish;
   if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(wish);
+  // The answer to a renewal may be behind the watch, which shows a reservation only once.
+  if (wish.intent == core::Intent::reserve && claim.metadata.rv < claim_.view.claim.metadata.rv) return {};
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
@@ -180,7 +188,13 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   if (claim.status.phase == Phase::granted || kept) return hold();
   if (claim.metadata.deleting) return deleted_by_somebody(wish);
   if (claim.status.phase == Phase::revoking) return on_revocation();
-  if (claim.status.phase != Phase::pending) return {};
+  return claim.status.phase == Phase::pending ? on_pending(sent) : Next{};
+}
+
+GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
+  const ClaimSnapshot& view = claim_.view;
+  const core::Claim& claim = view.claim;
+  const ClaimWish& wish = context_.wish;
   if (sent) claim_.not_granted_at = sent;
   if (claim.status.reason == core::exceeds_limit) {
     return GiveUp{
@@ -188,7 +202,10 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
          subject_of(wish) + " can't grant this: " + why_waiting(context_, view) + "; " + exceeding_advice(*wish.kind),
          std::nullopt}};
   }
-  if (!wish.wait || !view.answered) return {};
+  // The claim has lost its reservation, and would use its units up whatever the other needs say.
+  const bool asks = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
+  if (wish.intent == core::Intent::reserve && asks && view.answered && !claim.status.is_reserved) return AskAgain{};
+  if (!wish.wait || !view.answered || claim.stands_by()) return {};
   // At a timeout little time is left to withdraw the claim.
   context_.step.prepare = true;
   // The line of a primitive in another namespace has claims that this user may not list.
@@ -218,24 +235,10 @@ GrantWait::Next GrantWait::on_gone() {
   return AskAgain{};
 }
 
-/// Returns the time on the operator's clock, which has stamped the grant. The Date header normally tells it. But that
-/// header may come from a proxy with a wrong clock, so the claim's age on our own clock sets bounds.
-kube::WallTime GrantWait::operator_time() const {
-  const core::Claim& claim = view().claim;
-  const Duration age = context_.now.mono - claim_.created_after;
-  // Slow answers set our idea of the server's time back.
-  const auto time = std::max(context_.now.server, kube::WallTime{Duration{claim.metadata.created} + age});
-  if (claim_.adopted) return time;
-  // The claim is older than each time that the operator has written on it.
-  kube::WallTime written{Duration{claim.status.granted_time}};
-  if (claim_.first_answer) written = std::min(written, *claim_.first_answer + stamp_error);
-  return std::min(time, written + age);
-}
-
 /// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
 GrantWait::Next GrantWait::use_up() {
   const ClaimWish& wish = context_.wish;
-  if (core::is_void(view().claim, *wish.kind, operator_time())) {
+  if (core::is_void(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
     const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
                                           kube::to_string(Duration{wish.kind->use_within}));
     if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
@@ -245,6 +248,8 @@ GrantWait::Next GrantWait::use_up() {
   ClaimOutcome outcome = granted_until(context_.now.mono + core::longest_ttl);
   outcome.grant->ttl = core::longest_ttl;
   outcome.grant->is_used_up = true;
+  const kube::WallTime void_at{Duration{view().claim.status.granted_time + wish.kind->use_within}};
+  outcome.grant->void_at = context_.now.mono + (void_at - claim_.operator_time(context_.now));
   return outcome;
 }
 
@@ -362,13 +367,16 @@ kube::Request GrantWait::compose_request(Ask ask) {
   if (ask == Ask::look_again) return kube::get(wish.kind->primitive_resource(), wish.primitive);
   if (ask == Ask::refresh) return kube::get(wish.kind->claim_resource(), wish.claim);
   renew_time_ = renewal_time(view().claim.spec.renew_time, renew_time_, context_.now.server);
-  return kube::merge_patch(wish.kind->claim_resource(), wish.claim,
-                           compose_renewal(view().claim.metadata.uid, renew_time_));
+  json patch = compose_renewal(view().claim.metadata.uid, renew_time_);
+  if (claim_.must_confirm())
+    patch["metadata"]["annotations"] = {{core::intent_annotation, nullptr},
+                                        {enclosing_annotation, enclosing_list(wish.enclosing)}};
+  return kube::merge_patch(wish.kind->claim_resource(), wish.claim, patch);
 }
 
 void GrantWait::tell_progress() {
   const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
-  if (!waits) return progress_.nothing();
+  if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.nothing();
   progress_.about(view().claim.status.reason, progress_words(context_, view(), line_.words()));
   if (auto words = progress_.take_due(context_.now.mono)) context_.note_waiting(with_holders(std::move(*words)));
 }

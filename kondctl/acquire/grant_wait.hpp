@@ -2,6 +2,7 @@
 
 #include "kondctl/acquire/claim_context.hpp"
 #include "kondctl/acquire/place_in_line.hpp"
+#include "kondctl/acquire/waiting_claim.hpp"
 #include "kondctl/claim/establishing.hpp"
 #include "kondctl/dialogue/progress.hpp"
 #include "kondctl/dialogue/watch_turn.hpp"
@@ -33,6 +34,9 @@ class GrantWait {
   [[nodiscard]] Next resume(const DialogueEvent& event);
   /// Ends the wait. Late answers about the claim are ignored.
   void end();
+  /// Removes the claim's intent, so that it asks for its grant.
+  void confirm();
+  [[nodiscard]] bool is_confirmed() const { return claim_.is_confirmed; }
 
   void send_due();
   /// Tells the user why the claim still waits.
@@ -49,33 +53,16 @@ class GrantWait {
   void look_again();
 
  private:
-  struct Waiting {
-    ClaimSnapshot view;
-    bool adopted = false;
-    bool found_holding = false;
-    bool replace_when_over = false;
-    MonoTime created_after;                      // the claim did not exist yet at this time, unless it is adopted
-    std::optional<MonoTime> not_granted_at;      // when the last request was sent that showed no grant
-    std::optional<kube::WallTime> first_answer;  // the first ClaimSnapshot::answered_at that was seen
-    std::optional<Error> not_renewable;          // why the API server refused to renew this claim
-
-    void update(const ClaimSnapshot& seen) {
-      view = seen;
-      if (!first_answer) first_answer = seen.answered_at;
-    }
-  };
-
   Next on_answer(const Answered& event);
   Next on_refresh(const Result<nlohmann::json>& answer, MonoTime sent);
   Next on_confirm(const Result<nlohmann::json>& answer, MonoTime sent);
   Next on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
-  void on_second_look(const Result<nlohmann::json>& answer);
 
   Next observe(const ClaimSnapshot& view, std::optional<MonoTime> sent);
+  Next on_pending(std::optional<MonoTime> sent);
   Next on_revocation();
   Next on_gone();
   Next use_up();
-  [[nodiscard]] kube::WallTime operator_time() const;
   Next wait_for_record();
   Next hold();
   Next on_grant(MonoTime sent);
@@ -86,12 +73,13 @@ class GrantWait {
   [[nodiscard]] std::string with_holders(std::string words);
   kube::Request compose_request(Ask ask);
   [[nodiscard]] Duration ttl() const;
+  [[nodiscard]] Duration renewal_pause() const;
   [[nodiscard]] bool lasts_with_pod() const;
 
   ClaimContext& context_;
-  Waiting claim_;
+  WaitingClaim claim_;
   RequestSlot slot_;
-  RequestSlot renewal_;  // for a claim that waits outside of a Pod
+  RequestSlot renewal_;  // for a claim that waits outside of a Pod, or has an intent
   PlaceInLine line_;
   WatchTurn watch_;
   // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them

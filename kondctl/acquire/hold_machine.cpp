@@ -41,7 +41,7 @@ HoldMachine::HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoT
       state_(with_short_pauses(settings, held_.grant.ttl), now),
       renewals_(held_.grant, state_.delay),
       watch_(settings, now) {
-  state_.last_id = first_id;
+  state_.last_id += first_id;
   if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
   if (!held_.grant.is_used_up) return;
   stage_ = Stage::lost;
@@ -63,14 +63,24 @@ HoldStep HoldMachine::resume(const DialogueEvent& event, Now now) {
 }
 
 void HoldMachine::release(MonoTime until, bool succeeded) {
+  if (!held_.kind->holders_report || stage_ != Stage::holding) return begin_release(until, nullptr);
+  if (!succeeded) return begin_release(until, core::work_failed);
+  begin_release(std::max(until, renewals_.lost_at()), core::work_succeeded);
+}
+
+void HoldMachine::give_back(MonoTime until) {
+  // An earlier process of this holder may have worked under the grant.
+  begin_release(until, held_.kind->hears_unused && !held_.grant.adopted ? core::grant_unused : nullptr);
+}
+
+void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   if (stage_ == Stage::finished) return;
-  const bool reports = held_.kind->holders_report && stage_ == Stage::holding;
-  if (reports) release_.outcome = succeeded ? core::work_succeeded : core::work_failed;
+  if (outcome != nullptr) release_.outcome = outcome;
   stage_ = Stage::releasing;
   watch_.drop();
   renewals_.slot().clear();
   look_.clear();
-  release_.until = reports && succeeded ? std::max(until, renewals_.lost_at()) : until;
+  release_.until = until;
   release_.slot.plan(release_.outcome.empty() ? Ask::withdraw : Ask::refresh, MonoTime{});
   release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
 }
@@ -165,6 +175,9 @@ void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
 /// A failure need not be recorded: the next holder tries in any case.
 void HoldMachine::on_report_failed(const Error& error) {
   if (release_.outcome == core::work_succeeded || release_.is_reported) return finish(error.detail);
+  if (release_.outcome == core::grant_unused)
+    state_.note(fmt::format("the claim {} counts as used, although no work has begun: {}", kube::to_string(held_.claim),
+                            error.detail));
   release_.outcome.clear();
   release_.slot.plan(Ask::withdraw, state_.now.mono);
 }

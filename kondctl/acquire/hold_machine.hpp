@@ -22,6 +22,9 @@ class HoldMachine {
   /// report, it first reports whether the work has `succeeded`, and waits until the operator has recorded that. It
   /// tries to report a success for as long as the claim lasts.
   void release(MonoTime until, bool succeeded = false);
+  /// Like release(), for a grant under which no work has begun. A kind that hears of that gets the report. No kind
+  /// hears of a failure.
+  void give_back(MonoTime until);
   [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
   /// Returns why renewals have failed since the last one that succeeded. Empty if none has.
   [[nodiscard]] std::string renewal_problem() const;
@@ -43,6 +46,7 @@ class HoldMachine {
     core::Claim claim;  // as the last GET showed it
   };
 
+  void begin_release(MonoTime until, const char* outcome);
   void on_event(const DialogueEvent& event);
   void on_answer(const Answered& event);
   void on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);

@@ -43,16 +43,21 @@ std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, std:
   if (const std::string& given = claims[main].grant.given; !given.empty())
     values["GIVEN"] = values[as_variable(named.kind->given_word)] = given;
   std::vector<std::string> held = claims.front().wish.enclosing;
+  std::vector<std::string> callers = named.callers;
   for (const auto& [wish, grant] : claims) {
     const std::string name =
         "_" + wish.kind->word() + "_" + (wish.primitive.ns == ns ? "" : wish.primitive.ns + "__") + wish.primitive.name;
     values.emplace("TOKEN" + name, std::to_string(grant.token));
-    if (!grant.is_used_up) held.push_back(grant.uid);
+    if (!grant.is_used_up) {
+      held.push_back(grant.uid);
+      callers.push_back(wish.claim.name);
+    }
     if (grant.given.empty()) continue;
     values.emplace("GIVEN" + name, grant.given);
     values.emplace(as_variable(wish.kind->given_word), grant.given);
   }
-  std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held)};
+  std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),
+                                        std::string(callers_variable) + "=" + enclosing_list(callers)};
   for (const auto& [name, value] : values) variables.push_back("KONDUCTOR_" + as_variable(name) + "=" + value);
   return variables;
 }

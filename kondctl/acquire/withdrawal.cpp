@@ -38,6 +38,7 @@ ClaimOutcome Withdrawal::outcome(const ClaimWish& wish) const {
   ClaimOutcome outcome = verdict_;
   if (left_ == Left::gone) outcome.message += "; the claim is withdrawn";
   if (left_ != Left::perhaps) return outcome;
+  outcome.leaves_claim = true;
   outcome.message += "; the claim " + kube::to_string(wish.claim) + (refused_ ? " is" : " may be") +
                      " left behind, because it could not be withdrawn (" +
                      (problem_.empty() ? "no answer in time" : problem_) + "): " + how_to_release(wish) +

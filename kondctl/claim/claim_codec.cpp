@@ -108,6 +108,7 @@ json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
   if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);
   if (wish.priority) object["spec"]["priority"] = *wish.priority;
+  core::describe_work(object, wish.intent, wish.kind->orders_work ? wish.work : core::WorkAge{});
   return object;
 }
 

@@ -22,7 +22,7 @@ struct PodReference {
   std::string uid;
 };
 
-/// The claim that the user wants. After the first request is sent, only its name and user can change.
+/// The claim that the user wants. After the first request is sent, only its name, user, intent and work can change.
 struct ClaimWish {
   const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
@@ -45,6 +45,9 @@ struct ClaimWish {
   // From flags and fixed values of the command; paths start at the claim's root.
   std::vector<core::FixedValue> fields;
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits
+  std::vector<std::string> callers;    // the names in the callers_variable
+  core::Intent intent = core::Intent::acquire;
+  core::WorkAge work;  // created at 0: the work is as old as this claim
 
   /// Returns whether the primitive is in another namespace than the claim. This user may have no right there, so
   /// kondctl does not read the primitive.

@@ -49,10 +49,13 @@ std::string claim_name(const ClaimKey& key) {
     hash.add(part);
   }
   if (!key.identity.empty()) hash.add(key.identity);
-  std::string prefix = key.primitive.name.substr(0, label_limit - 1 - hash_digits);
+  return claim_name_prefix(key.primitive.name) + hex(hash.folded(), hash_digits);
+}
+
+std::string claim_name_prefix(const std::string& primitive) {
+  std::string prefix = primitive.substr(0, label_limit - 1 - hash_digits);
   while (!prefix.empty() && prefix.back() == '-') prefix.pop_back();
-  if (!prefix.empty()) prefix += '-';
-  return prefix + hex(hash.folded(), hash_digits);
+  return prefix.empty() ? prefix : prefix + '-';
 }
 
 std::string reserved_claim_name(const std::string& name, const std::string& pod_uid) {

@@ -19,6 +19,8 @@ struct ClaimKey {
 /// Returns the claim's name, which is a valid DNS label for every key. It consists of the primitive's name, shortened
 /// if necessary, and 80 bits of a hash of the whole key.
 [[nodiscard]] std::string claim_name(const ClaimKey& key);
+/// Returns how claim_name() begins for all claims of this primitive.
+[[nodiscard]] std::string claim_name_prefix(const std::string& primitive);
 
 /// Returns the name that a claim takes if another's claim has its usual name: "NAME.UID", with the UID of its Pod.
 /// Returns an empty text if that is no valid name of an object.

@@ -11,7 +11,7 @@ std::vector<std::string> parse_enclosing(std::string_view list) {
   std::vector<std::string> uids;
   while (!list.empty() && uids.size() < most) {
     const std::string_view last = list.substr(list.rfind(',') + 1);
-    if (kube::is_dns_label(last)) uids.emplace_back(last);
+    if (kube::is_dns_subdomain(last)) uids.emplace_back(last);
     list.remove_suffix(std::min(last.size() + 1, list.size()));
   }
   std::ranges::reverse(uids);

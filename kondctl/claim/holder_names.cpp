@@ -28,10 +28,6 @@ std::string held_by(std::span<const std::string> holders, bool complete) {
   return fmt::format("held by {} and at least {} more", names, holders.size() - named);
 }
 
-bool waits_for_its_turn(const core::Claim& claim) {
-  return claim.status.reason == core::queued || claim.status.reason == "Waiting";
-}
-
 std::string_view contested_identity(const core::Claim& claim, const core::KindDeclaration& kind) {
   // With the reason `queued` the plugin has not said yet what the claim waits for.
   return waits_for_its_turn(claim) && claim.status.reason != core::queued ? "" : core::identity_of(claim, kind);

@@ -14,9 +14,6 @@ namespace konductor::kondctl {
 /// has all of them.
 [[nodiscard]] std::string held_by(std::span<const std::string> holders, bool complete);
 
-/// Returns whether the reason of a waiting claim only says that it is not its turn.
-[[nodiscard]] bool waits_for_its_turn(const core::Claim& claim);
-
 /// Returns the claim's identity, unless it only waits for its turn. Holders of other identities may not matter then.
 [[nodiscard]] std::string_view contested_identity(const core::Claim& claim, const core::KindDeclaration& kind);
 

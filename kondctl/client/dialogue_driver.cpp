@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <map>
 #include <memory>
 #include <utility>
 
@@ -42,14 +43,9 @@ class Dialogue::Impl {
 
   void run() {
     session_.io.restart();
-    start([this] { session_.io.stop(); });
+    tell(Woken{});
     session_.io.run();
     session_.client->close();
-  }
-
-  void start(std::function<void()> on_end) {
-    on_end_ = std::move(on_end);
-    tell(Woken{});
   }
 
   // Tells the machine of an event, and does what the machine wants.
@@ -61,7 +57,7 @@ class Dialogue::Impl {
     if (step.watch) watch(std::move(*step.watch));
     if (step.prepare) session_.client->prepare();
     if (over_) {
-      on_end_();
+      session_.io.stop();
     } else {
       wake_at(step.wake_at);
     }
@@ -83,12 +79,13 @@ class Dialogue::Impl {
 
   void watch(DialogueStep::Watching watching) {
     log(watching.request);
-    if (stream_) stream_->cancel.emit(asio::cancellation_type::terminal);
-    stream_ = std::make_shared<WatchStream>();
-    stream_->id = watching.id;
-    stream_->request = std::move(watching.request);
-    asio::co_spawn(session_.io, read_watch(stream_),
-                   asio::bind_cancellation_slot(stream_->cancel.slot(), asio::detached));
+    auto& stream = streams_[watching.lane];
+    if (stream) stream->cancel.emit(asio::cancellation_type::terminal);
+    stream = std::make_shared<WatchStream>();
+    stream->id = watching.id;
+    stream->request = std::move(watching.request);
+    asio::co_spawn(session_.io, read_watch(stream),
+                   asio::bind_cancellation_slot(stream->cancel.slot(), asio::detached));
   }
 
   asio::awaitable<void> read_watch(std::shared_ptr<WatchStream> stream) {
@@ -134,9 +131,8 @@ class Dialogue::Impl {
 
   Session& session_;
   Resume resume_;
-  std::function<void()> on_end_;
   kube::BootTimer timer_;
-  std::shared_ptr<WatchStream> stream_;
+  std::map<std::size_t, std::shared_ptr<WatchStream>> streams_;  // by lane
   bool over_ = false;
 };
 
@@ -145,10 +141,6 @@ Dialogue::~Dialogue() = default;
 
 void Dialogue::run() {
   impl_->run();
-}
-
-void Dialogue::start(std::function<void()> on_end) {
-  impl_->start(std::move(on_end));
 }
 
 void Dialogue::tell(const DialogueEvent& event) {

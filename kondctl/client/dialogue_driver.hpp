@@ -23,8 +23,6 @@ class Dialogue {
 
   /// Runs until the dialogue is over. The session cannot be used after that.
   void run();
-  /// Like run(), on an event loop that the caller runs. Calls `on_end` when the dialogue is over.
-  void start(std::function<void()> on_end);
   /// Tells the machine of an event from elsewhere. Call this in handlers on the session's event loop, but not while the
   /// machine runs.
   void tell(const DialogueEvent& event);

@@ -119,7 +119,7 @@ Result<std::vector<const Invocation*>> in_asking_order(const Invocation& run, co
     // Two claims on one primitive can wait for each other, and no order prevents that.
     if (rank(all[i - 1]) == rank(all[i]))
       return mistake(fmt::format("{} is named twice: name each primitive once", named(all[i])));
-    if ((before.holders_report && kind.holders_report) || (before.consumes() && kind.consumes()))
+    if (before.holders_report && kind.holders_report)
       return mistake(fmt::format("a command can have only one of {} and {}", named(all[i - 1]), named(all[i])));
   }
   return all;

@@ -33,6 +33,7 @@ struct DialogueSettings {
   bool progress_again = true;                            // repeat a message that has not changed
   std::uint64_t seed = 0;                                // for the jitter
   std::string answerer = "the API server";               // named in messages if nothing answers
+  std::uint64_t ids_after = 0;  // the ids of requests and watches are higher, so that machines can share a driver
 };
 
 /// The types below are the events for a machine. It ignores answers and watch events that it does not wait for any
@@ -69,9 +70,10 @@ struct DialogueStep {
   struct Watching {
     std::uint64_t id = 0;
     kube::Request request;
+    std::size_t lane = 0;  // each lane has one watch at a time
   };
   std::vector<Sending> send;        // send them all at once
-  std::optional<Watching> watch;    // start this watch, and stop the earlier one
+  std::optional<Watching> watch;    // start this watch, and stop the earlier one of its lane
   bool prepare = false;             // open a connection for later requests: the watch may have taken the only one
   std::optional<MonoTime> wake_at;  // send Woken at this time, unless another event comes first
   std::vector<std::string> notes;   // messages for stderr

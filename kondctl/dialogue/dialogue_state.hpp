@@ -32,9 +32,9 @@ struct DialogueState {
   MonoTime started;
   MonoTime patient_from;  // the patience counts from here: the start, or when the primitive was created
   RetryDelay delay;
-  std::uint64_t last_id = 0;  // the latest id of a request or watch
-  Now now;                    // time of the current event
-  Step step;                  // the machine's answer to the current event
+  std::uint64_t last_id = settings.ids_after;  // the latest id of a request or watch
+  Now now;                                     // time of the current event
+  Step step;                                   // the machine's answer to the current event
 
   void begin(Now at) {
     now = at;

@@ -27,7 +27,7 @@ constexpr int not_found = 127;
 
 }  // namespace
 
-CommandRun::CommandRun(Session& session, std::vector<JointTenure::Part> parts, std::size_t main, RunSettings settings,
+CommandRun::CommandRun(Session& session, std::vector<JointNeed> parts, std::size_t main, RunSettings settings,
                        std::unique_ptr<GroupGuard> guard)
     : session_(session),
       settings_(settings),
@@ -84,7 +84,7 @@ void CommandRun::execute(const RunAction& action) {
     command_.signal(one->number);
     passed_on_end_ = passed_on_end_ || one->number == SIGTERM || one->number == SIGINT;
   }
-  if (const auto* one = std::get_if<ReleaseClaim>(&action)) tenure_.release(one->until, one->succeeded);
+  if (const auto* one = std::get_if<ReleaseClaim>(&action)) tenure_.release(one->until, has_begun_, one->succeeded);
   if (const auto* one = std::get_if<Exit>(&action)) tenure_.end(one->code);
 }
 
@@ -94,7 +94,8 @@ void CommandRun::start() {
   const auto is_held = [](const GrantedClaim& claim) { return !claim.grant.is_used_up; };
   if (std::ranges::any_of(tenure_.granted(), is_held)) strays_.adopt(variables.front());
   const auto started = command_.start(words, variables, [this](pid_t group) { guard_->watch(group); });
-  if (started) return tell(CommandStarted{});
+  has_begun_ = static_cast<bool>(started);
+  if (has_begun_) return tell(CommandStarted{});
   guard_->done();
   const int code = started.error().code == Errc::not_found ? not_found : not_executable;
   tell(CommandNotStarted{code, kube::quoted(words.front()) + " " + started.error().detail});

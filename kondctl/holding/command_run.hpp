@@ -18,7 +18,7 @@ namespace konductor::kondctl {
 class CommandRun {
  public:
   /// `guard` must be forked before other things exist that it could inherit. `parts[main]` is not from --with.
-  CommandRun(Session& session, std::vector<JointTenure::Part> parts, std::size_t main, RunSettings settings,
+  CommandRun(Session& session, std::vector<JointNeed> parts, std::size_t main, RunSettings settings,
              std::unique_ptr<GroupGuard> guard);
 
   /// Runs until everything is over. Returns the exit code.
@@ -46,6 +46,7 @@ class CommandRun {
   std::size_t main_;
   std::optional<RunMachine> run_;  // set once all claims are granted
   std::optional<MonoTime> wake_at_;
+  bool has_begun_ = false;      // the command was started
   bool passed_on_end_ = false;  // the command's group has got SIGTERM or SIGINT; a second one might hurry it
   std::optional<MonoTime> inner_claims_until_;  // set once a kondctl inside the command was asked to end
 };

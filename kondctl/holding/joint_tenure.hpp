@@ -1,10 +1,8 @@
 #pragma once
 
-#include "kondctl/acquire/joint_grant.hpp"
-#include "kondctl/holding/tenure.hpp"
+#include "kondctl/acquire/joint_machine.hpp"
+#include "kondctl/client/dialogue_driver.hpp"
 
-#include <cstddef>
-#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
@@ -12,14 +10,9 @@
 
 namespace konductor::kondctl {
 
-/// A Tenure of one or more claims. It asks for one after the other, and holds the earlier ones meanwhile. If it cannot
-/// get all of them, it releases those that it has.
+/// A Tenure of one or more claims. Drives a JointMachine.
 class JointTenure {
  public:
-  struct Part {
-    ClaimWish wish;
-    ClaimSettings settings;
-  };
   /// As those of a Tenure. They are only called once all claims are granted.
   struct Hooks {
     std::function<void(JointTerm term)> granted;
@@ -29,42 +22,28 @@ class JointTenure {
     std::function<std::optional<MonoTime>()> look;
   };
 
-  /// `parts` are in the order in which they are asked for.
-  JointTenure(Session& session, std::vector<Part> parts, Hooks hooks);
+  JointTenure(Session& session, std::vector<JointNeed> needs, Hooks hooks);
 
   // These are those of a Tenure, for all claims.
   int run();
-  void turn();
-  void signal(Signal signal);
-  void release(MonoTime until, bool succeeded);
-  void end(int code);
+  void turn() { dialogue_.tell(Woken{}); }
+  void signal(Signal signal) { dialogue_.tell(Signalled{signal}); }
+  void release(MonoTime until, bool has_begun, bool succeeded);
+  void end(int code) { code_ = code; }
   [[nodiscard]] std::string because(const std::string& sentence) const;
 
-  [[nodiscard]] bool was_granted() const { return is_whole_; }
-  [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }
-  /// Returns the claim that is asked for at the moment, or null.
-  [[nodiscard]] const ClaimWish* awaited() const { return is_asking_ ? &tenures_.back().wish() : nullptr; }
+  [[nodiscard]] bool was_granted() const { return !granted().empty(); }
+  [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return machine_.granted(); }
+  [[nodiscard]] const ClaimWish* awaited() const { return machine_.awaited(); }
 
  private:
-  void ask_next();
-  Tenure::Hooks hooks_of(std::size_t index);
-  void on_grant(const ClaimOutcome::Grant& grant);
-  void on_loss(std::size_t index, Loss loss);
-  void on_release(const std::string& problem);
-  void give_up(int code);
-  void wind_up();
-  void soon(std::function<void()> work);
+  bool resume(const DialogueEvent& event, Now now, DialogueStep& step);
 
   Session& session_;
-  std::vector<Part> parts_;
+  JointMachine machine_;
   Hooks hooks_;
-  std::deque<Tenure> tenures_;  // of the first parts
-  std::vector<GrantedClaim> granted_;
-  bool is_asking_ = false;  // the last tenure has neither a grant nor an end
-  bool is_whole_ = false;
-  std::optional<int> failure_;  // the exit code if there will be no joint grant
-  std::size_t released_ = 0;
-  std::string problems_;  // of the releases
+  Dialogue dialogue_;
+  bool must_turn_ = false;  // a hook has given the machine something to do
   std::optional<int> code_;
 };
 

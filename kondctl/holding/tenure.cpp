@@ -1,5 +1,7 @@
 #include "kondctl/holding/tenure.hpp"
 
+#include "kondctl/holding/reentry.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -23,23 +25,15 @@ Tenure::Tenure(Session& session, ClaimWish wish, Hooks hooks)
     : session_(session),
       wish_(std::move(wish)),
       hooks_(std::move(hooks)),
+      reentry_(refusal_of_reentry(session, wish_)),
       dialogue_(session,
                 [this](const DialogueEvent& event, Now now, DialogueStep& step) { return resume(event, now, step); }) {}
 
 int Tenure::run(ClaimSettings settings) {
-  prepare(std::move(settings), session_.ready());
-  dialogue_.run();
-  return code();
-}
-
-void Tenure::start(ClaimSettings settings, MonoTime started, std::function<void(int code)> on_end) {
-  prepare(std::move(settings), started);
-  dialogue_.start([this, on_end = std::move(on_end)] { on_end(code()); });
-}
-
-void Tenure::prepare(ClaimSettings settings, MonoTime started) {
   settings_ = static_cast<const DialogueSettings&>(settings);
-  claim_.emplace(wish_, std::move(settings), started);
+  claim_.emplace(wish_, std::move(settings), session_.ready());
+  dialogue_.run();
+  return code_.value_or(static_cast<int>(ExitCode::failed));
 }
 
 void Tenure::release(MonoTime until, bool succeeded) {
@@ -52,15 +46,15 @@ bool Tenure::resume(const DialogueEvent& event, Now now, DialogueStep& step) {
 }
 
 bool Tenure::acquire(const DialogueEvent& event, Now now, DialogueStep& step) {
-  ClaimStep next = claim_->resume(event, now);
+  ClaimStep next = reentry_ ? ClaimStep{} : claim_->resume(event, now);
+  if (reentry_) next.finish = reentry_;
   lock_.reserve(next, wish_.claim);
   if (hooks_.asking) hooks_.asking(next);
   const auto outcome = std::move(next.finish);
   step = std::move(next);
   if (!outcome) return true;
   // Other commands must not exit with 0 then: their callers would take that for a grant.
-  const Invocation& typed = session_.invocation;
-  if (outcome->is_done_already && (typed.action == core::Action::run || typed.claim.holding.stdio)) {
+  if (outcome->is_done_already && session_.invocation.claim.holding.stdio) {
     session_.console.note(outcome->message);
     end(static_cast<int>(ExitCode::done));
     return false;

@@ -31,8 +31,6 @@ class Tenure {
 
   /// Runs until end(), or until it is certain that there will be no grant. Returns the exit code.
   int run(ClaimSettings settings);
-  /// Like run(), on an event loop that the caller runs. The patience with the operator counts from `started`.
-  void start(ClaimSettings settings, MonoTime started, std::function<void(int code)> on_end);
   /// Calls Hooks::look at once. Do not call this in a hook.
   void turn() { dialogue_.tell(Woken{}); }
   /// Passes a signal on to the wait for the grant. Do not call this in a hook.
@@ -48,8 +46,6 @@ class Tenure {
   [[nodiscard]] std::string because(const std::string& sentence) const;
 
  private:
-  void prepare(ClaimSettings settings, MonoTime started);
-  [[nodiscard]] int code() const { return code_.value_or(static_cast<int>(ExitCode::failed)); }
   bool resume(const DialogueEvent& event, Now now, DialogueStep& step);
   bool acquire(const DialogueEvent& event, Now now, DialogueStep& step);
   bool hold(const DialogueEvent& event, Now now, DialogueStep& step);
@@ -58,6 +54,7 @@ class Tenure {
   Session& session_;
   ClaimWish wish_;
   Hooks hooks_;
+  std::optional<ClaimOutcome> reentry_;  // found before the owner puts its own handlers on the event loop
   ClaimLock lock_;
   DialogueSettings settings_;
   Dialogue dialogue_;

@@ -34,8 +34,7 @@ std::vector<const core::Claim*> live_claims(const ShownClaims& claims) {
 /// Returns what keeps the claim at `index` waiting: what its kind states, or else all holders.
 core::Blockers blockers_of(std::size_t index, core::AllClaims claims, const core::KindDeclaration& kind,
                            const nlohmann::json& object, kube::WallTime now) {
-  const auto primitive = core::parse_primitive(std::make_shared<const nlohmann::json>(object));
-  if (const auto facts = primitive ? core::describe(kind, *primitive, now, claims) : primitive.error()) {
+  if (const auto facts = core::describe(kind, std::make_shared<const nlohmann::json>(object), now, claims)) {
     const auto stated = std::ranges::find(facts->blocked, index, &core::Blockers::claim);
     if (stated != facts->blocked.end()) return *stated;
   }

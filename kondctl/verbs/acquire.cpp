@@ -3,6 +3,7 @@
 #include "kondctl/client/dialogue_driver.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/holding/claim_lock.hpp"
+#include "kondctl/holding/reentry.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/text.hpp"
@@ -97,10 +98,12 @@ ExitCode acquire(Session& session) {
   if (const auto ok = check_lifetime(session, *place); !ok) return report(session.console, ok.error());
   std::signal(SIGPIPE, SIG_IGN);  // if nobody can read the grant, we must release the claim
   ClaimLock lock;
-  const ClaimOutcome outcome = drive(
-      session,
-      ClaimMachine(wish_for(session.invocation, *place), claim_settings(session, session.invocation), session.ready()),
-      [&](ClaimStep& step) { lock.reserve(step, place->claim); });
+  const ClaimWish wish = wish_for(session.invocation, *place);
+  const auto refusal = refusal_of_reentry(session, wish);
+  const ClaimOutcome outcome =
+      refusal ? *refusal
+              : drive(session, ClaimMachine(wish, claim_settings(session, session.invocation), session.ready()),
+                      [&](ClaimStep& step) { lock.reserve(step, place->claim); });
   if (!outcome.message.empty()) session.console.error(outcome.message);
   if (outcome.grant) {
     place->claim.name = outcome.grant->claim;

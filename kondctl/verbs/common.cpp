@@ -145,6 +145,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
   wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
+  wish.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
   return wish;
 }
 

@@ -42,8 +42,7 @@ std::string how_old(const json& object, bool has_conditions) {
 /// Returns what is left of units that are used up. No column has that, because it changes with time alone.
 std::string units_left(const json& object, const core::KindDeclaration& kind, kube::WallTime now) {
   if (!kind.consumes()) return {};
-  const auto primitive = core::parse_primitive(std::make_shared<const json>(object));
-  const auto facts = primitive ? core::describe(kind, *primitive, now) : primitive.error();
+  const auto facts = core::describe(kind, std::make_shared<const json>(object), now);
   return facts ? facts->usage.summary : facts.error().detail;
 }
 

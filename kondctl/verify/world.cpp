@@ -73,7 +73,9 @@ void World::end_some(Dice& dice) {
   for (Claim& claim : claims_) {
     const bool waits = claim.facts.state == ClaimState::waiting;
     if (!claim.outcome.empty() || !dice.percent(waits ? 10 : 50)) continue;
-    if (!waits && kind_.holders_report && dice.percent(80)) {
+    if (!waits && kind_.hears_unused && dice.percent(30)) {
+      claim.outcome = "Unused";
+    } else if (!waits && kind_.holders_report && dice.percent(80)) {
       claim.outcome = dice.percent(50) ? "Succeeded" : "Failed";
     } else {
       claim.facts.state = ClaimState::ended;

@@ -26,6 +26,7 @@ struct ViewEvent {
   std::string resource_version;                  // the object's; for synced and progress, the view is complete up to it
   std::string message;                           // for failed; for synced, why the view polls and does not watch
   Errc code = Errc::unavailable;                 // only for failed
+  bool is_added = false;  // for apply: a watch shows the write that has created the object, or made it match
 };
 
 }  // namespace konductor::kube

@@ -31,7 +31,9 @@ ViewEvent view_event_of(WatchEvent&& event) {
   if (event.type == WatchEventType::deleted) kind = ViewEvent::Kind::remove;
   if (event.type == WatchEventType::bookmark)
     return view_event(ViewEvent::Kind::progress, nullptr, event.resource_version);
-  return view_event(kind, std::move(event.object), std::move(event.resource_version));
+  ViewEvent shown = view_event(kind, std::move(event.object), std::move(event.resource_version));
+  shown.is_added = event.type == WatchEventType::added;
+  return shown;
 }
 
 const std::string& version_of(const nlohmann::json& object) noexcept {

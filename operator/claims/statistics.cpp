@@ -1,5 +1,6 @@
 #include "operator/claims/statistics.hpp"
 
+#include "core/decision/description.hpp"
 #include "core/model/upkeep.hpp"
 #include "kube/values/json_fields.hpp"
 
@@ -34,6 +35,7 @@ void Histogram::add(kube::Duration time) {
 void Statistics::put(const core::Primitive& primitive) {
   if (kind_.mode == core::Mode::observed) return;
   Object& object = objects_[primitive.name];
+  object.stored = primitive.object;
   const std::int64_t limit = limit_of(kind_, primitive);
   const bool over = is_over(kind_, primitive);
   // An object without metrics of its own gets them when it changes, if another object has made room.
@@ -56,6 +58,7 @@ void Statistics::remove(const kube::NamespacedName& primitive) {
   leave_sum(object->second);
   shown_.erase(primitive);
   object->second.exists = false;
+  object->second.stored.reset();
   object->second.totals.reset();
   drop_unused(object);
 }
@@ -100,7 +103,10 @@ std::vector<ObjectNumbers> Statistics::numbers(kube::WallTime now) const {
     all.push_back({name, of.limit, of.in_use, none_waits ? 0 : waiting.size(), oldest, &totals});
   };
   all.reserve(shown_.size() + 1);
-  for (const auto& [name, object] : shown_) add(&name, object->gauges, *object->totals, object->is_over);
+  for (const auto& [name, object] : shown_) {
+    add(&name, object->gauges, *object->totals, object->is_over);
+    if (auto facts = core::describe(kind_, object->stored, now)) all.back().usage = std::move(facts->usage);
+  }
   if (has_sum_) add(nullptr, sum_, sum_totals_, false);
   return all;
 }

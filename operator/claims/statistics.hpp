@@ -47,6 +47,7 @@ struct ObjectNumbers {
   std::size_t waiting = 0;                     // number of claims
   kube::Duration oldest_wait{0};               // 0: no claim waits
   const ClaimTotals* totals = nullptr;
+  core::Usage usage = {};  // as its kind states it; the sums have none
 };
 
 /// Keeps the metrics of a kind's objects up to date, with each change of a claim or an object. So neither a round nor a
@@ -83,10 +84,11 @@ class Statistics {
   };
   struct Object {
     Gauges gauges;
-    bool exists = false;                  // false: only claims name this object
-    bool is_over = false;                 // the object has opened or failed, so its claims no longer wait
-    std::size_t claims = 0;               // number of claims that name the object
-    std::unique_ptr<ClaimTotals> totals;  // null: the object counts in the sum of all others
+    std::shared_ptr<const nlohmann::json> stored;  // its kind describes it at each scrape
+    bool exists = false;                           // false: only claims name this object
+    bool is_over = false;                          // the object has opened or failed, so its claims no longer wait
+    std::size_t claims = 0;                        // number of claims that name the object
+    std::unique_ptr<ClaimTotals> totals;           // null: the object counts in the sum of all others
   };
   using Objects = std::map<kube::NamespacedName, Object>;
   enum class Stage { waits, holds, ended };

@@ -22,6 +22,12 @@ bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive)
   return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
 }
 
+/// Returns whether the status of a waiting claim says this. Only an excess has numbers that an edit makes untrue.
+bool shows_reason(const core::Claim& claim, std::string_view reason, std::string_view message) {
+  return claim.status.acknowledged && claim.status.reason == reason &&
+         (reason != core::exceeds_limit || message.empty() || claim.status.excess == message);
+}
+
 /// Returns the units that count as held although their claims were deleted, by "NAMESPACE/deleted".
 UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& entry, const core::Ledger& ledger) {
   UnitsByNamespace holders;
@@ -72,7 +78,8 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
     case Step::wait_for_answers:
     case Step::decide: blocked_since_.forget(entry.name); break;
   }
-  if (step == Step::wait_for_answers) return;
+  if (step == Step::wait_for_answers || is_reservation_in_flight(entry)) return;
+  reserving_.forget(entry.name);
   if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
   decide(entry, ledger, now);
 }
@@ -87,7 +94,7 @@ void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now n
   show_holders(entry, next, shown);
   const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
   answer(entry, *decision, now);
-  if (use_.kind.holders_report && !state_changes) conclude(entry, *decision, now);
+  if (use_.kind.has_outcomes() && !state_changes) conclude(entry, *decision, now);
 }
 
 Result<core::Decision> GrantedPolicy::ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
@@ -113,6 +120,7 @@ void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
   binder_.forget(primitive);
   namespaces_.forget(primitive);
   blocked_since_.forget(primitive);
+  reserving_.forget(primitive);
 }
 
 /// Returns the primitive's ledger without the entries that are over, or its first one.
@@ -256,6 +264,8 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
     const core::Claim& claim = known->claim;
     if (verdict != nullptr && verdict->kind == core::VerdictKind::satisfied) {
       use_.claims.open(*known);
+    } else if (claim.spec.intent == core::Intent::reserve && core::reason_of(verdict) == core::units_reserved) {
+      publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
       // Whether a claim may have this field depends on the spec, which somebody may have changed just before.
@@ -267,13 +277,34 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
                    entry.primitive->uid, now);
     } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
       continue;  // the next decision may grant it
-    } else if (claim.status.acknowledged && claim.status.reason == core::reason_of(verdict)) {
+    } else if (shows_reason(claim, core::reason_of(verdict),
+                            verdict == nullptr ? std::string_view{} : verdict->message)) {
       if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
     } else {
       explain_wait(entry, *known, core::waiting_of(verdict), entry.primitive->uid, now);
     }
   }
   ask_holders_back(entry, decision, now);
+}
+
+void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,
+                                        kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (claim.status.is_reserved) return;
+  const auto write = [&]() -> Outbox::ClaimWrite {
+    return {core::acknowledge(use_.kind, claim, verdict.reason, verdict.message, entry.primitive->uid, now.server)};
+  };
+  const auto attempt = use_.outbox.try_write(known, Urgency::grant, write, now.mono);
+  entry.postpone(known, attempt);
+  if (attempt.sent()) reserving_[entry].push_back(claim.metadata.key);
+}
+
+/// A claim comes first in the queue only when it shows its reservation. An earlier decision could give its units away.
+bool GrantedPolicy::is_reservation_in_flight(const Entry& entry) const {
+  return std::ranges::any_of(reserving_[entry], [this](const std::string& key) {
+    const auto* known = use_.claims.known(key, {});
+    return known != nullptr && known->notes.busy && !known->claim.status.is_reserved;
+  });
 }
 
 void GrantedPolicy::ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now) {
@@ -321,7 +352,7 @@ void GrantedPolicy::finish(Entry& entry, core::KnownClaim& known, const std::str
 void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits,
                                  const std::string& primitive_uid, kube::Now now) {
   const core::Claim& claim = known.claim;
-  if (claim.status.acknowledged && claim.status.reason == waits.reason) return;
+  if (shows_reason(claim, waits.reason, waits.message)) return;
   const auto at = known.notes.first_seen + explained_after;
   if (now.mono < at) return entry.wake_by(at);
   const auto write = [&]() -> Outbox::ClaimWrite {

@@ -53,6 +53,8 @@ class GrantedPolicy final : public ServingPolicy {
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry) const;
   void show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const;
   void answer(Entry& entry, const core::Decision& decision, kube::Now now);
+  void publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
+  [[nodiscard]] bool is_reservation_in_flight(const Entry& entry) const;
   void ask_holders_back(Entry& entry, const core::Decision& decision, kube::Now now);
   void conclude(Entry& entry, const core::Decision& decision, kube::Now now);
   bool is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now);
@@ -66,6 +68,7 @@ class GrantedPolicy final : public ServingPolicy {
   Binder binder_;
   NamespaceKeeper namespaces_;
   PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
+  PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims that the last decision has reserved
 };
 
 }  // namespace konductor::engine

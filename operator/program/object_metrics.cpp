@@ -34,8 +34,14 @@ struct HistogramMetric {
 };
 
 constexpr std::string_view limit_name = "konductor_object_limit";
+constexpr std::string_view capacity_name = "konductor_object_capacity";
+constexpr std::string_view used_name = "konductor_object_used";
 
 constexpr IntegerMetric integers[] = {
+    {capacity_name, "gauge", "How much the object has, as its kind counts it",
+     [](const ObjectNumbers& one) { return one.usage.limit; }},
+    {used_name, "gauge", "How much of the capacity is held or spent",
+     [](const ObjectNumbers& one) { return one.usage.used; }},
     {limit_name, "gauge", "Units that may be held at once, of kinds that kubectl can scale",
      [](const ObjectNumbers& one) { return one.limit; }},
     {"konductor_object_in_use", "gauge", "Units that are held", [](const ObjectNumbers& one) { return one.in_use; }},
@@ -107,6 +113,8 @@ void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds)
     core::append_head(out, metric.name, metric.type, metric.help);
     for (const auto& row : rows) {
       if (metric.name == limit_name && !row.has_limit) continue;
+      if (metric.name == capacity_name && !row.numbers->usage.has_limit()) continue;
+      if (metric.name == used_name && !row.numbers->usage.is_stated) continue;
       out.append(metric.name).append(row.labels).append("}");
       append_value(out, metric.value(*row.numbers));
     }

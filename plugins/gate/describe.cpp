@@ -38,6 +38,8 @@ void state_dependency(const Condition& condition, const JsonObject& result, cons
   dependency.owner = str(owner);
   dependency.title = str(condition.text);
   dependency.message = str(without_subject(message, message.starts_with(condition.text) ? condition.text : name));
+  const auto of = condition.check.of;
+  dependency.needs_no_run = of == Check::Of::existence || of == Check::Of::deletion || of == Check::Of::field ? 1 : 0;
   facts.dependency(dependency);
 }
 

@@ -90,9 +90,18 @@ Wait wait_of(std::size_t index, const ClaimIn& claim, const Status& status, std:
 
 /// Returns why the key keeps a claim waiting. Returns nothing if it does not, or if spec.permits rules the claim out.
 std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const Spec& spec, Keys& keys) {
-  if (keys.line_up(index) || units_of(claim) > spec.permits) return std::nullopt;
-  if (!keys.exceeds(index)) return Wait{index, key_busy, "other claims of its key come first"};
-  return Wait{index, exceeds_limit, exceeding_message(units_of(claim), spec.per_key->permits) + " for each key"};
+  const bool has_room = keys.line_up(index);
+  if (units_of(claim) > spec.permits) return std::nullopt;
+  if (keys.exceeds(index))
+    return Wait{index, exceeds_limit, exceeding_message(units_of(claim), spec.per_key->permits) + " for each key"};
+  if (keys.is_tied(index)) {
+    return Wait{index, order_unknown,
+                "other work for its key was created in the same second, and it is not known which is newer. Neither "
+                "displaces the other, so check which one runs last"};
+  }
+  if (keys.is_announced(index)) return Wait{index, announced, "its work waits for another need first"};
+  if (has_room) return std::nullopt;
+  return Wait{index, key_busy, "other claims of its key come first"};
 }
 
 /// Returns whether no later claim may overtake this one after the decision.
@@ -107,7 +116,8 @@ std::optional<std::int64_t> look_again(const Spec& spec, std::span<const ClaimIn
   if (spec.order.priority_aging <= 0 || decision.status.available == 0) return std::nullopt;
   std::vector<std::size_t> in_line;
   for (const Wait& wait : decision.waits) {
-    if (blocks(claims[wait.claim], spec.permits) && keys.fits(wait.claim)) in_line.push_back(wait.claim);
+    if (blocks(claims[wait.claim], spec.permits) && keys.fits(wait.claim) && !keys.is_announced(wait.claim))
+      in_line.push_back(wait.claim);
   }
   return order::next_to_fit(spec.order, claims, in_line, decision.status.available, now);
 }

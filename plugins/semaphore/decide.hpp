@@ -3,6 +3,8 @@
 #include "semaphore/keys.hpp"
 #include "semaphore/types.hpp"
 
+#include <konductor/plugin.h>
+
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -50,6 +52,8 @@ inline constexpr std::string_view waiting = "Waiting";             // the claim'
 inline constexpr std::string_view exceeds_limit = "ExceedsLimit";  // the claim asks for more than the limit
 inline constexpr std::string_view paused = "Paused";               // the limit is 0
 inline constexpr std::string_view key_busy = "KeyBusy";  // holders or earlier claims have the permits of its key
+inline constexpr std::string_view announced = "Announced";
+inline constexpr std::string_view order_unknown = KONDUCTOR_ORDER_UNKNOWN;
 
 /// Serves claims strictly in their order (order/line.hpp). If the first one fits the limit but not what is free, nobody
 /// overtakes it. So large requests do not starve. A claim that exceeds the limit is skipped. A claim that does not wait

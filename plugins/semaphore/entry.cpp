@@ -104,16 +104,19 @@ constexpr std::int64_t replace_grace = 30'000'000;  // microseconds
 /// Returns an empty list if keys do not matter, so that a Semaphore without them does not pay for them.
 std::vector<KeyIn> keys_of(const Spec& spec, const Input& input) {
   std::vector<KeyIn> keyed;
-  const auto has_key = [](const Claim& claim) { return claim.string(key_field).has_value(); };
+  const auto has_key = [](const Claim& claim) { return claim.string(key_field).has_value() || claim.is_announced(); };
   if (!spec.per_key && std::none_of(input.begin(), input.end(), has_key)) return keyed;
   keyed.reserve(input.size());
   for (const Claim claim : input) {
     const std::string_view reason = claim.reason();
-    keyed.push_back(
-        {.key = claim.string(key_field).value_or(std::string_view()),
-         .is_known = claim.is_known(),
-         .is_revoking = claim.revoking(),
-         .was_accepted = reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit});
+    keyed.push_back({.key = claim.string(key_field).value_or(std::string_view()),
+                     .is_known = claim.is_known(),
+                     .is_revoking = claim.revoking(),
+                     .was_accepted = reason == waiting || reason == key_busy || reason == paused ||
+                                     reason == exceeds_limit || reason == announced || reason == order_unknown,
+                     .is_announced = claim.is_announced(),
+                     .is_overtaken = claim.is_overtaken(),
+                     .work = {claim.work_created(), claim.work_sequence()}});
   }
   return keyed;
 }
@@ -156,7 +159,7 @@ void state_key_blockers(const Input& input, std::int64_t per_key, const Facts& f
   for (const Claim claim : input) {
     const auto key = claim.string(key_field);
     const auto units = std::clamp<std::int64_t>(claim.units(), 1, most_permits + 1);
-    if (!key || (claim.waits() && units > per_key)) continue;
+    if (!key || claim.is_announced() || (claim.waits() && units > per_key)) continue;
     Ahead& ahead = keys[*key];
     ahead.units += units;
     if (claim.waits() && ahead.units > per_key) facts.behind(claim.index(), ahead.claims);
@@ -188,6 +191,7 @@ constexpr konductor_kind semaphore =
         .primitive_field("semaphore")
         .units_field("permits")
         .identity_field("key")
+        .traits(KONDUCTOR_ORDERS_WORK)
         .sees(KONDUCTOR_SEES_FIRST)
         .spec(spec_schema)
         .status(status_schema)

@@ -1,7 +1,8 @@
 #include "semaphore/keys.hpp"
 
+#include <konductor/plugin.h>
+
 #include <algorithm>
-#include <optional>
 #include <tuple>
 #include <unordered_map>
 
@@ -22,7 +23,10 @@ Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const Ke
   count_holders();
   if (spec.per_key->when_busy == WhenBusy::queue) return;
   find_rivals();
-  for (const Key& key : keys_) supersede(key);
+  for (const Key& key : keys_) {
+    supersede(key);
+    for (const auto& rivals : key.rivals) find_ties(rivals);
+  }
 }
 
 /// A claim that waited before perKey was set or removed goes on waiting, and counts against spec.permits only.
@@ -34,10 +38,8 @@ void Keys::check(std::size_t claim) {
          "the semaphore has perKey, so each claim needs a key; name one with --key, spec.key, or the annotation "
          "sync.konductor.io/key of a Job");
   } else if (!spec_.per_key && has_key) {
-    deny(claim, "KeyUnexpected",
-         "the claim has a key, but the semaphore has no perKey; set spec.perKey, or leave the key out. If a Job's key "
-         "is "
-         "for its Once, rename the annotation to sync.konductor.io/once-key");
+    deny(claim, KONDUCTOR_KEY_UNEXPECTED,
+         "the claim has a key, but the semaphore has no perKey; set spec.perKey, or leave the key out");
   }
 }
 
@@ -65,8 +67,8 @@ void Keys::find_rivals() {
     if (places_[i].key != none) all.push_back(i);
   }
   std::sort(all.begin(), all.end(), [this](std::size_t left, std::size_t right) {
-    return std::tie(claims_[left].ns, claims_[right].created, right) <
-           std::tie(claims_[right].ns, claims_[left].created, left);
+    return std::tuple(claims_[left].ns, age_of(right).rank(), right) <
+           std::tuple(claims_[right].ns, age_of(left).rank(), left);
   });
   for (const std::size_t claim : all) {
     auto& rivals = keys_[places_[claim].key].rivals;
@@ -75,22 +77,54 @@ void Keys::find_rivals() {
   }
 }
 
+WorkAge Keys::age_of(std::size_t claim) const {
+  return keyed_[claim].work.created == 0 ? WorkAge{claims_[claim].created} : keyed_[claim].work;
+}
+
+void Keys::find_ties(std::span<const std::size_t> rivals) {
+  std::size_t before = none;
+  for (const std::size_t claim : rivals) {
+    if (is_denied(claim)) continue;
+    if (before != none && !age_of(before).is_ordered_with(age_of(claim)))
+      places_[before].is_tied = places_[claim].is_tied = true;
+    before = claim;
+  }
+}
+
 /// Each namespace keeps as many of its newest waiting claims as the key has free permits, and at least one. A claim
 /// that is older than a holder is denied too: its work would undo the newer work.
 void Keys::supersede(const Key& key) {
   const std::int64_t kept = std::max<std::int64_t>(spec_.per_key->permits - key.in_use, 1);
-  for (const auto& rivals : key.rivals) {
-    const auto holder = std::find_if(rivals.begin(), rivals.end(), [this](std::size_t claim) { return holds(claim); });
-    std::int64_t newer = 0;
-    for (const std::size_t claim : rivals) {
-      if (holds(claim) || is_denied(claim)) continue;
-      if (holder != rivals.end() && claims_[*holder].created > claims_[claim].created) {
-        deny(claim, superseded, "a newer claim holds its key");
-      } else if (newer >= kept) {
-        deny(claim, superseded, "a newer claim for its key has taken its place");
-      } else if (displaces(claim)) {
-        ++newer;
-      }
+  for (const auto& rivals : key.rivals) supersede(rivals, kept);
+}
+
+void Keys::supersede(std::span<const std::size_t> rivals, std::int64_t kept) {
+  struct Ahead {
+    std::size_t holder = none;  // the newest
+    std::int64_t waiting = 0;
+  };
+  Ahead all;
+  Ahead of_later_seconds;
+  Ahead newer;  // without the claims of this second whose order with the present one is unknown
+  WorkAge before;
+  for (const std::size_t claim : rivals) {
+    const WorkAge age = age_of(claim);
+    if (age.second() != before.second()) newer = of_later_seconds = all;
+    if (!age.is_ordered_with(before)) newer = of_later_seconds;
+    before = age;
+    if (is_denied(claim)) continue;
+    if (holds(claim)) {
+      if (all.holder == none) all.holder = claim;
+      if (newer.holder == none) newer.holder = claim;
+    } else if (newer.holder != none && age_of(newer.holder).is_newer_than(age)) {
+      deny(claim, superseded, "a newer claim holds its key");
+    } else if (keyed_[claim].is_overtaken) {
+      deny(claim, superseded, "newer work for its key has started");
+    } else if (newer.waiting >= kept) {
+      deny(claim, superseded, "a newer claim for its key has taken its place");
+    } else if (displaces(claim)) {
+      ++all.waiting;
+      ++newer.waiting;
     }
   }
 }
@@ -119,7 +153,7 @@ bool Keys::fits(std::size_t claim) const {
 }
 
 bool Keys::admit(std::size_t claim) {
-  if (is_denied(claim)) return false;
+  if (is_denied(claim) || is_announced(claim)) return false;
   if (key_of(claim) == none || claims_[claim].holds) return true;
   Key& key = keys_[key_of(claim)];
   if (!key.is_blocked && fits(claim)) return true;
@@ -139,7 +173,7 @@ bool Keys::line_up(std::size_t claim) {
   if (key_of(claim) == none) return true;
   Key& key = keys_[key_of(claim)];
   const bool has_room = units_of(claims_[claim]) <= room_of(key) - key.lined_up;
-  if (displaces(claim)) key.lined_up += bounded_units(claims_[claim]);
+  if (displaces(claim) && !is_announced(claim)) key.lined_up += bounded_units(claims_[claim]);
   return has_room;
 }
 
@@ -156,16 +190,16 @@ std::vector<std::size_t> Keys::replaced() const {
 /// Adds the oldest holders of one key and namespace to `holders`, until its waiting claims will have room.
 void Keys::replace(const Key& key, std::span<const std::size_t> rivals, std::vector<std::size_t>& holders) const {
   std::int64_t missing = key.in_use - spec_.per_key->permits;
-  std::optional<std::int64_t> newest;  // when the newest waiting claim asked
+  std::vector<WorkAge> newest;  // of the waiting claims, the newest one on each scale
   for (const std::size_t claim : rivals) {
     if (keyed_[claim].is_revoking) missing -= bounded_units(claims_[claim]);
     if (holds(claim) || is_denied(claim) || !displaces(claim)) continue;
     missing += bounded_units(claims_[claim]);
-    if (!newest) newest = claims_[claim].created;
+    if (newest.empty() || age_of(claim).scale() < newest.back().scale()) newest.push_back(age_of(claim));
   }
-  if (!newest) return;
   for (auto claim = rivals.rbegin(); claim != rivals.rend() && missing > 0; ++claim) {
-    if (!claims_[*claim].holds || keyed_[*claim].is_revoking || claims_[*claim].created >= *newest) continue;
+    const auto is_newer = [&](const WorkAge& age) { return age.is_newer_than(age_of(*claim)); };
+    if (!claims_[*claim].holds || keyed_[*claim].is_revoking || std::ranges::none_of(newest, is_newer)) continue;
     holders.push_back(*claim);
     missing -= bounded_units(claims_[*claim]);
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "semaphore/types.hpp"
+#include "semaphore/work_age.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -16,6 +17,9 @@ struct KeyIn {
   bool is_known = true;       // false: a holder whose claim the host lacks, so it may have any key
   bool is_revoking = false;
   bool was_accepted = false;  // it shows a reason of this plugin, so an earlier decision has let it wait
+  bool is_announced = false;
+  bool is_overtaken = false;
+  WorkAge work = {};  // created at 0: as old as the claim
 };
 
 /// A waiting claim that is refused for good. Both texts are string literals.
@@ -46,6 +50,9 @@ class Keys {
   bool line_up(std::size_t claim);
 
   [[nodiscard]] bool is_denied(std::size_t claim) const { return !places_.empty() && places_[claim].is_denied; }
+  [[nodiscard]] bool is_announced(std::size_t claim) const { return !keyed_.empty() && keyed_[claim].is_announced; }
+  /// Returns whether it is unknown if this claim or another one of its key has the newer work.
+  [[nodiscard]] bool is_tied(std::size_t claim) const { return !places_.empty() && places_[claim].is_tied; }
   /// Returns whether the claim asks for more than any key has.
   [[nodiscard]] bool exceeds(std::size_t claim) const;
   /// Returns whether the holders of the claim's key leave room for it.
@@ -69,12 +76,16 @@ class Keys {
     std::size_t key = none;  // in `keys_`
     bool is_denied = false;
     bool is_granted = false;  // by this decision
+    bool is_tied = false;
   };
 
   void check(std::size_t claim);
   void count_holders();
   void find_rivals();
+  void find_ties(std::span<const std::size_t> rivals);
   void supersede(const Key& key);
+  void supersede(std::span<const std::size_t> rivals, std::int64_t kept);
+  [[nodiscard]] WorkAge age_of(std::size_t claim) const;
   void replace(const Key& key, std::span<const std::size_t> rivals, std::vector<std::size_t>& holders) const;
   void deny(std::size_t claim, std::string_view reason, std::string_view message);
   [[nodiscard]] std::size_t key_of(std::size_t claim) const { return places_.empty() ? none : places_[claim].key; }

@@ -1,5 +1,5 @@
 #include "fuzz/fuzz.hpp"
-#include "jobs/claims/own_primitive.hpp"
+#include "jobs/claims/needs.hpp"
 #include "jobs/claims/terms.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
@@ -12,12 +12,26 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto items = jobs::split_list(text);
   for (const auto& item : items) fuzz::expect(!item.empty(), "no item is empty");
   fuzz::expect(jobs::split_list(jobs::joined(items, "\n")) == items, "items stay the same, each on a line");
-  fuzz::expect(jobs::jobs_awaited_by(items).size() <= items.size(), "an item names one Job at most");
+
   for (const char* key : jobs::written_by_people) {
     jobs::Job job;
     job.annotations[key] = text;
     const auto terms = jobs::terms_of(job);
     fuzz::expect(terms || terms.error().detail.find(key) != std::string::npos, "an error names the annotation");
   }
+  if (const auto age = core::parse_work_age(text))
+    fuzz::expect(age->created > 0 && age->sequence >= core::WorkAge::no_sequence, "an age is one that the ABI has");
+
+  core::KindDeclaration kind;
+  kind.names.singular = "w";
+  kind.identity_field = "key";
+  kind.claim_spec_schema = R"({"properties": {"key": {}}})";
+  kind.claim_fields = {{"spec.key"}};
+  jobs::Job job;
+  job.suspended = true;
+  job.labels[jobs::wait_label] = "true";
+  job.annotations[jobs::for_annotation] = "w/a," + text;
+  const auto needs = jobs::needs_of(job, {&kind, 1});
+  fuzz::expect(needs.all.empty() == needs.event.warning, "a list is read, or refused with a Warning");
   return 0;
 }

@@ -1,4 +1,4 @@
-"""Jobs with the annotation `after`."""
+"""Jobs with the annotations `after` and `for`."""
 from __future__ import annotations
 
 from harness.jobs import Jobs, Object, job
@@ -8,8 +8,15 @@ PREFIX = "sync.konductor.io/"
 
 
 def follower(name: str, after: str, **annotations: str) -> Object:
-    notes = {PREFIX + key.replace("_", "-"): value for key, value in {"after": after, **annotations}.items()}
-    return job(name, {PREFIX + "wait": "true"}, notes)
+    return _waiting(name, {"after": after, **annotations})
+
+
+def needing(name: str, items: str, **annotations: str) -> Object:
+    return _waiting(name, {"for": items, **annotations})
+
+
+def _waiting(name: str, annotations: dict[str, str]) -> Object:
+    return job(name, {PREFIX + "wait": "true"}, {PREFIX + key.replace("_", "-"): value for key, value in annotations.items()})
 
 
 def plain(name: str) -> Object:

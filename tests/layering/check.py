@@ -28,7 +28,7 @@ USES = {
     "core/loader": ["core/manifests"],
     "core/drivers": ["core/observe", "core/manifests", "kube/http"],
     "jobs/workloads": ["core/model"],
-    "jobs/claims": ["jobs/workloads"],
+    "jobs/claims": ["jobs/workloads", "core/decision"],
     "jobs/controller": ["jobs/claims"],
     "jobs/manifests": ["jobs/claims", "core/manifests"],
     "jobs/program": ["jobs/controller", "core/drivers"],

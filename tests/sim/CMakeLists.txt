@@ -42,8 +42,15 @@ add_library(konductor_sim_kinds STATIC counting_kinds.cpp kinds.cpp lagging_lead
 target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::core_loader konductor::plugin_api
   ${simulated_plugins} PRIVATE konductor_warnings)
 
+foreach(name budget window)
+  konductor_sim_plugin(${name} ${PROJECT_SOURCE_DIR}/tests/plugins/finance/${name}.cpp)
+endforeach()
+add_library(konductor_sim_needs STATIC needs/cast.cpp needs/judges.cpp needs/play.cpp needs/sim_jobs.cpp needs/sim_run.cpp)
+target_link_libraries(konductor_sim_needs PUBLIC konductor_sim_kinds konductor::jobs_controller
+  PRIVATE konductor_sim_plugin_budget konductor_sim_plugin_window konductor_warnings)
+
 add_library(konductor_sim_soak STATIC soak.cpp)
-target_link_libraries(konductor_sim_soak PUBLIC konductor_sim_kinds PRIVATE konductor_warnings)
+target_link_libraries(konductor_sim_soak PUBLIC konductor_sim_needs PRIVATE konductor_warnings)
 add_executable(sim_soak soak_main.cpp)
 target_link_libraries(sim_soak PRIVATE konductor_sim_soak konductor_warnings)
 
@@ -55,6 +62,7 @@ konductor_test(NAME sim_jobs LABEL sim SOURCES jobs_away_test.cpp ${PROJECT_SOUR
   LINK konductor_sim_model konductor::operator_engine konductor::jobs_controller)
 # Nothing here that includes all of the JSON library: what it brings along unoptimised would be linked in place of ours.
 konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_soak)
+konductor_test(NAME sim_needs LABEL sim SOURCES needs/needs_test.cpp LINK konductor_sim_needs)
 konductor_test(NAME sim_rounds LABEL worlds SOURCES gathering_test.cpp rounds_test.cpp LINK konductor_sim_kinds)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   add_test(NAME Simulation.one_world_of_each_case COMMAND sim_seeds --gtest_filter=*_0 --gtest_brief=1)
@@ -68,10 +76,10 @@ foreach(target konductor_kube_values konductor_kube_config konductor_kube_client
     konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller konductor_jobs_manifests
     konductor_kondctl_claim konductor_order
     ${simulated_plugins}
-    konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_soak sim_soak)
+    konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_needs konductor_sim_soak sim_soak)
   target_compile_options(${target} PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
 endforeach()
-foreach(target konductor_sim_model konductor_sim_world konductor_sim_kinds)
+foreach(target konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_needs)
   target_precompile_headers(${target} REUSE_FROM konductor_kube_values)
   konductor_compile_at_once(${target})
 endforeach()

@@ -33,6 +33,7 @@ class SimDialogue {
   void tell(const kondctl::DialogueEvent& event);
   void on_commit(const Commit& commit);
   void jump_clock(Duration by) { clock_.jump(by); }
+  void watch(const kondctl::DialogueStep::Watching& watching);
   void cut_watch();
   /// The verbs on claims that the API server has allowed this process.
   [[nodiscard]] const std::set<std::string>& allowed() const { return allowed_; }
@@ -48,7 +49,6 @@ class SimDialogue {
   };
 
   void send(const kondctl::DialogueStep::Sending& sending);
-  void watch(const kondctl::DialogueStep::Watching& watching);
   void open_watch(const kube::Request& request);
   /// Does to an answer what kondctl's client does.
   [[nodiscard]] Result<kube::Response> judged(const kube::Request& request, const Result<kube::Response>& answer);

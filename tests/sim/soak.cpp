@@ -1,6 +1,7 @@
 #include "tests/sim/soak.hpp"
 
 #include "tests/sim/kinds.hpp"
+#include "tests/sim/needs/play.hpp"
 #include "tests/sim/rng.hpp"
 #include "tests/sim/shrink.hpp"
 #include "tests/sim/simulation.hpp"
@@ -36,6 +37,11 @@ Tally* share_tally() {
 }
 
 void print_failure(const RandomWorld& world, std::uint64_t seed, const Outcome& outcome) {
+  if (world.kind == several_needs) {
+    std::printf("%s\n%sreplay: sim_soak --kind needs --seed %llu\n", outcome.violations.front().c_str(),
+                outcome.trace.c_str(), static_cast<unsigned long long>(seed));
+    return;
+  }
   const KindUnderTest kind = kind_named(world.kind).value();
   std::printf("seed %llu (%s) breaks a promise: %s\nwhole: %s\n", static_cast<unsigned long long>(seed),
               world.kind.c_str(), outcome.violations.front().c_str(),
@@ -55,8 +61,11 @@ void run_worlds(Tally& tally, const SoakSettings& settings, Clock::time_point en
     const std::uint64_t index = tally.next_seed++;
     if (index >= settings.most_seeds) return;
     const std::uint64_t seed = settings.first_seed + index;
-    const RandomWorld world = random_world(seed);
-    const Outcome outcome = run_simulation(world.scenario, kind_named(world.kind).value(), seed);
+    RandomWorld world = random_world(seed);
+    if (!settings.kind.empty()) world.kind = settings.kind;
+    const Outcome outcome = world.kind == several_needs
+                                ? needs::play(seed)
+                                : run_simulation(world.scenario, kind_named(world.kind).value(), seed);
     ++tally.seeds;
     tally.operations += outcome.operations;
     tally.faults += outcome.faults;
@@ -98,11 +107,14 @@ RandomWorld random_world(std::uint64_t seed) {
                                         "rwlock", "keys", "keep-newest", "replace"};
   if (seed > fixed_seeds && rng.chance(500)) world.kind = more_kinds[rng.between(0, std::ssize(more_kinds) - 1)];
   scenario.kubernetes = seed > fixed_seeds && rng.chance(300);
+  if (seed > fixed_seeds && rng.chance(250)) world.kind = several_needs;
   return world;
 }
 
 int replay(const RandomWorld& world, std::uint64_t seed) {
-  const Outcome outcome = run_simulation(world.scenario, kind_named(world.kind).value(), seed);
+  const Outcome outcome = world.kind == several_needs
+                              ? needs::play(seed, true)
+                              : run_simulation(world.scenario, kind_named(world.kind).value(), seed);
   for (const std::string& violation : outcome.violations) std::printf("%s\n", violation.c_str());
   std::printf("%s%s seed %llu: %llu operations, %llu faults, %llu grants, violations %zu\n", outcome.trace.c_str(),
               world.kind.c_str(), static_cast<unsigned long long>(seed),

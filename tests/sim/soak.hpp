@@ -8,6 +8,9 @@
 
 namespace konductor::sim {
 
+/// In place of a kind: the worlds of tests/sim/needs, which take no Scenario.
+inline constexpr const char* several_needs = "needs";
+
 /// A world drawn from a seed.
 struct RandomWorld {
   std::string kind;
@@ -16,6 +19,7 @@ struct RandomWorld {
 RandomWorld random_world(std::uint64_t seed);
 
 struct SoakSettings {
+  std::string kind;  // of all worlds; empty: each seed draws one
   std::chrono::microseconds duration{0};
   std::uint64_t first_seed = 1;
   std::uint64_t most_seeds = ~std::uint64_t{0};

@@ -13,10 +13,10 @@
 namespace {
 
 constexpr const char* usage =
-    "sim_soak --duration 10m [--jobs N] [--first-seed N] [--seeds N]\n"
+    "sim_soak --duration 10m [--jobs N] [--first-seed N] [--seeds N] [--kind KIND]\n"
     "sim_soak --kind KIND --seed N --scenario TEXT   runs one world again\n"
     "sim_soak --seed N                               the world that the seed draws\n"
-    "KIND: semaphore aging keys keep-newest replace lease once pool ratelimit rwlock bookshelf bucket\n";
+    "KIND: semaphore aging keys keep-newest replace lease once pool ratelimit rwlock bookshelf bucket needs\n";
 
 int refuse(const std::string& why) {
   std::fprintf(stderr, "sim_soak: %s\n%s", why.c_str(), usage);
@@ -41,11 +41,12 @@ int main(int argc, char** argv) {
     const std::string known = " duration jobs first-seed seeds kind seed scenario ";
     if (known.find(" " + name + " ") == std::string::npos) return refuse("there is no --" + name);
   }
+  if (flags.contains("kind") && flags["kind"] != sim::several_needs && !sim::kind_named(flags["kind"]))
+    return refuse("there is no kind " + flags["kind"]);
   if (flags.contains("seed")) {
     const std::uint64_t seed = number(flags["seed"]);
     sim::RandomWorld world = sim::random_world(seed);
     if (flags.contains("kind")) world.kind = flags["kind"];
-    if (!sim::kind_named(world.kind)) return refuse("there is no kind " + world.kind);
     if (flags.contains("scenario")) {
       const auto scenario = sim::scenario_of(flags["scenario"]);
       if (!scenario) return refuse("not a scenario: " + flags["scenario"]);
@@ -56,6 +57,7 @@ int main(int argc, char** argv) {
   sim::SoakSettings settings;
   const auto duration = kube::parse_duration(flags.contains("duration") ? flags["duration"] : "1m");
   if (!duration) return refuse("not a duration: " + flags["duration"]);
+  settings.kind = flags["kind"];
   settings.duration = *duration;
   settings.jobs = flags.contains("jobs") ? static_cast<int>(number(flags["jobs"]))
                                          : static_cast<int>(::sysconf(_SC_NPROCESSORS_ONLN));

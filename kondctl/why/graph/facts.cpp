@@ -97,19 +97,6 @@ std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue
   return creators;
 }
 
-std::vector<core::Dependency> dependencies_of(const core::KindDeclaration& kind, const std::string& ns,
-                                              std::string spec) {
-  core::Primitive unstored;
-  unstored.name.ns = ns;
-  unstored.spec = std::move(spec);
-  unstored.state = "{}";
-  unstored.object = std::make_shared<const json>();
-  auto all = stated_dependencies(kind, unstored);
-  for (core::Dependency& one : all)
-    if (one.ns.empty()) one.ns = ns;
-  return all;
-}
-
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
   auto primitive = core::parse_primitive(std::move(object));
   if (!primitive) return std::nullopt;
@@ -135,7 +122,11 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
     return !one.first.starts_with(jobs::prefix) && one.first != jobs::admission_annotation;
   });
   std::string failure = job->finished && !job->succeeded ? failure_of(object) : std::string{};
-  return WorkloadFacts{std::move(*job), std::move(needs), std::move(failure), controller_of(object, catalogue)};
+  const json* failed = kube::condition_of(object, "Failed");
+  const bool is_superseded = job->annotation(jobs::waiting_annotation).starts_with(core::superseded) ||
+                             (failed != nullptr && text_at(*failed, "reason") == core::superseded);
+  return WorkloadFacts{std::move(*job), std::move(needs), std::move(failure), controller_of(object, catalogue),
+                       is_superseded};
 }
 
 }  // namespace konductor::kondctl

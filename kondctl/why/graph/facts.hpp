@@ -39,6 +39,7 @@ struct WorkloadFacts {
   jobs::Needs needs;
   std::string failure;  // the message of its failure
   std::optional<Incarnation> owner;
+  bool is_superseded = false;  // it has failed because newer work has displaced it
 };
 
 /// Returns the word for a type of Kubernetes: "job". It has the group if the kind alone means another type.
@@ -50,10 +51,6 @@ struct WorkloadFacts {
 /// Returns the workloads that may have created a Pod, by the Pod's labels. They stay if its owner is removed.
 /// Each is a UID, or the result of id_of if its type labels Pods only with a name.
 [[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
-
-/// Returns what a primitive with this spec waits for, if only a command line has it.
-[[nodiscard]] std::vector<core::Dependency> dependencies_of(const core::KindDeclaration& kind, const std::string& ns,
-                                                            std::string spec);
 
 // These return nothing for an object that cannot be read.
 [[nodiscard]] std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const nlohmann::json> object,

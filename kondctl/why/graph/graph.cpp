@@ -28,11 +28,43 @@ std::string status_command(const ObjectRef& primitive) {
                      shell_word(primitive.ns));
 }
 
-std::string Graph::subject(NodeId node) const {
-  std::string text = label(node);
-  if (const auto slash = text.find('/'); nodes[node].role == Node::Role::primitive && slash != std::string::npos)
+Node new_node(Node::Role role, ObjectRef ref, std::string id) {
+  Node node;
+  node.role = role;
+  node.id = std::move(id);
+  node.ref = std::move(ref);
+  return node;
+}
+
+std::string subject_in(const std::string& home, const Node& node) {
+  std::string text = label_in(home, node.ref);
+  if (const auto slash = text.find('/'); node.role == Node::Role::primitive && slash != std::string::npos)
     text[slash] = ' ';
   return text;
+}
+
+NodeId Graph::add(Node node) {
+  const auto [known, is_new] = ids.try_emplace(node.id, nodes.size());
+  if (is_new) nodes.push_back(std::move(node));
+  return known->second;
+}
+
+LinkId Graph::connect(Link link) {
+  const LinkId id = links.size();
+  Node& from = nodes[link.from];
+  from.links.push_back(id);
+  const bool is_queued = link.kind == Link::Kind::waits && !link.is_met;
+  if (is_queued) nodes[link.to].queue.push_back(id);
+  if (link.since && (is_queued || link.kind == Link::Kind::runs))
+    from.since = std::min(*link.since, from.since.value_or(kube::WallTime::max()));
+  links.push_back(std::move(link));
+  return id;
+}
+
+std::optional<LinkId> Graph::link_between(NodeId from, NodeId to) const {
+  const std::vector<LinkId>& all = nodes[from].links;
+  const auto found = std::ranges::find(all, to, [this](LinkId id) { return links[id].to; });
+  return found == all.end() ? std::nullopt : std::optional(*found);
 }
 
 std::vector<LinkId> Graph::open_links(NodeId node, std::optional<Link::Kind> kind) const {

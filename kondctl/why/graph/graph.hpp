@@ -104,6 +104,11 @@ struct Node {
   std::size_t waiting = 0;  // more than the queue has if claims are hidden
 };
 
+/// Returns a node that says nothing yet.
+[[nodiscard]] Node new_node(Node::Role role, ObjectRef ref, std::string id);
+/// Returns label_in() as sentences have it: "widget db" for a primitive.
+[[nodiscard]] std::string subject_in(const std::string& home, const Node& node);
+
 /// A claim that neither holds nor waits.
 struct IdleClaim {
   const core::KindDeclaration* kind = nullptr;
@@ -124,10 +129,15 @@ struct Graph {
   std::string operator_ns;
   kube::WallTime valid_until = kube::WallTime::max();  // time alone changes a fact then
 
+  /// Returns the node with this id, which is only added if there is none. Invalidates references to nodes.
+  NodeId add(Node node);
+  /// Invalidates references to links.
+  LinkId connect(Link link);
+
   [[nodiscard]] std::string label(const ObjectRef& ref) const { return label_in(home, ref); }
   [[nodiscard]] std::string label(NodeId node) const { return label(nodes[node].ref); }
-  /// Returns the label as sentences have it: "widget db" for a primitive.
-  [[nodiscard]] std::string subject(NodeId node) const;
+  [[nodiscard]] std::string subject(NodeId node) const { return subject_in(home, nodes[node]); }
+  [[nodiscard]] std::optional<LinkId> link_between(NodeId from, NodeId to) const;
   /// Returns the unmet links that start at the node: all, or those of one kind.
   [[nodiscard]] std::vector<LinkId> open_links(NodeId node, std::optional<Link::Kind> kind = {}) const;
   /// Returns the links by which a chain goes on after this one. A claim leads only to the holders that block it.

@@ -1,5 +1,6 @@
 #include "kondctl/why/graph/pod_facts.hpp"
 
+#include "core/decision/description.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
@@ -62,7 +63,7 @@ RunningClient client_of(const Invocation& typed, const json& pod, const json& st
   client.round = typed.claim.round.value_or(0);
   if (typed.name.empty())
     client.dependencies =
-        dependencies_of(*typed.kind, client.primitive.ns, compose_change(typed.fields)["spec"].dump());
+        core::dependencies_in_spec(*typed.kind, client.primitive.ns, compose_change(typed.fields)["spec"].dump());
   return client;
 }
 

@@ -41,7 +41,8 @@ class Claim {
   [[nodiscard]] std::int64_t created() const noexcept { return claim_->created; }
   /// False for a holder whose object the host lacks. Its fields are absent, so it may have asked for anything.
   [[nodiscard]] bool is_known() const noexcept { return claim_->created != 0; }
-  /// "Succeeded" or "Failed" once the holder has reported. Only for kinds with KONDUCTOR_HOLDERS_REPORT.
+  /// "Succeeded" or "Failed" once the holder has reported, for kinds with KONDUCTOR_HOLDERS_REPORT. "Unused" for
+  /// kinds with KONDUCTOR_HEARS_UNUSED.
   [[nodiscard]] std::string_view outcome() const noexcept { return view(claim_->outcome); }
   /// The identity of the participant that this claim stands for. Two claims with the same participant are one that
   /// came again. Empty if the kind has no participant field, or if the host is older than this member.
@@ -79,6 +80,14 @@ class Claim {
     return claim_->struct_size < end ? std::string_view() : view(claim_->reason);
   }
 
+  // For kinds with KONDUCTOR_ORDERS_WORK. konductor_claim explains them.
+  [[nodiscard]] std::int64_t work_created() const noexcept {
+    return has_work() && claim_->work_created != 0 ? claim_->work_created : created();
+  }
+  [[nodiscard]] std::int64_t work_sequence() const noexcept { return has_work() ? claim_->work_sequence : 0; }
+  [[nodiscard]] bool is_announced() const noexcept { return has_work() && claim_->is_announced != 0; }
+  [[nodiscard]] bool is_overtaken() const noexcept { return has_work() && claim_->is_overtaken != 0; }
+
   /// The declared claim field of that number (from 0), empty where the object lacks it or it is of another type.
   [[nodiscard]] std::optional<std::string_view> string(std::size_t field) const noexcept {
     const konductor_value* value = typed(field, KONDUCTOR_STRING);
@@ -99,6 +108,9 @@ class Claim {
   [[nodiscard]] const konductor_claim& raw() const noexcept { return *claim_; }
 
  private:
+  [[nodiscard]] bool has_work() const noexcept {
+    return claim_->struct_size >= offsetof(konductor_claim, is_overtaken) + sizeof(std::int32_t);
+  }
   [[nodiscard]] const konductor_value* typed(std::size_t field, konductor_value_type type) const noexcept {
     if (field >= claim_->field_count) return nullptr;
     const konductor_value& value = claim_->fields[field];

@@ -151,7 +151,7 @@ class Kind {
     kind_.use_within = time;
     return *this;
   }
-  /// KONDUCTOR_HOLDERS_REPORT and KONDUCTOR_ALWAYS_WAITS, joined by |. Since minor 3.
+  /// KONDUCTOR_HOLDERS_REPORT and the bits beside it, joined by |. Since minor 3.
   constexpr Kind& traits(std::uint64_t bits) noexcept {
     kind_.traits = bits;
     return *this;

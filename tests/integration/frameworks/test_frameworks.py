@@ -248,6 +248,17 @@ def test_a_waiting_run_can_be_cancelled_and_that_is_no_start(jobs, kind):
     assert cancelled.hold_field() == kind.cancel_value and not any("Started" in one for one in jobs.events(cancelled.name))
 
 
+def test_a_replaced_run_is_cancelled_if_it_allows_that_and_its_type_can_be(jobs):
+    replacing = own_semaphore(jobs, perKey={"whenBusy": "Replace"}), annotated(key="x", **{"on-replace": "Cancel"})
+    old = PipelineRun(jobs).create(*replacing).run()
+    Workflow(jobs).create(*replacing).until_reason("InvalidRequest: ")
+    new = PipelineRun(jobs).create(*replacing)
+    old.until_event("Superseded").until("is cancelled", lambda: old.hold_field() == old.cancel_value)
+    assert new.is_held()
+    old.end_pods().finish(succeeded=False)
+    new.run()
+
+
 def test_a_run_that_waits_in_vain_is_cancelled_and_other_types_get_a_warning(jobs):
     Job(jobs).create().run()
     newest = own_semaphore(jobs, perKey={"whenBusy": "KeepNewest"}), annotated(key="x")

@@ -6,6 +6,7 @@ from harness.gates import gate, shown
 from harness.kinds import ONCE, RATE_LIMIT, RW_LOCK
 from harness.pipelines import fail, plain
 from harness.scenes import scene_in
+from harness.world import wait_for
 
 
 @pytest.fixture
@@ -87,3 +88,10 @@ def test_shows_a_usage_above_the_limit(scene, operator):
     db.edit(permits=1)
     scene.waits(db, "bob")
     assert "3 of 1 in use, over the limit" in scene.why("holder/bob", "InUse").says("over its limit").text
+
+
+def test_the_reason_of_an_excess_follows_an_edit(scene, operator):
+    db = scene.primitive("db", permits=2)
+    db.until(scene.waits(db, "ann", permits=5), "Pending", "ExceedsLimit")
+    db.edit(permits=3)
+    wait_for(lambda: f"the claim names the new limit: {db.claims()}", lambda: "the limit is 3" in str(db.claims()))

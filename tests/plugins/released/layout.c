@@ -62,7 +62,7 @@ MEMBER(observed, available_since, 152, 16);
 MEMBER(observed, phases, 168, 16);
 MEMBER(observed, changes_at, 184, 8);
 
-SIZE(claim, 256);
+SIZE(claim, 280);
 MEMBER(claim, struct_size, 0, 4);
 MEMBER(claim, state, 4, 4);
 MEMBER(claim, uid, 8, 16);
@@ -87,6 +87,10 @@ MEMBER(claim, successor, 200, 16);
 MEMBER(claim, last_served, 216, 8);
 MEMBER(claim, given, 224, 16);
 MEMBER(claim, reason, 240, 16);
+MEMBER(claim, work_created, 256, 8);
+MEMBER(claim, work_sequence, 264, 8);
+MEMBER(claim, is_announced, 272, 4);
+MEMBER(claim, is_overtaken, 276, 4);
 
 SIZE(input, 168);
 MEMBER(input, struct_size, 0, 4);
@@ -251,7 +255,7 @@ MEMBER(question, input, 8, 8);
 MEMBER(question, status, 16, 16);
 MEMBER(question, value, 32, 16);
 
-SIZE(dependency, 136);
+SIZE(dependency, 144);
 MEMBER(dependency, struct_size, 0, 4);
 MEMBER(dependency, progress, 4, 4);
 MEMBER(dependency, group, 8, 16);
@@ -262,6 +266,8 @@ MEMBER(dependency, label_selector, 72, 16);
 MEMBER(dependency, owner, 88, 16);
 MEMBER(dependency, title, 104, 16);
 MEMBER(dependency, message, 120, 16);
+MEMBER(dependency, needs_no_run, 136, 4);
+MEMBER(dependency, reserved, 140, 4);
 
 SIZE(facts_sink, 56);
 MEMBER(facts_sink, struct_size, 0, 4);
@@ -363,6 +369,9 @@ VALUE(SEES_ALL, 0);
 VALUE(SEES_FIRST, 1);
 VALUE(HOLDERS_REPORT, 1);
 VALUE(ALWAYS_WAITS, 2);
+VALUE(HEARS_UNUSED, 4);
+VALUE(ORDERS_WORK, 8);
+VALUE(NO_SEQUENCE, -1);
 VALUE(NOT_ASKED, 0);
 VALUE(AVAILABLE, 1);
 VALUE(NOT_YET, 2);

@@ -5,7 +5,7 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
 endif()
 
 add_library(konductor_sim_faults_main OBJECT main.cpp worlds.cpp)
-target_link_libraries(konductor_sim_faults_main PUBLIC konductor_sim_kinds PRIVATE konductor_warnings)
+target_link_libraries(konductor_sim_faults_main PUBLIC konductor_sim_needs PRIVATE konductor_warnings)
 target_compile_options(konductor_sim_faults_main PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
 
 # The control, and what each program is made of but for its fault.
@@ -25,7 +25,8 @@ add_test(NAME SimFault.none_in_leases COMMAND sim_fault_none --fault none --boun
 add_test(NAME SimFault.none_in_lasting COMMAND sim_fault_none --fault none --bound 60 --world lasting)
 add_test(NAME SimFault.none_in_lagging COMMAND sim_fault_none --fault none --bound 5 --world lagging)
 add_test(NAME SimFault.none_in_namespaces COMMAND sim_fault_none --fault none --bound 40 --world namespaces)
-set_tests_properties(SimFault.none SimFault.none_in_rounds SimFault.none_in_leases SimFault.none_in_lasting
+add_test(NAME SimFault.none_in_needs COMMAND sim_fault_none --fault none --bound 200 --world needs)
+set_tests_properties(SimFault.none SimFault.none_in_needs SimFault.none_in_rounds SimFault.none_in_leases SimFault.none_in_lasting
   SimFault.none_in_lagging SimFault.none_in_namespaces PROPERTIES LABELS faults)
 foreach(kind once pool ratelimit rwlock keys replace kubernetes)
   add_test(NAME SimFault.none_in_${kind} COMMAND sim_fault_none --fault none --bound 5 --world ${kind})
@@ -34,7 +35,7 @@ endforeach()
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.
-foreach(folder kube/client core/model core/decision core/manifests operator/claims operator/policies operator/engine)
+foreach(folder kube/client core/model core/decision core/manifests jobs/claims operator/claims operator/policies operator/engine)
   string(MAKE_C_IDENTIFIER konductor_${folder} owner_of_${folder})
 endforeach()
 set(owner_of_kondctl/acquire konductor_kondctl_claim)

@@ -162,3 +162,13 @@ konductor_fault(NAME state_without_cas SOURCE core/model/primitive_status.cpp WO
   MEANS "two operators decide the same round, each in its own way")
 konductor_fault(NAME former_uid_counts SOURCE core/model/primitive.cpp WORLD rounds BOUND 200
   FINDS ${early} MEANS "a barrier that was created again opens by those who came to the one before")
+
+# Several needs.
+konductor_fault(NAME job_starts_with_a_waiting_claim SOURCE jobs/claims/claim_step.cpp WORLD needs BOUND 200
+  FINDS "exceeds the limit|started without using" MEANS "a Job starts before it has all its grants")
+konductor_fault(NAME job_keeps_what_it_has SOURCE jobs/claims/claim_step.cpp WORLD needs BOUND 400
+  FINDS "could run, and does not" MEANS "a Job keeps a grant out of order, and deadlocks with a command")
+konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORLD needs BOUND 200
+  FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
+konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200
+  FINDS "after the newer|displaced by" MEANS "an old release is deployed after the hotfix")

@@ -2,6 +2,7 @@
 
 #include "tests/sim/kinds.hpp"
 #include "tests/sim/lagging_leader.hpp"
+#include "tests/sim/needs/play.hpp"
 #include "tests/sim/stale_leader.hpp"
 
 #include <utility>
@@ -83,6 +84,7 @@ std::vector<FaultWorld> fault_worlds() {
       of_kind("keys", {.name = "keys", .clients = 30, .limit = 5, .most_units = 2, .storm = true, .turbulent_s = 3}));
   worlds.push_back(of_kind("replace", {.name = "replace", .clients = 12, .limit = 3, .lasting = 300, .namespaces = 2}));
   for (const auto& scenario : round_scenarios()) worlds.push_back(rounds(scenario));
+  worlds.push_back({"needs", "several needs", [](std::uint64_t seed) { return needs::play(seed); }});
   return worlds;
 }
 

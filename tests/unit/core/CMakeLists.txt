@@ -24,6 +24,7 @@ konductor_test(NAME unit_core
     decision/claim_index_test.cpp
     decision/claim_view_test.cpp
     decision/decision_test.cpp
+    decision/reserving_test.cpp
     observe/observed_view_test.cpp
     observe/pending_needs_test.cpp
   APART

@@ -129,7 +129,8 @@ TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_l
   std::string order;
   for (const auto& need : needs_of("a/x, b/x, c/x").all) order += need.kind->word();
   EXPECT_EQ(order, "cba");
-  EXPECT_THAT(needs_of("a/x, a/y").event.message, testing::HasSubstr("can have only one of them"));
+  EXPECT_EQ(needs_of("a/x, a/y").all.size(), 2U);
+  EXPECT_THAT(needs_of("c/x, c/y").event.message, testing::HasSubstr("can have only one of them"));
 }
 
 }  // namespace

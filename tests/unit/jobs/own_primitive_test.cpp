@@ -26,6 +26,19 @@ core::KindDeclaration made_widgets() {
   kind.wait.failed_phase = "Failed";
   kind.since_field = "from";
   kind.for_job = {"behind", "parts", "text", "user"};
+  // An item is TYPE/NAME, with a question mark if the object only has to exist.
+  kind.facts.describe = [](const core::FactsQuestion& question) -> Result<core::Facts> {
+    core::Facts facts;
+    const auto spec = nlohmann::json::parse(question.primitive.spec);
+    for (const auto& part : spec["parts"]) {
+      const std::string item = part["text"];
+      const auto slash = item.find('/');
+      facts.dependencies.push_back({.type = item.substr(0, slash),
+                                    .name = item.substr(slash + 1, item.find('?') - slash - 1),
+                                    .needs_no_run = item.ends_with('?')});
+    }
+    return facts;
+  };
   return kind;
 }
 
@@ -172,9 +185,9 @@ TEST_F(OwnPrimitive, that_the_server_refuses_is_made_at_once_when_the_list_is_co
 }
 
 TEST_F(OwnPrimitive, warns_of_jobs_that_wait_for_each_other) {
-  start({follower("job/b@2h", {}, "a").object(), follower("pod/x, Job/c=Finished", {}, "b").object(),
-         follower("jobs.batch/a", {}, "c").object(), follower("job/a", {}, "outside").object(),
-         follower("job/self", {}, "self").object(), follower("job/exists=Exists", {}, "exists").object()});
+  start({follower("job/b", {}, "a").object(), follower("pod/x, Job/c", {}, "b").object(),
+         follower("jobs/a", {}, "c").object(), follower("job/a", {}, "outside").object(),
+         follower("job/self", {}, "self").object(), follower("job/exists?", {}, "exists").object()});
   bench.work();
   EXPECT_THAT(bench.events,
               testing::UnorderedElementsAre(HasSubstr("itself: a > b > c > a."), HasSubstr("itself: b > c > a > b."),

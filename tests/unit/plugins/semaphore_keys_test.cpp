@@ -38,6 +38,50 @@ TEST_F(SemaphoreKeys, a_full_key_blocks_no_other_key_and_permits_limits_all) {
   EXPECT_EQ(world_.step().granted(), Names{"a2"}) << "it has kept its place";
 }
 
+TEST_F(SemaphoreKeys, an_announced_claim_displaces_older_work_and_blocks_nobody) {
+  ask("announced", "a").is_announced = true;
+  ask("later", "a");
+  EXPECT_EQ(world_.step().granted(), Names{"later"});
+  world_.spec = keys_spec(10, 1, "Replace");
+  ask("newest", "a").is_announced = true;
+  const Decision decision = world_.step();
+  EXPECT_EQ(decision.with(KONDUCTOR_DENY), Names{"announced"});
+  EXPECT_EQ(decision.with(KONDUCTOR_REVOKE), Names{"later"});
+  world_.release("later");
+  EXPECT_EQ(world_.step().of("newest").reason, "Announced");
+}
+
+TEST_F(SemaphoreKeys, the_age_of_the_work_says_which_claim_is_newer) {
+  struct Case {
+    std::int64_t holder_sequence, seconds_later, sequence;
+    const char* reason;
+    bool replaces;
+  };
+  world_.spec = keys_spec(10, 1, "Replace");
+  TestClaim& holder = hold("holder", "a");
+  TestClaim& waiter = ask("waiter", "a");
+  holder.work_created = world_.now - 10'000'000;
+  for (const Case& one :
+       {Case{5, -1, 9, "Superseded", false}, Case{5, 0, 4, "Superseded", false}, Case{5, 0, 6, "KeyBusy", true},
+        Case{-1, 1, -1, "KeyBusy", true}, Case{-1, 0, -1, "OrderUnknown", false}, Case{5, 0, -1, "OrderUnknown", false},
+        Case{-1, 0, 5, "OrderUnknown", false}, Case{5, 0, 0, "OrderUnknown", false}}) {
+    holder.work_sequence = one.holder_sequence;
+    waiter.work_created = holder.work_created + one.seconds_later * 1'000'000;
+    waiter.work_sequence = one.sequence;
+    const Decision decision = world_.decide();
+    EXPECT_EQ(decision.of("waiter").reason, one.reason) << one.holder_sequence << " " << one.sequence;
+    EXPECT_EQ(decision.of("holder").kind == KONDUCTOR_REVOKE, one.replaces)
+        << one.holder_sequence << " " << one.sequence;
+  }
+}
+
+TEST_F(SemaphoreKeys, overtaken_work_is_denied_unless_it_queues) {
+  ask("old", "a").is_overtaken = true;
+  EXPECT_EQ(world_.decide().granted(), Names{"old"});
+  world_.spec = keys_spec(10, 1, "KeepNewest");
+  EXPECT_EQ(world_.decide().of("old").reason, "Superseded");
+}
+
 TEST_F(SemaphoreKeys, nobody_overtakes_a_claim_of_its_key_that_waits_and_can_be_granted) {
   world_.spec = keys_spec(10, 2);
   hold("holder", "a");

@@ -34,12 +34,19 @@ enum {
                                   Pod ends, or its TTL is over, which renewals extend no longer: never beside the next */
   KONDUCTOR_DISCARD = 6, /* a waiting claim that is only counted is needed no longer: the host deletes it once it has
                            been there for as long as ended claims are kept, and the state of this decide is stored */
-  /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT. The host carries out both only when the state of this
-   * decide is stored. So decide is called again first, with that state, and must repeat the verdict. */
+  /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT; the first also with KONDUCTOR_HEARS_UNUSED. The host
+   * carries out both only when the state of this decide is stored. So decide is called again first, with that state,
+   * and must repeat the verdict. */
   KONDUCTOR_FINISH = 7,   /* ends a holder that has an outcome, in the phase Finished */
   KONDUCTOR_SATISFIED = 8 /* ends a waiting claim whose work is done already: Denied, with the reason DoneAlready.
                              `kondctl KIND run` then exits with 0, and a Job is complete without a Pod */
 };
+
+/* Since minor 4, `konductor jobs` knows these reasons. With the first, KONDUCTOR_WAIT says that it is not known which
+ * of two claims has the newer work: both Jobs get a Warning. With the second, KONDUCTOR_DENY says that this primitive
+ * takes no `identity_field`: a Job whose value is for another of its needs then asks without it. */
+#define KONDUCTOR_ORDER_UNKNOWN "OrderUnknown"
+#define KONDUCTOR_KEY_UNEXPECTED "KeyUnexpected"
 
 /* GROWS. */
 typedef struct konductor_verdict {

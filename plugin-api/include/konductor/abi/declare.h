@@ -108,7 +108,11 @@ enum {
   /* A holder says in spec.outcome how its work has ended, and does not delete its claim. */
   KONDUCTOR_HOLDERS_REPORT = 1,
   /* kondctl waits for the grant, also without --wait. */
-  KONDUCTOR_ALWAYS_WAITS = 2
+  KONDUCTOR_ALWAYS_WAITS = 2,
+  /* Since minor 4; not with `use_within`. A grant that goes back before any work began has the outcome "Unused". */
+  KONDUCTOR_HEARS_UNUSED = 4,
+  /* Since minor 4. Claims with an `identity_field` have the members from `work_created` on, and can be announced. */
+  KONDUCTOR_ORDERS_WORK = 8
 };
 
 /* FROZEN. Since minor 4. An optional ability of a kind. A host asks for those that it knows by their names, and ignores
@@ -181,9 +185,10 @@ typedef struct konductor_kind {
   konductor_str given_word;
   /* Since minor 3. Not 0: all grants are KONDUCTOR_GRANT_CONSUME, and are void if their work has not started so long
    * after the decision; from 2 s to an hour. The owner of a void grant asks again. The host deletes the claim after
-   * twice this time. A Job asks for such a kind last. */
+   * twice this time. A Job asks for such a kind last. Work with several such needs reserves them first: the host then
+   * drops the state of a decide that grants a reserving claim, and calls decide again without that claim. */
   int64_t use_within;
-  uint64_t traits;                       /* since minor 3: KONDUCTOR_HOLDERS_REPORT, KONDUCTOR_ALWAYS_WAITS */
+  uint64_t traits;                       /* since minor 3: KONDUCTOR_HOLDERS_REPORT and the bits beside it */
   const konductor_extension* extensions; /* since minor 4; later additions to a kind go here */
   size_t extension_count;
 } konductor_kind;

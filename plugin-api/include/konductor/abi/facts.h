@@ -43,6 +43,8 @@ typedef struct konductor_dependency {
   konductor_str owner;
   konductor_str title;   /* for people: what the spec asks for */
   konductor_str message; /* for people: how it stands, without the name of the object */
+  int32_t needs_no_run;  /* 1: a workload can meet it without running, as if it only has to exist */
+  int32_t reserved;
 } konductor_dependency;
 
 #define KONDUCTOR_NO_LIMIT (-1)

@@ -50,7 +50,8 @@ typedef struct konductor_claim {
   konductor_str controller_uid;  /* reserved: not filled by this host */
   int64_t completion_index;      /* of an Indexed Job; reserved: not filled by this host, -1 */
   /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT. How the holder's work has ended: "Succeeded" or "Failed".
-   * Absent while it works. A claim with an outcome holds until decide gives it the verdict KONDUCTOR_FINISH. */
+   * Absent while it works. A claim with an outcome holds until decide gives it the verdict KONDUCTOR_FINISH.
+   * Since minor 4, for kinds with KONDUCTOR_HEARS_UNUSED: "Unused". `units` is then what the claim had asked for. */
   konductor_str outcome;
   const konductor_value* fields; /* one for each declared claim field, in the order of the declaration */
   size_t field_count;
@@ -72,7 +73,17 @@ typedef struct konductor_claim {
   /* Since minor 3. For a waiting claim: the reason that its status shows, from an earlier KONDUCTOR_WAIT or from the
    * host. Absent if it shows none yet. The host writes a reason when a claim has waited for 250 ms. */
   konductor_str reason;
+  /* Since minor 4, for kinds with KONDUCTOR_ORDERS_WORK. When the work was created that this claim is for. It is never
+   * after `created`. 0: the work is as old as the claim. */
+  int64_t work_created;
+  /* 0: `work_created` is exact. Otherwise that is a whole second, and this orders the work within it: a higher number
+   * is newer. KONDUCTOR_NO_SEQUENCE: nobody saw that order. */
+  int64_t work_sequence;
+  int32_t is_announced; /* 1: the claim waits, but its work lacks another need. To grant it is a breach */
+  int32_t is_overtaken; /* 1: newer work of its identity has started, and may have no claim any more */
 } konductor_claim;
+
+#define KONDUCTOR_NO_SEQUENCE (-1)
 
 /* GROWS. Everything that a decision may depend on. `kondctl` calls decide too, to show places: there nothing is
  * observed, `deadline` is 0 and `max_grants` has no bound, so size nothing by it. `now` may be earlier than at the call

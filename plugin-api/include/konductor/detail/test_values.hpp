@@ -35,6 +35,10 @@ struct TestClaim {
   std::string reason;
   std::string participant;
   std::string successor;
+  std::int64_t work_created = 0;
+  std::int64_t work_sequence = 0;
+  bool is_announced = false;
+  bool is_overtaken = false;
   std::map<std::string, std::pair<std::string, std::int64_t>> fields;  // by path: the text, or the number
 
   /// Sets a declared claim field by its path, such as "spec.mode".
@@ -127,6 +131,10 @@ struct ShownClaim {
     raw.fields = fields.data();
     raw.field_count = fields.size();
     raw.participant = str(claim.participant);
+    raw.work_created = claim.work_created;
+    raw.work_sequence = claim.work_sequence;
+    raw.is_announced = claim.is_announced ? 1 : 0;
+    raw.is_overtaken = claim.is_overtaken ? 1 : 0;
     raw.granted_at = claim.granted_at;
     raw.successor = str(claim.successor);
     raw.given = str(claim.given);

@@ -24,8 +24,7 @@ class Block:
         self._command = command
 
     def __enter__(self) -> Held:
-        _nesting.warn_if_nested(self._command)
-        self._call = Call(self._command)
+        self._call = Call(_nesting.with_callers(self._command))
         grant = self._call.answer()
         try:
             held = Held(self._call, grant)
@@ -33,7 +32,7 @@ class Block:
         except BaseException:
             self._call.end()
             raise
-        _nesting.remember(self, self._command)
+        _nesting.remember(self, self._command, held.claim)
         return held
 
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
@@ -47,8 +46,7 @@ class Block:
     async def __aenter__(self) -> Held:
         from ._canceller import Canceller  # imports asyncio
 
-        _nesting.warn_if_nested(self._command)
-        self._call = Call(self._command)
+        self._call = Call(_nesting.with_callers(self._command))
         grant = await self._call.answer_async()
         try:
             held = Held(self._call, grant)
@@ -57,7 +55,7 @@ class Block:
         except BaseException:
             await self._call.end_async()
             raise
-        _nesting.remember(self, self._command)
+        _nesting.remember(self, self._command, held.claim)
         return held
 
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:

@@ -42,6 +42,7 @@ class Command:
     name: str | None
     flags: Mapping[str, Any]
     kills_on_loss: bool = False
+    callers: tuple[str, ...] = ()  # the claims of this kind that cannot end before this command does
 
     def __post_init__(self) -> None:
         self.words()  # a wrong argument is refused where it was written, and by the fake too

@@ -6,13 +6,13 @@ import atexit
 import contextlib
 import contextvars
 import inspect
-from collections.abc import Iterator
 from dataclasses import dataclass
 from types import FrameType
 
 from ._block import Block
 from ._command import Command
 from ._errors import UsageError
+from ._nesting import callers
 
 _SPECIAL_METHODS = ("__enter__", "__exit__", "__aenter__", "__aexit__")
 _CAN_SUSPEND = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
@@ -59,7 +59,7 @@ class OpenBlocks:
         """`caller` has called `__enter__`."""
         _marks.set((*(one for one in _marks.get() if one in _kept), block))
         self._entries.append(_Entry(block, _user_of(caller), _stack_above(caller)))
-        _kept[block] = [one for frame in _callers(caller) if hasattr(one := _contextlib_object(frame), "gen")]
+        _kept[block] = [one for frame in callers(caller) if hasattr(one := _contextlib_object(frame), "gen")]
 
     def take(self, caller: FrameType) -> Block:
         """Returns the block that ends. `caller` has called `__exit__`."""
@@ -93,12 +93,12 @@ def _entered_elsewhere(caller: FrameType, entries: list[_Entry]) -> _Entry | Non
         return own[-1]
     own = [one for one in entries if one.stack is None and one.block in _marks.get()]
     # A stack that got its block by `push` may end in a pool's thread, which has served other requests too.
-    return own[-1] if own and (stack is None or own[-1].frame in _callers(caller)) else None
+    return own[-1] if own and (stack is None or own[-1].frame in callers(caller)) else None
 
 
 def _user_of(caller: FrameType) -> FrameType:
     """Looks through context managers that wrap ours, but not through an ExitStack."""
-    for frame in _callers(caller):
+    for frame in callers(caller):
         if frame.f_code.co_name not in _SPECIAL_METHODS or _contextlib_object(frame) is not None:
             return frame
     return caller
@@ -106,7 +106,7 @@ def _user_of(caller: FrameType) -> FrameType:
 
 def _stack_above(caller: FrameType) -> object:
     """Stands for the ExitStack that is entering or leaving, if there is one."""
-    for frame in _callers(caller):
+    for frame in callers(caller):
         if isinstance(stack := _contextlib_object(frame), contextlib.ExitStack | contextlib.AsyncExitStack):
             return getattr(stack, "_exit_callbacks", stack)  # `pop_all` hands these to another stack
     return None
@@ -114,9 +114,3 @@ def _stack_above(caller: FrameType) -> object:
 
 def _contextlib_object(frame: FrameType) -> object:
     return frame.f_locals.get("self") if frame.f_globals is vars(contextlib) else None
-
-
-def _callers(frame: FrameType | None) -> Iterator[FrameType]:
-    while frame:
-        yield frame
-        frame = frame.f_back

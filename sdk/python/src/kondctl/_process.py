@@ -23,6 +23,7 @@ from ._command import Command
 from ._errors import Error, NotInstalled
 from ._program import HOW_TO_INSTALL, WHAT_IT_NEEDS, find_program
 
+_CALLERS = "KONDUCTOR_HELD_CLAIMS"
 _VERSION = 1  # of the lines of `hold --stdio`
 _OTHER_VERSION = f"which is not version {_VERSION} of `hold --stdio`: use kondctl and this package of the same release"
 _EXIT_SIGNAL = 50  # a real-time signal, which ends process 1 with this exit code
@@ -47,7 +48,7 @@ class Process:
         self._has_result = False  # of a verb that holds nothing
         self._said: deque[str] = deque(maxlen=50)  # on stderr
         with _no_fork:
-            self._popen = _spawn(words, own_session=self._holds)
+            self._popen = _spawn(words, own_session=self._holds, callers=command.callers)
             self._stdin = cast(io.FileIO, self._popen.stdin)
             self._stdout = _Lines(cast(io.FileIO, self._popen.stdout))
             self._stderr = _Lines(cast(io.FileIO, self._popen.stderr))
@@ -187,11 +188,15 @@ def _ended(exit_code: int, message: str) -> Event:
     return {"event": "ended", "exitCode": exit_code, "message": message}
 
 
-def _spawn(words: list[str], own_session: bool) -> subprocess.Popen[bytes]:
+def _spawn(words: list[str], own_session: bool, callers: tuple[str, ...]) -> subprocess.Popen[bytes]:
     """In its own session kondctl does not get the Ctrl-C that the program may still be handling."""
     pipe = subprocess.PIPE
+    held = ",".join((os.environ.get(_CALLERS, ""), *callers))
+    env = {**os.environ, _CALLERS: held} if callers else None
     try:
-        return subprocess.Popen(words, bufsize=0, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=own_session)
+        return subprocess.Popen(
+            words, bufsize=0, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=own_session, env=env
+        )
     except OSError as error:
         problem = f"cannot start {words[0]}: {error.strerror}"
         if error.filename != words[0]:

@@ -6,13 +6,17 @@ import itertools
 import threading
 
 from .._child import now
-from .._errors import Busy, Lost, Refused, UsageError
+from .._errors import Busy, Lost, Refused, Timeout, UsageError
 from .._held import Held
 from ._identity import identity
 from ._player import Player, later
 from ._rules import RateRules, Request, Rules, next_to_grant
 
 _tokens = itertools.count(1)
+
+
+def _claim_name(player: Player, token: int) -> str:
+    return f"{str(player.command.name).rpartition('/')[2]}-{token}"
 
 
 class FakeQueue:
@@ -69,6 +73,10 @@ class FakeQueue:
             return None
         if not flags.get("wait"):
             return player.fail(Busy, "nothing is free now")
+        own = [one for one in self._holders if _claim_name(player, self._tokens[one]) in player.command.callers]
+        if own and not next_to_grant(self._rules, [request], own):
+            error = Timeout if flags.get("timeout") else UsageError
+            return player.fail(error, "this can never be granted, because its own caller holds it")
         return player.begin_waiting("its turn has not come")
 
     def _forget(self, request: Request) -> None:
@@ -86,7 +94,7 @@ class FakeQueue:
             player.stop_waiting()
             self._rules.grant(request, list(self._holders))
             token = next(_tokens)
-            claim = f"{str(player.command.name).rpartition('/')[2]}-{token}"
+            claim = _claim_name(player, token)
             self._grant(request, player, token, claim=claim, units=request.units, given=",".join(request.items))
 
     def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:

@@ -1,0 +1,71 @@
+#include "core/decision/reserving.hpp"
+
+#include "core/decision/decision.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+/// A plugin names no time for the end of what it would grant now, such as a window of time.
+constexpr std::int64_t reservations_checked_after = 1'000'000;
+
+/// Decides on the holders and on the waiting claims in `chosen`. The verdicts have the indexes of `all`.
+Result<Plan> decide_on_chosen(const KindDeclaration& kind, Observation all, const std::vector<bool>& chosen) {
+  std::vector<ClaimFacts> claims;
+  std::vector<std::size_t> indexes;
+  for (std::size_t i = 0; i < all.claims.size(); ++i) {
+    if (!chosen[i] && all.claims[i].state == ClaimState::waiting) continue;
+    claims.push_back(all.claims[i]);
+    indexes.push_back(i);
+  }
+  all.claims = claims;
+  all.left_out = {.held_units = all.left_out.held_units};
+  auto plan = kind.decide(all);
+  if (!plan) return plan;
+  for (Verdict& verdict : plan->verdicts) verdict.claim = indexes[verdict.claim];
+  return plan;
+}
+
+}  // namespace
+
+Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observation& observation) {
+  const auto reserving =
+      kind.consumes() ? std::ranges::count(observation.claims, Intent::reserve, &ClaimFacts::intent) : 0;
+  if (reserving == 0 || observation.max_grants == 0) return kind.decide(observation);
+
+  Observation trial = observation;  // reservations take no room in the ledger
+  trial.max_grants = static_cast<std::uint32_t>(
+      std::min<std::int64_t>(observation.max_grants + reserving, std::numeric_limits<std::uint32_t>::max()));
+  auto plan = kind.decide(trial);
+  if (!plan || plan->asks_for_more || plan->asks_for_all) return plan;
+  std::vector<bool> chosen(observation.claims.size());
+  bool has_reserved = false;
+  for (Verdict& verdict : plan->verdicts) {
+    // The plugin takes reserved units for used. Only a claim that is denied now may hear of the present.
+    if (has_reserved && verdict.kind == VerdictKind::wait && observation.claims[verdict.claim].no_wait &&
+        verdict.reason != exceeds_limit)
+      verdict.message += "; this counts units that are reserved for other work";
+    if (!is_grant(verdict)) continue;
+    chosen[verdict.claim] = observation.claims[verdict.claim].intent != Intent::reserve;
+    has_reserved = has_reserved || !chosen[verdict.claim];
+    if (!chosen[verdict.claim])
+      verdict = {verdict.claim, VerdictKind::wait, units_reserved, "it is reserved until its work has all other needs"};
+  }
+  if (!has_reserved && std::ranges::count(chosen, true) <= observation.max_grants) return plan;
+
+  auto stored = decide_on_chosen(kind, observation, chosen);
+  if (!stored || stored->asks_for_all) return stored;
+  std::erase_if(plan->verdicts, is_grant);
+  std::erase_if(stored->verdicts, [&chosen](const Verdict& verdict) { return !chosen[verdict.claim]; });
+  plan->verdicts.insert(plan->verdicts.begin(), stored->verdicts.begin(), stored->verdicts.end());
+  plan->state = std::move(stored->state);
+  plan->events = std::move(stored->events);
+  const std::int64_t check_at = observation.now + reservations_checked_after;
+  plan->look_again_at = std::min(plan->look_again_at.value_or(check_at), check_at);
+  return plan;
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/client/session.hpp"
+
+#include <optional>
+
+namespace konductor::kondctl {
+
+/// Returns a refusal if the claim cannot be granted while the callers of this process hold theirs. Call it before the
+/// claim is made, which might displace theirs. It sends no request unless a caller seems to hold this primitive.
+[[nodiscard]] std::optional<ClaimOutcome> refusal_of_reentry(Session& session, const ClaimWish& wish);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "kondctl/why/graph/snapshot.hpp"
+
+/// Why the graph cannot go on behind a node.
+namespace konductor::kondctl {
+
+/// `others` has the objects of its type, one of which may be meant.
+[[nodiscard]] Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Listing& others);
+/// The viewer may not list `resource` in `ns`, or in all namespaces if that is empty.
+[[nodiscard]] Cause why_hidden(const Snapshot& cluster, const Node& node, const kube::Resource& resource,
+                               const std::string& ns);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,250 @@
+#include "kondctl/why/graph/claim_links.hpp"
+
+#include "core/decision/description.hpp"
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/tables/claim_order.hpp"
+#include "kondctl/why/graph/absence.hpp"
+#include "kondctl/why/graph/primitive_node.hpp"
+#include "kondctl/why/graph/worker_node.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <limits>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::Claim;
+using Claims = std::vector<const ClaimRecord*>;
+using kube::text_at;
+using nlohmann::json;
+
+constexpr std::size_t longest_message = 200;
+
+kube::WallTime wall_time(std::int64_t microseconds) {
+  return kube::WallTime{kube::Duration{microseconds}};
+}
+
+/// Others write these numbers, so sums of them must not overflow.
+std::int64_t bounded(std::int64_t units) {
+  return std::clamp<std::int64_t>(units, 0, std::numeric_limits<std::int32_t>::max());
+}
+
+std::string key_of(const Claim& claim, const core::KindDeclaration& kind) {
+  const std::string_view value = core::identity_of(claim, kind);
+  return value.empty() ? std::string{} : kind.identity_field + " " + kube::one_line(value);
+}
+
+void order_as_served(std::vector<const ClaimRecord*>& waiting, const std::vector<const ClaimRecord*>& holding,
+                     const core::KindDeclaration& kind, const PrimitiveFacts* facts, kube::WallTime now) {
+  std::ranges::sort(waiting, core::served_before,
+                    [](const ClaimRecord* one) -> const Claim& { return one->view.claim; });
+  if (facts == nullptr || waiting.size() < 2) return;
+  std::vector<const Claim*> claims;
+  for (const auto& group : {holding, waiting})
+    for (const ClaimRecord* known : group) claims.push_back(&known->view.claim);
+  const DecidedPlaces places(claims, kind, facts->primitive, now);
+  std::ranges::stable_sort(waiting, {}, [&places](const ClaimRecord* one) { return places.of(one->view.claim); });
+}
+
+std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
+  const std::string& reason = view.claim.status.reason;
+  if (view.answered && reason != core::exceeds_limit && reason != core::not_available) return std::nullopt;
+  const Node& primitive = graph.nodes[link.to];
+  const std::string asker = graph.label(link.from);
+  const std::string asked = graph.subject(link.to);
+  if (!view.answered)
+    return Cause{
+        "NoOperator", fmt::format("no operator has answered {} for {}", asker, asked), {}, *link.since + usual_silence};
+  return Cause{
+      reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
+      reason == core::exceeds_limit
+          ? fmt::format("Ask for less, or raise the {}: kubectl edit {} {} -n {}", primitive.kind->facts.limit_word,
+                        kube::to_string(primitive.kind->primitive_resource()), shell_word(primitive.ref.name),
+                        shell_word(primitive.ref.ns))
+          : "Check the name, or ask its owner to add your namespace to spec.allowedNamespaces."};
+}
+
+LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, NodeId primitive,
+                     const ClaimRecord& known) {
+  const Claim& claim = known.view.claim;
+  const NodeId owner = add_owner_of(graph, cluster, known);
+  Link link{.kind = kind, .from = owner, .to = primitive, .claim = claim.metadata.name};
+  link.key = key_of(claim, *graph.nodes[primitive].kind);
+  if (kind == Link::Kind::held_by) {
+    std::swap(link.from, link.to);
+    link.units = bounded(claim.status.is_reserved ? claim.spec.units : claim.status.held_units);
+    link.may_end = claim.status.is_reserved;
+    if (claim.status.is_reserved) link.message = "reserved";
+    if (claim.status.granted_time != 0) link.since = wall_time(claim.status.granted_time);
+    if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
+  } else {
+    link.units = bounded(claim.spec.units);
+    link.since = wall_time(claim.metadata.created);
+    link.is_plain = waits_for_its_turn(claim);
+    const bool is_silent = !known.view.answered && graph.nodes[primitive].kind->mode == core::Mode::granted;
+    link.message = is_silent ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
+  }
+  return graph.connect(std::move(link));
+}
+
+IdleClaim idle_claim(const core::KindDeclaration& kind, const ClaimSnapshot& view) {
+  const Claim& claim = view.claim;
+  const bool says_why = core::is_terminal(claim.status.phase) || claim.stands_by();
+  return {&kind, claim.metadata.name,
+          says_why ? "is " + std::string(to_string(claim.status.phase)) + after_colon(view.why()) : "has been served"};
+}
+
+/// `claims` are the links of all its claims, in the order of core::AllClaims.
+void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::optional<std::vector<LinkId>>& claims) {
+  Node& node = graph.nodes[id];
+  const auto* stored = cluster.primitive_at(node);
+  if (stored == nullptr) return;
+  const std::vector<LinkId> links = claims.value_or(std::vector<LinkId>{});
+  std::vector<const Claim*> shown;
+  shown.reserve(links.size());
+  for (const LinkId link : links) shown.push_back(&cluster.claim_at(graph, link)->view.claim);
+  const auto facts = core::describe(*node.kind, stored->primitive, cluster.now,
+                                    claims ? std::optional<core::AllClaims>(shown) : std::nullopt);
+  node = with_facts(cluster, std::move(node), facts);
+  if (!facts) return;
+  for (const core::Blockers& blockers : facts->blocked) {
+    Link& link = graph.links[links[blockers.claim]];
+    for (const std::size_t index : blockers.behind) link.behind.push_back(links[index]);
+    if (blockers.until != 0) link.until = wall_time(blockers.until);
+  }
+  if (facts->changes_at != 0) graph.valid_until = std::min(graph.valid_until, wall_time(facts->changes_at));
+}
+
+/// The status of a primitive has its first holders, for those who may not list claims.
+void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
+  const json* holders = kube::find_path(*cluster.primitive_at(graph.nodes[id])->primitive.object, "status.holders");
+  if (holders == nullptr || !holders->is_array()) return;
+  for (const json& line : *holders) {
+    const std::string& key = text_at(line, "name");
+    const kube::NamespacedName claim{key.substr(0, key.find('/')), key.substr(key.find('/') + 1)};
+    if (cluster.inventory.listing_of(Source::Of::claims, graph.nodes[id].kind->claim_resource(), claim.ns) != nullptr)
+      continue;
+    const ObjectRef ref{holder_type, claim.ns, text_at(line, "holder").empty() ? claim.name : text_at(line, "holder")};
+    const NodeId holder = graph.add(new_node(Node::Role::worker, ref, id_of(ref) + "@" + key));
+    graph.nodes[holder].presence = Node::Presence::hidden;
+    graph.connect({.kind = Link::Kind::held_by,
+                   .from = id,
+                   .to = holder,
+                   .since = time_at(line, "since"),
+                   .claim = claim,
+                   .units = bounded(kube::integer_at(line, "units").value_or(1))});
+  }
+}
+
+void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
+  const core::KindDeclaration& kind = *graph.nodes[id].kind;
+  const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
+  Claims holding;
+  Claims waiting;
+  for (const ClaimRecord* known : claims)
+    (core::holds(known->view.claim.status.phase) || known->view.claim.status.is_reserved ? holding : waiting)
+        .push_back(known);
+  std::ranges::sort(holding, {}, [](const ClaimRecord* one) { return one->view.claim.status.token; });
+  order_as_served(waiting, holding, kind, facts, cluster.now);
+  for (const ClaimRecord* known : holding) link_of_claim(graph, cluster, Link::Kind::held_by, id, *known);
+
+  const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
+  const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;
+  const bool sees_all = cluster.inventory.listing_of(Source::Of::claims, kind.claim_resource(), ns) != nullptr;
+  if (facts != nullptr && !sees_all) {
+    add_hidden_holders(graph, cluster, id);
+    Node& node = graph.nodes[id];
+    node.waiting =
+        static_cast<std::size_t>(bounded(kube::integer_at(*facts->primitive.object, "status.waiting").value_or(0)));
+    if (!node.cause && node.waiting > 0) node.cause = why_hidden(cluster, node, kind.claim_resource(), ns);
+  }
+  for (const ClaimRecord* known : waiting) {
+    Link& link = graph.links[link_of_claim(graph, cluster, Link::Kind::waits, id, *known)];
+    link.cause = cause_of_wait(graph, link, known->view);
+    const bool is_skipped = link.cause && known->view.answered;
+    if (sees_all && facts != nullptr && !is_skipped) link.place = ++graph.nodes[id].places;
+  }
+  Node& node = graph.nodes[id];
+  std::ranges::stable_partition(node.queue, [&](LinkId link) { return graph.links[link].place != 0; });
+  for (const LinkId link : node.links) node.used += graph.links[link].units;
+  const std::int64_t held = node.used;
+  std::vector<LinkId> all = node.links;
+  all.insert(all.end(), node.queue.begin(), node.queue.end());
+  add_facts(graph, cluster, id, sees_all ? std::optional(all) : std::nullopt);
+  if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
+}
+
+/// Nothing says whether the owner of such a claim waits, or has only joined. It waits for sure if it is a Job.
+void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
+  const json none;
+  const auto* stored = cluster.primitive_at(graph.nodes[id]);
+  const auto meta = kube::parse_meta(stored != nullptr ? *stored->primitive.object : none);
+  std::map<std::int64_t, bool> is_open;  // by round
+  for (const ClaimRecord* known : claims) {
+    const Claim& claim = known->view.claim;
+    const std::int64_t round = claim.spec.round;
+    if (!is_open.contains(round)) is_open.emplace(round, lets_pass(cluster, graph.nodes[id], round));
+    const bool has_passed = claim.status.served == "True" || is_open.at(round) || (meta && !is_of(claim, *meta));
+    const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
+    const auto* facts = pod.name.empty() ? nullptr : std::get_if<PodFacts>(cluster.facts_of(pod));
+    const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid
+                                          : !pod.name.empty() && cluster.listing_for(pod) != nullptr;
+    if (has_passed || is_gone) {
+      graph.idle_claims.push_back(idle_claim(*graph.nodes[id].kind, known->view));
+    } else {
+      link_of_claim(graph, cluster, Link::Kind::waits, id, *known);
+    }
+  }
+}
+
+/// A `run` cannot end while a kondctl in its command waits.
+void add_enclosures(Graph& graph, const Snapshot& cluster) {
+  std::unordered_map<std::string_view, LinkId> held;  // by the UID of the claim
+  const LinkId of_claims = graph.links.size();
+  for (LinkId id = 0; id < of_claims; ++id) {
+    const auto* known = graph.links[id].kind == Link::Kind::held_by ? cluster.claim_at(graph, id) : nullptr;
+    if (known != nullptr) held.emplace(known->view.claim.metadata.uid, id);
+  }
+  for (LinkId id = 0; id < of_claims; ++id) {
+    if (graph.links[id].kind != Link::Kind::waits) continue;
+    for (const std::string& uid : cluster.claim_at(graph, id)->inside) {
+      if (!held.contains(uid)) continue;
+      const Link& outer = graph.links[held.at(uid)];
+      Link& inner = graph.links[id];
+      inner.is_inside = inner.is_inside || outer.from == inner.to;
+      if (outer.to != inner.from && !graph.link_between(outer.to, inner.from))
+        graph.connect({.kind = Link::Kind::runs, .from = outer.to, .to = inner.from, .since = inner.since});
+    }
+  }
+}
+
+}  // namespace
+
+void add_claims(Graph& graph, const Snapshot& cluster) {
+  std::map<NodeId, Claims> by_primitive;
+  for (NodeId id = 0; id < graph.nodes.size(); ++id)
+    if (graph.nodes[id].kind != nullptr) by_primitive.try_emplace(id);
+  cluster.inventory.each<ClaimRecord>(Source::Of::claims, [&](const Source& source, const auto&,
+                                                              const ClaimRecord& known) {
+    const Claim& claim = known.view.claim;
+    if (core::is_terminal(claim.status.phase) || claim.is_used_up() || (claim.stands_by() && !claim.status.is_reserved))
+      return graph.idle_claims.push_back(idle_claim(*source.kind, known.view));
+    by_primitive[add_primitive(graph, cluster, *source.kind, claim.spec.primitive)].push_back(&known);
+  });
+  for (const auto& [id, claims] : by_primitive) {
+    if (graph.nodes[id].kind->mode == core::Mode::granted) {
+      add_granted(graph, cluster, id, claims);
+    } else {
+      add_counted(graph, cluster, id, claims);
+      add_facts(graph, cluster, id, std::nullopt);
+    }
+  }
+  add_enclosures(graph, cluster);
+}
+
+}  // namespace konductor::kondctl

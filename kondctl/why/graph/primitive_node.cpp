@@ -1,0 +1,142 @@
+#include "kondctl/why/graph/primitive_node.hpp"
+
+#include "core/decision/holder_reach.hpp"
+#include "core/model/readiness.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
+#include "kondctl/why/graph/absence.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::KindDeclaration;
+using Verdict = core::WaitVerdict::Kind;
+using kube::text_at;
+using nlohmann::json;
+
+/// `node.state` has the phase before. `subject` names the primitive.
+void show_usage(const core::Usage& usage, const std::string& subject, Node& node) {
+  const std::string phase = std::exchange(node.state, usage.summary);
+  node.used = usage.used;
+  if (usage.has_limit()) node.capacity = usage.limit;
+  if (node.state.empty())
+    node.state = fmt::format("{}{} in use", usage.used, usage.has_limit() ? fmt::format(" of {}", usage.limit) : "");
+  if (node.kind->mode != core::Mode::granted) {
+    if (node.is_done || node.tone == Colour::bad) node.state = phase + ", " + node.state;
+  } else if (usage.limit == 0 && !node.cause) {
+    node.cause = Cause{"NotGranting", subject + " is paused: its limit is 0",
+                       fmt::format("Raise the limit, if nobody has paused it on purpose: kubectl edit {} {} -n {}",
+                                   kube::to_string(node.kind->primitive_resource()), node.ref.name, node.ref.ns)};
+  } else if (usage.is_over_limit()) {
+    node.state += ", over the limit";
+    node.tone = Colour::bad;
+  }
+}
+
+std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, const json& object) {
+  const std::string subject = subject_in(cluster.inventory.home(), node);
+  const KindDeclaration& kind = *node.kind;
+  const auto complaint = [&](std::string reason, std::string_view verb, const std::string& message) {
+    return Cause{std::move(reason), fmt::format("{} {}{}", subject, verb, after_colon(message)),
+                 "Correct what the message names. Its status has more: " + status_command(node.ref)};
+  };
+  if (!core::has_status(object)) {
+    return Cause{"NoOperator",
+                 "no operator has looked at " + subject,
+                 {},
+                 time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + usual_silence};
+  }
+  if (const auto verdict = core::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
+    Cause failure = complaint("Failed", "has failed", verdict.words);
+    const auto* reset = command_for(kind, core::Action::reset);
+    const ObjectRef& ref = node.ref;
+    failure.advice = reset == nullptr ? "It does not open any more. Delete it, create it again, and repeat the work."
+                                      : fmt::format("Fix the cause, and then let it try again: kondctl {} {} {} -n {}",
+                                                    kind.word(), reset->verb, ref.name, ref.ns);
+    return failure;
+  }
+  if (const json* ready = condition_with(object, "Ready", "False")) {
+    Cause cause = complaint(kube::one_line(text_at(*ready, "reason")), "is not ready", text_at(*ready, "message"));
+    if (cause.reason == "Forbidden")
+      cause.advice =
+          "An administrator can let the operator read more types. For Deployments, Pods and Services that is the "
+          "setting observe-workloads of the installation.";
+    return cause;
+  }
+  for (const char* type : {core::holder_unreachable, core::holder_asked_back, core::controller_silent})
+    if (const json* said = condition_with(object, type, "True"))
+      return complaint(type, "warns", text_at(*said, "message"));
+  return std::nullopt;
+}
+
+Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const ObjectRef& ref) {
+  Node node = new_node(Node::Role::primitive, ref, id_of(ref));
+  node.kind = &kind;
+  if (const auto* facts = cluster.primitive_at(node)) {
+    const json& object = *facts->primitive.object;
+    const std::string phase = kube::one_line(core::shown_phase(object, kind));
+    node.presence = Node::Presence::exists;
+    node.state = phase.empty() ? "has no status yet" : phase;
+    node.tone = colour_of(object, kind);
+    node.cause = cause_in_status(cluster, node, object);
+    node.is_done = kind.mode != core::Mode::granted && lets_pass(cluster, node, 0);
+  } else if (const auto* others =
+                 cluster.inventory.listing_of(Source::Of::primitives, kind.primitive_resource(), ref.ns)) {
+    node.presence = Node::Presence::missing;
+    node.state = "does not exist";
+    node.tone = Colour::bad;
+    node.cause = why_missing(cluster, node, *others);
+  } else {
+    node.presence = Node::Presence::hidden;
+    node.state = "you may not see it";
+    node.cause = why_hidden(cluster, node, kind.primitive_resource(), ref.ns);
+  }
+  return node;
+}
+
+}  // namespace
+
+NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaration& kind,
+                     const kube::NamespacedName& name) {
+  const ObjectRef ref{kind.word(), name.ns, name.name};
+  const auto known = graph.ids.find(id_of(ref));
+  if (known == graph.ids.end()) return graph.add(primitive_node(cluster, kind, ref));
+  // A claim can name a workload whose type is called like a kind.
+  if (Node& node = graph.nodes[known->second]; node.kind != &kind) {
+    auto links = std::move(node.links);
+    node = primitive_node(cluster, kind, ref);
+    node.links = std::move(links);
+  }
+  return known->second;
+}
+
+Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& facts) {
+  const std::string subject = subject_in(cluster.inventory.home(), node);
+  if (facts && facts->usage.is_stated) {
+    show_usage(facts->usage, subject, node);
+  } else if (facts && !node.cause) {
+    node.state +=
+        after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind->wait, {}).words);
+  } else if (!node.cause) {
+    node.cause = Cause{"PluginFailed", "kondctl cannot describe " + subject + after_colon(facts.error().detail),
+                       "Check that kondctl has the operator's version of this plugin: kondctl plugin list"};
+  }
+  return node;
+}
+
+bool lets_pass(const Snapshot& cluster, const Node& primitive, std::int64_t round) {
+  const auto* facts = cluster.primitive_at(primitive);
+  if (facts == nullptr) return false;
+  const auto verdict =
+      core::wait_verdict(*facts->primitive.object, primitive.kind->wait, round > 0 ? core::Round{round} : std::nullopt);
+  return verdict.kind == Verdict::served;
+}
+
+}  // namespace konductor::kondctl

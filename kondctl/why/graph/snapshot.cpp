@@ -1,0 +1,57 @@
+#include "kondctl/why/graph/snapshot.hpp"
+
+#include <algorithm>
+
+namespace konductor::kondctl {
+namespace {
+
+using Of = Source::Of;
+
+const kube::Resource& pods() {
+  static const kube::Resource resource{"", "v1", "pods"};
+  return resource;
+}
+
+const Inventory::Facts* listed_in(const Inventory::Listing* listing, const kube::NamespacedName& name) {
+  if (listing == nullptr) return nullptr;
+  const auto found = listing->objects().find(name);
+  return found == listing->objects().end() ? nullptr : &found->second;
+}
+
+}  // namespace
+
+const Inventory::Listing* Snapshot::listing_for(const ObjectRef& worker) const {
+  if (worker.type == pod_type) {
+    const auto* whole = inventory.listing_of(Of::pods, pods(), worker.ns);
+    return whole != nullptr ? whole : inventory.listing_of(Of::pod_metadata, pods(), worker.ns);
+  }
+  const auto types = inventory.catalogue().types;
+  const auto type = std::ranges::find(types, worker.type, &jobs::WorkloadType::singular);
+  return type == types.end() ? nullptr : inventory.listing_of(Of::workloads, type->resource, worker.ns);
+}
+
+const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
+  const auto* pending = worker.type == pod_type ? inventory.listing_of(Of::pending_pods, pods(), worker.ns) : nullptr;
+  const auto* facts = listed_in(pending, {worker.ns, worker.name});
+  return facts != nullptr ? facts : listed_in(listing_for(worker), {worker.ns, worker.name});
+}
+
+const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
+  const auto* listing = inventory.listing_of(Of::primitives, node.kind->primitive_resource(), node.ref.ns);
+  return std::get_if<PrimitiveFacts>(listed_in(listing, {node.ref.ns, node.ref.name}));
+}
+
+const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
+  const Link& link = graph.links[id];
+  if (link.claim.name.empty()) return nullptr;
+  const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
+  return std::get_if<ClaimRecord>(
+      listed_in(inventory.listing_of(Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
+}
+
+void Snapshot::each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const {
+  for (const Of of : {Of::pods, Of::pending_pods})
+    inventory.each<PodFacts>(of, [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "kondctl/why/graph/graph.hpp"
+#include "kondctl/why/graph/inventory.hpp"
+
+#include <chrono>
+#include <functional>
+
+namespace konductor::kondctl {
+
+/// How long a new object may go without an answer before that is a cause.
+inline constexpr kube::Duration usual_silence = std::chrono::seconds{10};
+
+/// The cluster as the viewer sees it at one moment. Each look-up returns null for an object that is missing or hidden.
+struct Snapshot {
+  const Inventory& inventory;
+  kube::WallTime now;
+
+  [[nodiscard]] const Inventory::Listing* listing_for(const ObjectRef& worker) const;
+  [[nodiscard]] const Inventory::Facts* facts_of(const ObjectRef& worker) const;
+  [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
+  [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
+  void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,155 @@
+#include "kondctl/why/graph/wait_links.hpp"
+
+#include "jobs/claims/claim_step.hpp"
+#include "kondctl/why/graph/need_links.hpp"
+#include "kondctl/why/graph/primitive_node.hpp"
+#include "kondctl/why/graph/worker_node.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::Mode;
+using Of = Source::Of;
+
+Incarnation incarnation_of(const jobs::Job& job) {
+  return {{job.type->singular, job.name.ns, job.name.name}, job.uid};
+}
+
+ObjectRef primitive_of(const jobs::Need& need, const jobs::Job& job) {
+  return {need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
+}
+
+/// Links a workload that does not wait to the primitives that it has passed, or at which it has failed.
+void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
+  const jobs::Job& job = facts.job;
+  for (const jobs::Need& need : facts.needs.all) {
+    const auto known = graph.ids.find(id_of(primitive_of(need, job)));
+    if (need.kind->mode == Mode::granted || known == graph.ids.end()) continue;
+    const NodeId passed = known->second;
+    const NodeId id = add_worker(graph, cluster, incarnation_of(job));
+    const bool has_failed_there =
+        job.finished && !job.succeeded && job.is_held && !lets_pass(cluster, graph.nodes[passed], need.round);
+    if (!graph.link_between(id, passed))
+      graph.connect({.kind = has_failed_there ? Link::Kind::needs : Link::Kind::waits,
+                     .from = id,
+                     .to = passed,
+                     .is_met = !has_failed_there});
+  }
+}
+
+/// Without a claim, the annotation "REASON: MESSAGE" of `konductor jobs` says why a workload waits.
+void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
+  Node& node = graph.nodes[id];
+  const std::string_view note = job.annotation(jobs::waiting_annotation);
+  const std::string reason(note.substr(0, note.find(':')));
+  const auto waits = graph.open_links(id, Link::Kind::waits);
+  const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return !graph.links[link].claim.name.empty(); });
+  if (has_claim) return;
+  if (note.empty()) {
+    node.cause = Cause{"NoJobsController",
+                       "`konductor jobs` has not looked at " + graph.label(id),
+                       {},
+                       waiting_since(job) + usual_silence};
+  } else if (reason == jobs::waiting_reason) {
+    for (const LinkId link : waits)
+      if (!graph.links[link].message.empty())
+        graph.links[link].message = kube::one_line(note.substr(reason.size() + 1));
+  } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {
+    if (reason != "Deadlock" && reason != "NotFound")
+      node.cause = Cause{kube::one_line(reason), graph.label(id) + " cannot start" + after_colon(note),
+                         "Read its Events: " + kubectl_command("describe", node.ref)};
+  }
+}
+
+}  // namespace
+
+void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
+  const jobs::Job& job = facts.job;
+  if (!job.is_waiting()) return add_passed(graph, cluster, facts);
+  if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
+  const NodeId id = add_worker(graph, cluster, incarnation_of(job));
+  std::vector<std::pair<const jobs::Need*, NodeId>> needs;
+  std::vector<bool> met;
+  for (const jobs::Need& need : facts.needs.all) {
+    const ObjectRef ref = primitive_of(need, job);
+    // Konductor makes the Job's own primitive. It is nobody's mistake if that does not exist yet.
+    if (need.is_own() && !graph.ids.contains(id_of(ref))) continue;
+    const NodeId asked = add_primitive(graph, cluster, *need.kind, {ref.ns, ref.name});
+    const bool passes = need.kind->mode == Mode::granted ? graph.link_between(asked, id).has_value()
+                                                         : lets_pass(cluster, graph.nodes[asked], need.round);
+    needs.emplace_back(&need, asked);
+    met.push_back(passes && !graph.link_between(id, asked));
+  }
+  const auto stages = jobs::stages_of(met, !graph.open_links(id, Link::Kind::waits).empty());
+  for (std::size_t i = 0; i < needs.size(); ++i) {
+    const auto [need, asked] = needs[i];
+    const bool grants = need->kind->mode == Mode::granted;
+    if (graph.link_between(id, asked)) continue;
+    if (const auto held = grants ? graph.link_between(asked, id) : std::nullopt) {
+      if (stages[i] == jobs::NeedStage::out_of_order) graph.links[*held].may_end = true;
+    } else if (!grants || stages[i] == jobs::NeedStage::next ||
+               graph.nodes[asked].presence == Node::Presence::missing) {
+      graph.connect({.from = id,
+                     .to = asked,
+                     .is_met = met[i],
+                     .since = waiting_since(job),
+                     .units = need->units,
+                     .message = grants ? "it has not asked yet" : ""});
+    }
+  }
+  if (!graph.nodes[id].cause) judge_note(graph, id, job);
+}
+
+void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName& pod, const PodFacts& facts) {
+  const Incarnation who{{pod_type, pod.ns, pod.name}, {}};
+  for (const RunningClient& client : facts.clients) {
+    if (client.primitive.name.empty()) {
+      const NodeId id = add_worker(graph, cluster, who);
+      const ObjectRef ref{client.kind->word(), pod.ns, {}};
+      const NodeId unstored =
+          graph.add(new_node(Node::Role::primitive, ref, id_of(ref) + "@" + facts.uid + client.container));
+      graph.nodes[unstored].kind = client.kind;
+      graph.nodes[unstored].state = "in container " + kube::quoted(client.container);
+      graph.connect({.from = id, .to = unstored, .since = client.since.value_or(cluster.now)});
+      add_needs(graph, cluster, unstored, client.dependencies);
+      continue;
+    }
+    const NodeId awaited = add_primitive(graph, cluster, *client.kind, client.primitive);
+    const bool is_missing = graph.nodes[awaited].presence == Node::Presence::missing;
+    if (client.kind->mode == Mode::granted ? !is_missing : lets_pass(cluster, graph.nodes[awaited], client.round))
+      continue;
+    if (const NodeId id = add_worker(graph, cluster, who); !graph.link_between(id, awaited))
+      graph.connect({.from = id, .to = awaited, .since = client.since.value_or(cluster.now)});
+  }
+  if (!facts.script) return;
+  const NodeId id = add_worker(graph, cluster, who);
+  if (Node& node = graph.nodes[id]; !node.cause && !graph.waits(id)) {
+    node.cause = facts.script;
+    node.cause->message.insert(0, graph.label(id) + " ");
+  }
+}
+
+void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
+  const jobs::Job& job = facts.job;
+  if (job.is_held || job.is_over()) return;
+  const NodeId id = add_worker(graph, cluster, incarnation_of(job));
+  for (const jobs::Need& need : facts.needs.all) {
+    const bool is_held = need.kind->mode == Mode::granted && !need.kind->consumes();
+    if (!is_held || cluster.inventory.listing_of(Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
+      continue;
+    const auto primitive = graph.ids.find(id_of(primitive_of(need, job)));
+    if (graph.nodes[id].needs_controller && primitive != graph.ids.end() &&
+        (facts.needs.all.size() == 1 || graph.link_between(primitive->second, id)))
+      continue;
+    graph.nodes[id].cause = Cause{"RunsWithoutClaim",
+                                  fmt::format("{} is running without a claim on {}, so the limit does not count it",
+                                              graph.label(id), to_string(need)),
+                                  "Read its Events: " + kubectl_command("describe", graph.nodes[id].ref)};
+  }
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,116 @@
+#include "kondctl/why/graph/worker_node.hpp"
+
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+/// Returns why a suspended workload asks for nothing. `subject` names it.
+Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
+  const jobs::Job& job = facts.job;
+  if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_queued())
+    return {jobs::invalid_request, subject + " cannot start" + after_colon(event.message),
+            "Correct it: " + kubectl_command("edit", ref)};
+  if (job.is_queued())
+    return {"Suspended", subject + " waits until Kueue admits it",
+            "Ask Kueue why: kubectl describe workloads -n " + ref.ns};
+  if (job.has_annotation(jobs::stop_annotation))
+    return {"Suspended", fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
+            fmt::format("To let it go on: {} {}-", kubectl_command("annotate", ref), jobs::stop_annotation)};
+  return {"Suspended", subject + " is suspended, and no label makes it wait for Konductor",
+          fmt::format("Add the label that is missing, or change {}: {}", job.type->hold.path,
+                      kubectl_command("edit", ref))};
+}
+
+const char* state_of(const PodFacts& pod) {
+  if (pod.has_ended()) return pod.phase == "Succeeded" ? "has succeeded" : "has failed";
+  if (pod.is_terminating) return "is terminating";
+  return pod.phase == "Pending" ? "is pending" : "is running";
+}
+
+Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts) {
+  const jobs::Job& job = facts.job;
+  node.presence = Node::Presence::exists;
+  node.is_done = job.succeeded;
+  const auto is = [&node](const char* state, Colour tone) {
+    node.state = state;
+    node.tone = tone;
+    return node;
+  };
+  if (job.succeeded) return is("is complete", Colour::good);
+  if (job.finished) {
+    node.cause = Cause{"Failed", label + " has failed" + after_colon(facts.failure),
+                       "Find the cause, and then create it again: " + kubectl_command("describe", node.ref)};
+    if (facts.is_superseded) node.cause->advice = "Do not create it again, unless it is to displace the newer work.";
+    return is("has failed", Colour::bad);
+  }
+  if (job.deleting) return is("is being deleted", Colour::none);
+  node.is_running = !job.is_held;
+  if (node.is_running) return is("is running", Colour::none);
+  node.state = "is suspended";
+  node.tone = Colour::attention;
+  if (job.is_waiting() && !facts.needs.all.empty()) {
+    node.needs_controller = true;
+    node.since = waiting_since(job);
+    return node;
+  }
+  node.cause = why_suspended(facts, node.ref, label);
+  if (node.cause->reason == jobs::invalid_request) node.since = waiting_since(job);
+  return node;
+}
+
+Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::WallTime now) {
+  node.presence = Node::Presence::exists;
+  node.is_done = facts.phase == "Succeeded";
+  node.is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
+  node.state = state_of(facts);
+  if (!facts.trouble) return node;
+  if (facts.trouble->from <= now) node.tone = Colour::bad;
+  node.cause = facts.trouble;
+  node.cause->message.insert(0, label + " ");
+  return node;
+}
+
+}  // namespace
+
+kube::WallTime waiting_since(const jobs::Job& job) {
+  return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
+}
+
+NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who) {
+  const Inventory::Facts* facts = cluster.facts_of(who.ref);
+  const auto* workload = std::get_if<WorkloadFacts>(facts);
+  const auto* pod = std::get_if<PodFacts>(facts);
+  const std::string& present = workload != nullptr ? workload->job.uid : pod != nullptr ? pod->uid : who.uid;
+  const bool is_former = !who.uid.empty() && who.uid != present;
+  Node node = new_node(Node::Role::worker, who.ref, id_of(who.ref) + (is_former ? "@" + who.uid : ""));
+  if (const auto known = graph.ids.find(node.id); known != graph.ids.end()) return known->second;
+  if (is_former || (facts == nullptr && cluster.listing_for(who.ref) != nullptr)) {
+    node.presence = Node::Presence::missing;
+    node.state = who.uid.empty() ? "does not exist" : is_former ? "has ended, and a new one has its name" : "has ended";
+  } else if (workload != nullptr) {
+    node = workload_node(std::move(node), graph.label(who.ref), *workload);
+  } else if (pod != nullptr) {
+    node = pod_node(std::move(node), graph.label(who.ref), *pod, cluster.now);
+  }
+  return graph.add(std::move(node));
+}
+
+NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& known) {
+  const core::Claim& claim = known.view.claim;
+  const std::string& ns = claim.metadata.name.ns;
+  if (known.workload) {
+    const NodeId id = add_worker(graph, cluster, *known.workload);
+    graph.nodes[id].needs_controller = true;
+    return id;
+  }
+  if (!claim.spec.pod_name.empty())
+    return add_worker(graph, cluster, {{pod_type, ns, claim.spec.pod_name}, claim.spec.pod_uid});
+  // Without --holder, all processes of a user on one machine are called USER@HOST. Each is a worker of its own.
+  const std::string& name = claim.spec.holder;
+  const bool is_named = !name.empty() && name.find('@') == std::string::npos;
+  const ObjectRef ref{holder_type, ns, name.empty() ? claim.metadata.name.name : name};
+  return graph.add(new_node(Node::Role::worker, ref, id_of(ref) + (is_named ? "" : "@" + claim.metadata.uid)));
+}
+
+}  // namespace konductor::kondctl

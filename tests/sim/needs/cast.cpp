@@ -1,0 +1,113 @@
+#include "tests/sim/needs/cast.hpp"
+
+#include "tests/sim/kinds.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <fmt/format.h>
+
+extern "C" {
+extern const konductor_plugin konductor_sim_budget;
+extern const konductor_plugin konductor_sim_window;
+}
+
+namespace konductor::sim::needs {
+namespace {
+
+using std::chrono::seconds;
+
+Object draw_object(Rng& rng, std::size_t number) {
+  // Rates and displacing keys are the needs that do not fit an order.
+  Sort sort = static_cast<Sort>(rng.between(0, static_cast<int>(Sort::window)));
+  if (rng.chance(350)) sort = rng.chance(650) ? Sort::rate : rng.chance(500) ? Sort::replace : Sort::keep_newest;
+  Object object{sort, fmt::format("{}{}", static_cast<char>(rng.between('a', 'z')), number), rng.between(1, 3),
+                rng.between(1, 12)};
+  if (sort == Sort::lease || sort == Sort::once || sort == Sort::rwlock || sort == Sort::window) object.limit = 1;
+  if (sort == Sort::window) object.seconds = rng.between(15, 50);
+  if (sort == Sort::rate && rng.chance(100)) object.seconds = 45;
+  return object;
+}
+
+Work draw_work(Rng& rng, const std::vector<Object>& objects, Duration latest) {
+  Work work;
+  work.is_job = rng.chance(500);
+  work.priority = rng.chance(300) ? rng.between(1, 3) : 0;
+  work.arrives = rng.between(Duration{0}, latest);
+  work.takes = rng.between(seconds{3}, seconds{20});
+  for (auto tries = rng.chance(200) ? 1 : 3; tries > 0; --tries) {
+    Use use{static_cast<std::size_t>(rng.between(0, std::ssize(objects) - 1))};
+    const Object& object = objects[use.object];
+    const auto is_refused = [&](const Use& other) {
+      const bool is_single = object.sort == Sort::once || object.sort == Sort::pool;
+      return other.object == use.object || (is_single && objects[other.object].sort == object.sort);
+    };
+    if (std::ranges::any_of(work.uses, is_refused)) continue;
+    if (object.sort == Sort::keyed || object.sort == Sort::once || object.displaces()) {
+      use.key = "k" + std::to_string(rng.between(1, 3));
+    } else {
+      use.units = rng.between(1, object.limit);
+    }
+    use.reads = object.sort == Sort::rwlock && rng.chance(600);
+    work.uses.push_back(use);
+  }
+  return work;
+}
+
+}  // namespace
+
+const core::KindDeclaration& Object::kind() const {
+  static const std::array kinds = {semaphore_kind().declaration,  lease_kind().declaration,
+                                   pool_kind().declaration,       rwlock_kind().declaration,
+                                   once_kind().declaration,       declared(konductor_sim_budget),
+                                   rate_limit_kind().declaration, declared(konductor_sim_window)};
+  return kinds.at(static_cast<std::size_t>(std::max(sort, Sort::replace)) - static_cast<std::size_t>(Sort::replace));
+}
+
+nlohmann::json Object::spec() const {
+  const auto keyed = [this](const char* when_busy) {
+    return nlohmann::json{{"permits", limit}, {"perKey", {{"permits", 1}, {"whenBusy", when_busy}}}};
+  };
+  const std::vector<std::string> items = {"x", "y", "z"};
+  switch (sort) {
+    case Sort::semaphore: return {{"permits", limit}};
+    case Sort::keyed: return keyed("Queue");
+    case Sort::keep_newest: return keyed("KeepNewest");
+    case Sort::replace: return keyed("Replace");
+    case Sort::pool: return {{"items", std::vector(items.begin(), items.begin() + limit)}};
+    case Sort::budget: return {{"total", 100000}};
+    case Sort::rate: return {{"limit", 1}, {"per", std::to_string(seconds) + "s"}, {"burst", limit}};
+    case Sort::window: return {{"openSeconds", seconds}};
+    default: return nlohmann::json::object();
+  }
+}
+
+Cast draw_cast(Rng& rng) {
+  Cast cast;
+  cast.has_faults = rng.chance(500);
+  for (auto left = rng.between(2, 5); left > 0; --left) cast.objects.push_back(draw_object(rng, cast.objects.size()));
+  const Duration latest = seconds{rng.chance(250) ? 2 : 40};
+  for (auto left = rng.between(4, 12); left > 0; --left)
+    cast.works.emplace_back(draw_work(rng, cast.objects, latest)).name = "w" + std::to_string(left);
+  return cast;
+}
+
+std::string story_of(const Cast& cast) {
+  const auto at = [](const std::optional<WallTime>& time) {
+    return time ? kube::to_rfc3339_micro(*time).substr(11, 12) : "-";
+  };
+  std::string story = cast.has_faults ? "with faults\n" : "without faults\n";
+  for (const Object& object : cast.objects)
+    story += fmt::format("{} {} {}\n", object.kind().word(), object.name, object.spec().dump());
+  for (const Work& work : cast.works) {
+    story += fmt::format("{} {}, priority {}:", work.is_job ? "job" : "run", work.name, work.priority);
+    for (const Use& use : work.uses)
+      story += fmt::format(" {}={}{}", cast.objects[use.object].name, use.units, use.key);
+    story += fmt::format("; created {}, started {}, superseded {}, ended {} {}\n", at(work.created), at(work.started),
+                         at(work.superseded), at(work.ended), work.failure);
+  }
+  return story;
+}
+
+}  // namespace konductor::sim::needs

@@ -1,0 +1,139 @@
+#include "tests/sim/needs/judges.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::sim::needs {
+namespace {
+
+using std::chrono::seconds;
+using Broken = std::vector<std::string>;
+
+/// The programs know the API server's time only by the whole seconds of its Date header.
+constexpr Duration clock_error = std::chrono::milliseconds{1100};
+constexpr Duration use_within = seconds{5} + clock_error;
+
+struct User {
+  const Work& work;
+  const Use& use;
+};
+using Users = std::vector<User>;
+
+Duration into_minute(WallTime time) {
+  return time.time_since_epoch() % seconds{60};
+}
+
+bool exceeds_limit(const Object& object, const Users& users, const User& starter, WallTime at) {
+  std::int64_t units = 0;
+  bool has_writer = false;
+  for (const auto& [work, use] : users) {
+    if (!work.started || *work.started > at || work.ended.value_or(WallTime::max()) <= at) continue;
+    if (&work != &starter.work && !use.key.empty() && use.key == starter.use.key) return true;
+    units += use.units;
+    has_writer = has_writer || !use.reads;
+  }
+  return has_writer && units > object.limit;
+}
+
+/// The second bound of docs/ratelimit.md, for each span that begins at `from`.
+bool exceeds_rate(const Object& object, const Users& users, WallTime from) {
+  return std::ranges::any_of(users, [&](const User& last) {
+    const WallTime to = std::max(last.work.started.value_or(from), from);
+    std::int64_t units = 0;
+    for (const auto& [work, use] : users) units += work.started >= from && work.started <= to ? use.units : 0;
+    return units > object.limit + (to - from + use_within) / seconds{object.seconds};
+  });
+}
+
+void judge_limits(const Object& object, const Users& users, Broken& broken) {
+  for (const User& user : users) {
+    if (!user.work.started || object.sort == Sort::budget) continue;
+    const WallTime at = *user.work.started;
+    const bool exceeds = object.sort == Sort::window
+                             ? into_minute(at + clock_error) > seconds{object.seconds} + use_within + clock_error
+                         : object.sort == Sort::rate ? exceeds_rate(object, users, at)
+                                                     : exceeds_limit(object, users, user, at);
+    if (exceeds) broken.push_back(fmt::format("the start of {} exceeds the limit of {}", user.work.name, object.name));
+  }
+}
+
+/// Two objects cannot be written at once. So a grant is lost if the work loses another need at that very moment.
+bool lost_a_need_at(const Cast& cast, const Work& work, WallTime time) {
+  const auto closes = [&](const Use& use) {
+    const Object& object = cast.objects[use.object];
+    return object.sort == Sort::window &&
+           std::chrono::abs(into_minute(time) - seconds{object.seconds}) < 2 * clock_error;
+  };
+  return (work.superseded && std::chrono::abs(*work.superseded - time) < std::chrono::milliseconds{200}) ||
+         std::ranges::any_of(work.uses, closes);
+}
+
+void judge_waste(const Cast& cast, const Object& object, const Users& users, Broken& broken) {
+  for (const User& user : users) {
+    const auto charged =
+        std::ranges::count_if(user.use.charges, [&](WallTime at) { return !lost_a_need_at(cast, user.work, at); });
+    if (!cast.has_faults && charged > (user.work.started ? 1 : 0))
+      broken.push_back(fmt::format("{} has used up {} without a start", user.work.name, object.name));
+    if (user.work.started && user.use.charges.empty())
+      broken.push_back(fmt::format("{} has started without using {}", user.work.name, object.name));
+  }
+}
+
+WallTime second_of(const Work& work) {
+  return std::chrono::floor<seconds>(work.created.value_or(WallTime{}));
+}
+
+void judge_order(const Cast& cast, const Object& object, const Work& older, const Work& newer, Broken& broken) {
+  const bool are_jobs = older.is_job && newer.is_job;
+  const bool is_order_seen = second_of(older) < second_of(newer) || (are_jobs && !cast.has_faults);
+  if (!older.started || !newer.created || older.created >= newer.created || !is_order_seen) return;
+  // A command that has ended no longer exists, and a command knows no Job that has ended.
+  if (newer.started && *older.started > *newer.started && (are_jobs || !cast.has_faults))
+    broken.push_back(fmt::format("{} starts after the newer {}", older.name, newer.name));
+  const WallTime soon = *newer.created + seconds{5};
+  if (cast.has_faults || newer.ended.value_or(soon) < soon) return;
+  if (object.sort == Sort::replace && older.ended > soon)
+    broken.push_back(fmt::format("{} is not displaced by the newer {}", older.name, newer.name));
+}
+
+bool may_be_displaced(const Cast& cast, const Work& work) {
+  for (const Work& other : cast.works) {
+    // Two commands of one second are in the order of their own clocks.
+    const bool is_newer =
+        work.is_job || other.is_job ? other.created > work.created : second_of(other) >= second_of(work);
+    if (&other == &work || !is_newer) continue;
+    const auto is_rival = [&cast](const Use& one, const Use& two) {
+      return one.object == two.object && one.key == two.key && cast.objects[one.object].displaces();
+    };
+    if (std::ranges::find_first_of(work.uses, other.uses, is_rival) != work.uses.end()) return true;
+  }
+  return false;
+}
+
+void judge_end(const Cast& cast, const Work& work, Broken& broken) {
+  if (work.superseded && !may_be_displaced(cast, work)) broken.push_back(work.name + " is displaced by older work");
+  const bool is_excused = work.superseded || work.is_done_already || (cast.has_faults && !work.failure.empty());
+  if (!work.ended || !(work.started || is_excused)) broken.push_back(work.name + " could run, and does not");
+}
+
+}  // namespace
+
+std::vector<std::string> broken_promises(const Cast& cast) {
+  Broken broken;
+  for (std::size_t i = 0; i < cast.objects.size(); ++i) {
+    const Object& object = cast.objects[i];
+    Users users;
+    for (const Work& work : cast.works)
+      if (const auto use = std::ranges::find(work.uses, i, &Use::object); use != work.uses.end())
+        users.push_back({work, *use});
+    judge_limits(object, users, broken);
+    if (object.sort == Sort::rate || object.sort == Sort::budget) judge_waste(cast, object, users, broken);
+    for (const User& one : users)
+      for (const User& other : users)
+        if (object.displaces() && one.use.key == other.use.key) judge_order(cast, object, one.work, other.work, broken);
+  }
+  for (const Work& work : cast.works) judge_end(cast, work, broken);
+  return broken;
+}
+
+}  // namespace konductor::sim::needs

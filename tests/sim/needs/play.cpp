@@ -1,0 +1,192 @@
+#include "tests/sim/needs/play.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "tests/sim/needs/judges.hpp"
+#include "tests/sim/needs/sim_jobs.hpp"
+#include "tests/sim/needs/sim_run.hpp"
+#include "tests/sim/sim_operator.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::sim::needs {
+namespace {
+
+using nlohmann::json;
+using std::chrono::seconds;
+
+constexpr Duration turbulent = seconds{90};
+constexpr Duration longest = std::chrono::hours{1};
+
+const kube::Resource& job_type() {
+  return jobs::workload_types().front().resource;
+}
+
+json job_for(const Cast& cast, const Work& work) {
+  json annotations = {{jobs::priority_annotation, std::to_string(work.priority)},
+                      {jobs::on_replace_annotation, "Cancel"}};
+  // With one key the Job names it for all its needs, also for those that take none.
+  const bool shares_key = std::ranges::count(work.uses, "", &Use::key) == std::ssize(work.uses) - 1;
+  std::string items;
+  for (const Use& use : work.uses) {
+    const Object& object = cast.objects[use.object];
+    items += fmt::format("{}/{}{},", object.kind().word(), object.name,
+                         use.units > 1 ? "=" + std::to_string(use.units) : "");
+    if (use.reads) items += "mode=Read,";
+    if (!use.key.empty() && shares_key) annotations["sync.konductor.io/key"] = use.key;
+    if (!use.key.empty() && !shares_key) items += "key=" + use.key + ",";
+  }
+  annotations[jobs::for_annotation] = items;
+  return {{"apiVersion", "batch/v1"},
+          {"kind", "Job"},
+          {"metadata", {{"name", work.name}, {"labels", {{jobs::wait_label, "true"}}}, {"annotations", annotations}}},
+          {"spec", {{"suspend", true}}}};
+}
+
+/// The programs of one world. It plays the users and the Job controller itself.
+class Play {
+ public:
+  explicit Play(std::uint64_t seed) : world_(seed), cast_(draw_cast(world_.rng())) {
+    world_.api().serve(
+        {.resource = job_type(), .kind = "Job", .status_subresource = true, .selectable = {}, .rules = {}});
+    for (const Object& object : cast_.objects) create(object);
+    world_.api().observe([this](const Commit& commit) { on_commit(commit); });
+    for (auto& one : operators_) one.start();
+    jobs_.emplace(world_, kinds_);
+    for (Work& work : cast_.works) world_.after(seconds{3} + work.arrives, [this, &work] { submit(work); });
+    if (cast_.has_faults) plan_faults();
+  }
+
+  Outcome run(bool with_writes) {
+    const auto has_ended = [](const Work& work) { return work.ended.has_value(); };
+    while (!std::ranges::all_of(cast_.works, has_ended) && world_.step(longest)) {
+    }
+    for (const Duration end = world_.elapsed() + seconds{5}; world_.step(end);) {
+    }
+    outcome_.violations = broken_promises(cast_);
+    outcome_.trace = (with_writes ? outcome_.trace : "") + story_of(cast_);
+    outcome_.operations = world_.requests();
+    outcome_.faults = world_.harm();
+    return outcome_;
+  }
+
+ private:
+  void create(const Object& object) {
+    const auto& kind = object.kind();
+    if (std::ranges::count(kinds_, kind.word(), &core::KindDeclaration::word) == 0) {
+      world_.serve(kinds_.emplace_back(kind), {});
+      operators_.emplace_back(world_, static_cast<int>(kinds_.size()), kind, [](const auto&) {}).lead(true);
+    }
+    const json manifest = {{"apiVersion", kind.group_version()},
+                           {"kind", kind.names.kind},
+                           {"metadata", {{"name", object.name}}},
+                           {"spec", object.spec()}};
+    world_.command("user", kube::create(kind.primitive_resource(), home, manifest));
+  }
+
+  void submit(Work& work) {
+    if (work.is_job) {
+      work.created = world_.wall();
+      world_.command("user", kube::create(job_type(), home, job_for(cast_, work)));
+    } else {
+      runs_.emplace_back(world_, cast_, work);
+    }
+  }
+
+  void plan_faults() {
+    Rng& rng = world_.rng();
+    world_.faults() = {.request_lost = 20,
+                       .answer_lost = 20,
+                       .throttled = 10,
+                       .watch_cut = 20,
+                       .watch_gone = 300,
+                       .watch_stalled = 10};
+    world_.after(turbulent, [this] { world_.faults() = {}; });
+    for (auto left = rng.between(1, 6); left > 0; --left)
+      world_.after(rng.between(Duration{0}, turbulent), [this] { crash_one(); });
+  }
+
+  void crash_one() {
+    Rng& rng = world_.rng();
+    const auto one_of = [&rng](auto& all) {
+      return &all[static_cast<std::size_t>(rng.between(0, std::ssize(all) - 1))];
+    };
+    const Duration away = rng.between(Duration{0}, seconds{rng.chance(200) ? 90 : 15});
+    world_.count_harm();
+    if (jobs_ && rng.chance(400)) {
+      jobs_.reset();
+      world_.after(away, [this] { jobs_.emplace(world_, kinds_); });
+    } else if (!runs_.empty() && rng.chance(400)) {
+      one_of(runs_)->kill();
+    } else if (auto* one = one_of(operators_); one->running()) {
+      one->crash();
+      world_.after(away, [one] { one->start(); });
+    }
+  }
+
+  void on_commit(const Commit& commit) {
+    for (auto& one : operators_) one.on_commit(commit);
+    for (auto& one : runs_) one.on_commit(commit);
+    if (jobs_) jobs_->on_commit(commit);
+    if (commit.resource == job_type()) control_job(work_called(commit.object.name), *commit.after);
+    for (const auto& kind : kinds_)
+      if (commit.resource == kind.claim_resource()) note_claim(commit, kind);
+  }
+
+  void control_job(Work& work, const json& job) {
+    const auto finish = [this, &work](const char* condition) {
+      if (work.ended) return;
+      work.ended = world_.wall();
+      const json conditions = json::array({{{"type", condition}, {"status", "True"}}});
+      world_.command("job-controller", kube::merge_patch(job_type(), {home, work.name},
+                                                         {{"status", {{"conditions", conditions}}}}, "status"));
+    };
+    if (kube::condition_of(job, jobs::failing_condition) != nullptr)
+      return world_.after(Duration{1000}, [finish] { finish("Failed"); });
+    if (kube::condition_of(job, "Complete") != nullptr && !work.ended) work.ended = world_.wall();
+    if (work.started || job["spec"]["suspend"] == true) return;
+    work.started = world_.wall();
+    world_.after(work.takes, [finish] { finish("Complete"); });
+  }
+
+  void note_claim(const Commit& commit, const core::KindDeclaration& kind) {
+    const auto claim = core::parse_claim(commit.after ? *commit.after : *commit.before, kind).value();
+    const auto& status = claim.status;
+    outcome_.trace +=
+        fmt::format("{} {}: {} on {}: {} {} {}\n", kube::to_rfc3339_micro(commit.when), commit.actor, claim.spec.holder,
+                    claim.spec.primitive.name, commit.after ? to_string(status.phase) : "deleted", status.reason,
+                    claim.spec.intent == core::Intent::acquire ? "" : "(intent)");
+    Work& work = work_called(claim.spec.holder.substr(claim.spec.holder.find('/') + 1));
+    if (!work.created) work.created = commit.when;
+    if (!commit.before || !commit.after || kube::text_at(*commit.before, "status.phase") == to_string(status.phase))
+      return;
+    if (is_superseded(claim) && !work.superseded) work.superseded = commit.when;
+    if (is_done_already(claim, kind)) work.is_done_already = true;
+    Use& use = *std::ranges::find(work.uses, claim.spec.primitive.name,
+                                  [this](const Use& one) { return cast_.objects[one.object].name; });
+    if (status.phase == core::Phase::finished && status.reason == core::grant_unused) use.charges.pop_back();
+    if (status.phase != core::Phase::granted) return;
+    use.charges.push_back(commit.when);
+    ++outcome_.grants;
+  }
+
+  Work& work_called(const std::string& name) { return *std::ranges::find(cast_.works, name, &Work::name); }
+
+  World world_;
+  Cast cast_;
+  std::vector<core::KindDeclaration> kinds_;
+  std::deque<SimOperator> operators_;  // one for each kind
+  std::optional<SimJobs> jobs_;
+  std::deque<SimRun> runs_;
+  Outcome outcome_;
+};
+
+}  // namespace
+
+Outcome play(std::uint64_t seed, bool with_writes) {
+  return Play(seed).run(with_writes);
+}
+
+}  // namespace konductor::sim::needs

@@ -1,0 +1,58 @@
+#include "tests/sim/needs/sim_jobs.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::sim::needs {
+
+SimJobs::SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds)
+    : world_(world), clock_(world, std::chrono::hours{1}, Duration{0}), machine_(kinds) {
+  process_ = {"jobs", &clock_, [this, alive = std::weak_ptr(life_)](const std::function<void()>& what) {
+                if (alive.expired()) return;
+                what();
+                pump();
+              }};
+  watch(jobs::workload_types().front().resource, "", [this](const kube::ViewEvent& event) { machine_.on_job(event); });
+  kube::ViewEvent no_job_sets;
+  no_job_sets.kind = kube::ViewEvent::Kind::failed;
+  machine_.on_job(no_job_sets, 1);
+  for (std::size_t i = 0; i < kinds.size(); ++i)
+    watch(kinds[i].claim_resource(), jobs::job_uid_label,
+          [this, i](const kube::ViewEvent& event) { machine_.on_claim(i, event); });
+  machine_.lead(true);
+}
+
+void SimJobs::on_commit(const Commit& commit) {
+  for (const auto& one : watches_) one->on_commit(commit);
+}
+
+void SimJobs::watch(const kube::Resource& resource, const std::string& labels, SimWatch::Sink sink) {
+  kube::WatchSettings settings;
+  settings.resource = resource;
+  settings.label_selector = labels;
+  watches_.emplace_back(std::make_unique<SimWatch>(world_, process_, settings, std::move(sink)))->start();
+}
+
+void SimJobs::pump() {
+  for (auto& outgoing : machine_.work(clock_.now())) {
+    // The model knows no strategic merge. These Jobs have no conditions that it would keep.
+    if (outgoing.request.method == kube::Method::patch) outgoing.request.content_type = "application/merge-patch+json";
+    world_.send(process_.actor, {std::move(outgoing.request)},
+                [this, run = process_.run, id = outgoing.id](const Result<kube::Response>& answer) {
+                  run([&] {
+                    clock_.learn(answer);
+                    machine_.on_answer(id, answer, clock_.now());
+                  });
+                });
+  }
+  const auto at = machine_.wake_at();
+  if (!at || (waking_ && *waking_ <= *at)) return;
+  waking_ = at;
+  world_.after(std::max(*at, clock_.mono()) - clock_.mono(), [this, run = process_.run, at] {
+    run([&] {
+      if (waking_ == at) waking_.reset();
+    });
+  });
+}
+
+}  // namespace konductor::sim::needs

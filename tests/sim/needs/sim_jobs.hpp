@@ -1,0 +1,31 @@
+#pragma once
+
+#include "jobs/controller/job_machine.hpp"
+#include "tests/sim/sim_watch.hpp"
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace konductor::sim::needs {
+
+/// One process of `konductor jobs`, which leads. Destroying it is a crash: its requests are still executed.
+class SimJobs {
+ public:
+  SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds);
+  void on_commit(const Commit& commit);
+
+ private:
+  void watch(const kube::Resource& resource, const std::string& labels, SimWatch::Sink sink);
+  void pump();
+
+  World& world_;
+  SimClock clock_;
+  jobs::JobMachine machine_;
+  std::shared_ptr<bool> life_ = std::make_shared<bool>();
+  Process process_;
+  std::vector<std::unique_ptr<SimWatch>> watches_;
+  std::optional<MonoTime> waking_;
+};
+
+}  // namespace konductor::sim::needs

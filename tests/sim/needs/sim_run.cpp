@@ -1,0 +1,82 @@
+#include "tests/sim/needs/sim_run.hpp"
+
+#include "core/model/asking_order.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::sim::needs {
+namespace {
+
+std::vector<kondctl::JointNeed> needs_of(const Cast& cast, const Work& work) {
+  std::vector<kondctl::JointNeed> all;
+  for (const Use& use : work.uses) {
+    const Object& object = cast.objects[use.object];
+    kondctl::ClaimWish wish;
+    wish.kind = &object.kind();
+    wish.primitive = {home, object.name};
+    wish.claim = {home, work.name + "-" + object.name};
+    wish.holder = "run/" + work.name;
+    wish.priority = work.priority;
+    wish.ttl = std::chrono::seconds{30};
+    wish.wait = true;
+    if (use.units > 1) wish.fields.push_back({"spec." + wish.kind->units_field, std::to_string(use.units)});
+    if (!use.key.empty()) wish.fields.push_back({"spec.key", '"' + use.key + '"'});
+    if (use.reads) wish.fields.push_back({"spec.mode", R"("Read")"});
+    all.push_back({std::move(wish), {}, !use.key.empty()});
+  }
+  std::ranges::sort(all, {}, [](const kondctl::JointNeed& one) {
+    return core::asking_rank(*one.wish.kind, one.wish.primitive.ns, one.wish.primitive.name);
+  });
+  return all;
+}
+
+}  // namespace
+
+SimRun::SimRun(World& world, const Cast& cast, Work& work)
+    : world_(world), work_(work), needs_(needs_of(cast, work)), machine_(needs_, world.mono(Duration{0})) {
+  for (const auto& need : needs_) {
+    const SimDialogue::Start start{
+        work.name, need.wish.kind->claim_resource(), need.wish.claim, {world, Duration{0}, Duration{0}}};
+    lanes_.emplace_back(world, start, [this, is_first = lanes_.empty()](const auto& event, kube::Now now, auto& step) {
+      if (is_first) return resume(event, now, step);
+      lanes_.front().tell(event);
+      return true;
+    });
+  }
+  lanes_.front().tell(kondctl::Woken{});
+}
+
+void SimRun::on_commit(const Commit& commit) {
+  for (auto& lane : lanes_) lane.on_commit(commit);
+}
+
+void SimRun::kill() {
+  lanes_.clear();
+  if (work_.ended) return;
+  work_.ended = world_.wall();
+  work_.failure = "killed";
+}
+
+bool SimRun::resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step) {
+  kondctl::JointStep next = machine_.resume(event, now);
+  for (const auto& error : next.errors) work_.failure += error;
+  if (next.finish) work_.ended = world_.wall();
+  if (next.granted) {
+    work_.started = world_.wall();
+    ends_at_ = now.mono + work_.takes;
+  }
+  if (ends_at_ && (now.mono >= *ends_at_ || !next.losses.empty())) {
+    ends_at_.reset();
+    work_.ended = world_.wall();
+    machine_.release(now.mono + std::chrono::seconds{10}, true, next.losses.empty());
+    next.wake_at = now.mono;
+  }
+  if (const auto watch = std::exchange(next.watch, std::nullopt)) lanes_[watch->lane].watch(*watch);
+  const bool goes_on = !next.finish && !next.released;
+  step = std::move(next);
+  step.wake_at = kondctl::earlier(step.wake_at, ends_at_);
+  return goes_on;
+}
+
+}  // namespace konductor::sim::needs
