@@ -21,7 +21,7 @@ std::optional<WorkAge> parse_work_age(std::string_view text) {
   if (!time || time->time_since_epoch().count() <= 0) return std::nullopt;
   WorkAge age{time->time_since_epoch().count(), 0};
   if (mark == std::string_view::npos) return age;
-  const auto number = kube::trimmed(text.substr(mark + 1));
+  const std::string number(kube::trimmed(text.substr(mark + 1)));
   const char* end = number.data() + number.size();
   if (std::from_chars(number.data(), end, age.sequence).ptr != end || age.sequence <= 0)
     age.sequence = WorkAge::no_sequence;

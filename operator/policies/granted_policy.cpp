@@ -28,6 +28,14 @@ bool shows_reason(const core::Claim& claim, std::string_view reason, std::string
          (reason != core::exceeds_limit || message.empty() || claim.status.excess == message);
 }
 
+bool shows_verdict(const core::Claim& claim, const core::Verdict* verdict) {
+  return shows_reason(claim, core::reason_of(verdict), verdict == nullptr ? std::string_view{} : verdict->message);
+}
+
+bool reserves(const core::Claim& claim, const core::Verdict* verdict) {
+  return claim.spec.intent == core::Intent::reserve && verdict != nullptr && verdict->reason == core::units_reserved;
+}
+
 /// Returns the units that count as held although their claims were deleted, by "NAMESPACE/deleted".
 UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& entry, const core::Ledger& ledger) {
   UnitsByNamespace holders;
@@ -264,7 +272,7 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
     const core::Claim& claim = known->claim;
     if (verdict != nullptr && verdict->kind == core::VerdictKind::satisfied) {
       use_.claims.open(*known);
-    } else if (claim.spec.intent == core::Intent::reserve && core::reason_of(verdict) == core::units_reserved) {
+    } else if (reserves(claim, verdict)) {
       publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
@@ -277,8 +285,7 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
                    entry.primitive->uid, now);
     } else if (verdict == nullptr && !decision.complete && is_explained_by(claim, *entry.primitive)) {
       continue;  // the next decision may grant it
-    } else if (shows_reason(claim, core::reason_of(verdict),
-                            verdict == nullptr ? std::string_view{} : verdict->message)) {
+    } else if (shows_verdict(claim, verdict)) {
       if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
     } else {
       explain_wait(entry, *known, core::waiting_of(verdict), entry.primitive->uid, now);
