@@ -24,7 +24,7 @@ def test_kondctl_keeps_the_order_of_grants_if_the_operator_knows_no_intent(world
     release = Release(world, V0_3_0)
     with crds_as_before(world):
         release.apply_manifests()
-        with release.operator(), watched(world, ns, "permits") as permits:
+        with world.operator(program=release.konductor, plugin_dir=release.plugins), watched(world, ns, "permits") as permits:
             first, _ = two_rates(world, ns)
             assert "upgrade the operator" in first.kondctl("run", "--with=ratelimit/b", "--", "true").stderr
             cap = Primitive(world, ns, SEMAPHORE, "cap").create(permits=0)

@@ -345,7 +345,7 @@ spec:
     name: notes
   - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait']"
     name: labelKeys
-  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout']"
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout']"
     name: noteKeys
   - expression: "variables.labelKeys + variables.noteKeys"
     name: keys
