@@ -15,8 +15,6 @@
 namespace konductor::kondctl {
 namespace {
 
-using Of = Source::Of;
-
 std::vector<LinkId> served_among(const Graph& graph, const Snapshot& cluster, NodeId primitive,
                                  const std::vector<LinkId>& links) {
   const auto* facts = cluster.primitive_at(graph.nodes[primitive]);
@@ -48,13 +46,13 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   graph.jobs_leader = inventory.leadership(core::jobs_lock_name);
   graph.hidden = inventory.gaps();
   for (const auto& [source, listing] : inventory.listings())
-    if (source.of == Of::election) graph.operator_ns = source.ns;
-  inventory.each<PrimitiveFacts>(Of::primitives, [&](const Source& source, const auto& name, const auto&) {
+    if (source.of == Source::Of::election) graph.operator_ns = source.ns;
+  inventory.each<PrimitiveFacts>(Source::Of::primitives, [&](const Source& source, const auto& name, const auto&) {
     add_primitive(graph, cluster, *source.kind, name);
   });
   const NodeId stored = graph.nodes.size();
   add_claims(graph, cluster);
-  inventory.each<WorkloadFacts>(Of::workloads, [&](const Source& source, const auto& name, const auto& facts) {
+  inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source& source, const auto& name, const auto& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
     add_waits(graph, cluster, facts);
     if (workers == Workers::all) check_claims(graph, cluster, facts);

@@ -5,8 +5,6 @@
 namespace konductor::kondctl {
 namespace {
 
-using Of = Source::Of;
-
 const kube::Resource& pods() {
   static const kube::Resource resource{"", "v1", "pods"};
   return resource;
@@ -22,22 +20,23 @@ const Inventory::Facts* listed_in(const Inventory::Listing* listing, const kube:
 
 const Inventory::Listing* Snapshot::listing_for(const ObjectRef& worker) const {
   if (worker.type == pod_type) {
-    const auto* whole = inventory.listing_of(Of::pods, pods(), worker.ns);
-    return whole != nullptr ? whole : inventory.listing_of(Of::pod_metadata, pods(), worker.ns);
+    const auto* whole = inventory.listing_of(Source::Of::pods, pods(), worker.ns);
+    return whole != nullptr ? whole : inventory.listing_of(Source::Of::pod_metadata, pods(), worker.ns);
   }
   const auto types = inventory.catalogue().types;
   const auto type = std::ranges::find(types, worker.type, &jobs::WorkloadType::singular);
-  return type == types.end() ? nullptr : inventory.listing_of(Of::workloads, type->resource, worker.ns);
+  return type == types.end() ? nullptr : inventory.listing_of(Source::Of::workloads, type->resource, worker.ns);
 }
 
 const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
-  const auto* pending = worker.type == pod_type ? inventory.listing_of(Of::pending_pods, pods(), worker.ns) : nullptr;
+  const auto* pending =
+      worker.type == pod_type ? inventory.listing_of(Source::Of::pending_pods, pods(), worker.ns) : nullptr;
   const auto* facts = listed_in(pending, {worker.ns, worker.name});
   return facts != nullptr ? facts : listed_in(listing_for(worker), {worker.ns, worker.name});
 }
 
 const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
-  const auto* listing = inventory.listing_of(Of::primitives, node.kind->primitive_resource(), node.ref.ns);
+  const auto* listing = inventory.listing_of(Source::Of::primitives, node.kind->primitive_resource(), node.ref.ns);
   return std::get_if<PrimitiveFacts>(listed_in(listing, {node.ref.ns, node.ref.name}));
 }
 
@@ -46,11 +45,11 @@ const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
   if (link.claim.name.empty()) return nullptr;
   const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
   return std::get_if<ClaimRecord>(
-      listed_in(inventory.listing_of(Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
+      listed_in(inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
 }
 
 void Snapshot::each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const {
-  for (const Of of : {Of::pods, Of::pending_pods})
+  for (const Source::Of of : {Source::Of::pods, Source::Of::pending_pods})
     inventory.each<PodFacts>(of, [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });
 }
 

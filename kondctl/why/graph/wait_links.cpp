@@ -13,7 +13,6 @@ namespace konductor::kondctl {
 namespace {
 
 using core::Mode;
-using Of = Source::Of;
 
 Incarnation incarnation_of(const jobs::Job& job) {
   return {{job.type->singular, job.name.ns, job.name.name}, job.uid};
@@ -139,7 +138,8 @@ void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fa
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
   for (const jobs::Need& need : facts.needs.all) {
     const bool is_held = need.kind->mode == Mode::granted && !need.kind->consumes();
-    if (!is_held || cluster.inventory.listing_of(Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
+    if (!is_held ||
+        cluster.inventory.listing_of(Source::Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
       continue;
     const auto primitive = graph.ids.find(id_of(primitive_of(need, job)));
     if (graph.nodes[id].needs_controller && primitive != graph.ids.end() &&
