@@ -48,7 +48,9 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     jobs_.at(key).deleted = std::move(*job);
     return {key};
   }
-  const auto needs = jobs::needs_of(*job, kinds_);
+  // The watch shows all Jobs. One that is over has a place in the order of work only if this program has started it.
+  const bool needs_matter = !job->is_over() || job->has_annotation(started_annotation);
+  const auto needs = needs_matter ? jobs::needs_of(*job, kinds_) : Needs{};
   Keys changed = work_order_.put(*job, needs.all, {marks.number(), event.is_added});
   // If claims are kept for a Job that is over, they lead to it.
   const bool asks = !job->is_over() && !(needs.all.empty() && needs.event.reason.empty());

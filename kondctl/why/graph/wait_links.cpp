@@ -78,10 +78,11 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     // Konductor makes the Job's own primitive. It is nobody's mistake if that does not exist yet.
     if (need.is_own() && !graph.ids.contains(id_of(ref))) continue;
     const NodeId asked = add_primitive(graph, cluster, *need.kind, {ref.ns, ref.name});
-    const bool passes = need.kind->mode == Mode::granted ? graph.link_between(asked, id).has_value()
-                                                         : lets_pass(cluster, graph.nodes[asked], need.round);
     needs.emplace_back(&need, asked);
-    met.push_back(passes && !graph.link_between(id, asked));
+    // Most Jobs have a waiting claim, which spares them the search through all holders.
+    met.push_back(!graph.link_between(id, asked) &&
+                  (need.kind->mode == Mode::granted ? graph.link_between(asked, id).has_value()
+                                                    : lets_pass(cluster, graph.nodes[asked], need.round)));
   }
   const auto stages = jobs::stages_of(met, !graph.open_links(id, Link::Kind::waits).empty());
   for (std::size_t i = 0; i < needs.size(); ++i) {

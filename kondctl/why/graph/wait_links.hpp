@@ -2,7 +2,7 @@
 
 #include "kondctl/why/graph/snapshot.hpp"
 
-/// What workloads and Pods wait for without a claim. Call these after add_claims().
+/// The waits of workloads and Pods that have no claim. Call these after add_claims().
 namespace konductor::kondctl {
 
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts);
