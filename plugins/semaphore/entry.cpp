@@ -1,6 +1,7 @@
 #include "order/declare.hpp"
 #include "semaphore/codec.hpp"
 #include "semaphore/decide.hpp"
+#include "semaphore/newest_commands.hpp"
 
 #include <konductor/facts.hpp>
 #include <konductor/plugin.hpp>
@@ -102,21 +103,24 @@ constexpr std::size_t key_field = 0;
 constexpr std::int64_t replace_grace = 30'000'000;  // microseconds
 
 /// Returns an empty list if keys do not matter, so that a Semaphore without them does not pay for them.
-std::vector<KeyIn> keys_of(const Spec& spec, const Input& input) {
+std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCommands& newest) {
   std::vector<KeyIn> keyed;
   const auto has_key = [](const Claim& claim) { return claim.string(key_field).has_value() || claim.is_announced(); };
   if (!spec.per_key && std::none_of(input.begin(), input.end(), has_key)) return keyed;
   keyed.reserve(input.size());
   for (const Claim claim : input) {
     const std::string_view reason = claim.reason();
-    keyed.push_back({.key = claim.string(key_field).value_or(std::string_view()),
-                     .is_known = claim.is_known(),
-                     .is_revoking = claim.revoking(),
-                     .was_accepted = reason == waiting || reason == key_busy || reason == paused ||
-                                     reason == exceeds_limit || reason == announced || reason == order_unknown,
-                     .is_announced = claim.is_announced(),
-                     .is_overtaken = claim.is_overtaken(),
-                     .work = {claim.work_created(), claim.work_sequence()}});
+    const std::string_view key = claim.string(key_field).value_or(std::string_view());
+    const WorkAge work{claim.work_created(), claim.work_sequence()};
+    keyed.push_back(
+        {.key = key,
+         .is_known = claim.is_known(),
+         .is_revoking = claim.revoking(),
+         .was_accepted = reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
+                         reason == announced || reason == order_unknown,
+         .is_announced = claim.is_announced(),
+         .is_overtaken = claim.is_overtaken() || (claim.waits() && newest.overtake(claim.namespace_name(), key, work)),
+         .work = work});
   }
   return keyed;
 }
@@ -125,6 +129,9 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   if (!spec) return Answer::not_understood;
   if (spec->per_key && !input.has_all()) return Answer::show_all;
+  const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
+  auto newest = displaces ? NewestCommands::parse(input.state()) : NewestCommands();
+  if (!newest) return Answer::not_understood;
 
   std::vector<ClaimIn> claims;
   claims.reserve(input.size());
@@ -134,10 +141,15 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   }
 
   const LeftOut left_out{input.left_out_units(), input.left_out_waiting(), input.left_out_from()};
-  const Decision decision =
-      decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keys_of(*spec, input));
+  const std::vector<KeyIn> keyed = keys_of(*spec, input, *newest);
+  const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
-  for (const std::size_t claim : decision.grants) sink.grant(claim);
+  bool has_noted = false;
+  for (const std::size_t claim : decision.grants) {
+    sink.grant(claim);
+    if (displaces && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work)) has_noted = true;
+  }
+  if (has_noted) sink.state(newest->to_json());
   for (const Wait& wait : decision.waits) sink.wait(wait.claim, wait.reason, wait.message);
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t claim : decision.replaced)

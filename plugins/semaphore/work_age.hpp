@@ -12,6 +12,7 @@ struct WorkAge {
   std::int64_t sequence = 0;
 
   [[nodiscard]] std::int64_t second() const { return created / 1'000'000; }
+  [[nodiscard]] bool is_workload() const { return sequence != 0; }
   /// Within one second, times compare only with times (0), and sequences with sequences (1). -1: with nothing.
   [[nodiscard]] std::int64_t scale() const { return std::clamp<std::int64_t>(sequence, -1, 1); }
   /// Sorts older work first. Work that is_ordered_with() each other stays together within a second.

@@ -1,4 +1,6 @@
 """Keys, KeepNewest and Replace beside other needs."""
+import time
+
 import pytest
 from harness.jobs import Jobs, starting_jobs
 from harness.kinds import RW_LOCK, SEMAPHORE
@@ -39,6 +41,18 @@ def test_no_older_job_starts_after_the_hotfix(world):
         assert failure(jobs, "v2")["reason"] == "Superseded", "also while it waits for its tests"
         said = world.kondctl("why", "job/v3", "-n", jobs.ns).stdout
         assert "Do not create it again" in said, said
+
+
+def test_a_job_behind_its_tests_does_not_undo_a_hotfix_by_hand(world):
+    with starting_jobs(world) as jobs:
+        deploy = keyed(world, jobs.ns, "deploy", "KeepNewest")
+        jobs.create(plain("tests"), needing("v1", "semaphore/deploy", key="main", after="job/tests"))
+        time.sleep(1)  # a Job's creation has whole seconds
+        deploy.kondctl("run", "--key=main", "--", "true")
+        jobs.succeed("tests")
+        assert failure(jobs, "v1")["reason"] == "Superseded"
+        jobs.create(needing("v2", "semaphore/deploy", key="main"))
+        jobs.pod("v2")
 
 
 def test_jobs_of_one_second_that_nobody_saw_both_run_with_a_warning(world, ns, operator):
