@@ -1,6 +1,7 @@
 // A Lantern gives light to so many Readers at a time. Those who ask for too much light are refused, the others are
-// served in their order. Rename, and replace decide by yours.
+// served in their order. Rename, and replace decide and describe by yours.
 
+#include <konductor/facts.hpp>
 #include <konductor/json.hpp>
 #include <konductor/plugin.hpp>
 
@@ -13,10 +14,15 @@ constexpr konductor_field claim_fields[] = {field("spec.lux", KONDUCTOR_INTEGER)
 constexpr std::size_t lux = 0;
 constexpr std::int64_t brightest = 500;
 
-Answer decide(const Input& input, const Sink& sink) {
+std::optional<std::int64_t> seats_of(const Input& input) {
   const auto spec = JsonObject::parse(input.spec());
   const auto seats = spec ? spec->integer("seats") : std::nullopt;
-  if (!seats || *seats < 0) return Answer::not_understood;
+  return seats >= 0 ? seats : std::nullopt;
+}
+
+Answer decide(const Input& input, const Sink& sink) {
+  const auto seats = seats_of(input);
+  if (!seats) return Answer::not_understood;
 
   std::int64_t reading = 0;
   for (const Claim claim : input) reading += claim.holds() ? 1 : 0;
@@ -45,6 +51,19 @@ Answer decide(const Input& input, const Sink& sink) {
   sink.condition("Ready", KONDUCTOR_TRUE, "Lit", "serves readers in the order in which they asked");
   return Answer::decided;
 }
+
+// By these facts `kondctl top` draws its bar, and a Gate waits for two free seats: lantern/desk=2.
+Answer describe(const Question& question, const Facts& facts) {
+  const auto seats = seats_of(question.input());
+  if (!seats) return Answer::not_understood;
+  const std::int64_t reading = question.held_units(question.count("reading"));
+  facts.usage(*seats, reading);
+  facts.free_units(question, std::max<std::int64_t>(*seats - reading, 0), *seats, "seats");
+  return Answer::decided;
+}
+
+constexpr konductor_facts stated_facts = described_by<describe>("Free Full", "count");
+constexpr konductor_extension extensions[] = {extension(stated_facts)};
 
 constexpr std::string_view spec_schema = R"json({"required": ["seats"], "properties": {
   "seats": {"type": "integer", "minimum": 0, "maximum": 1000, "description": "seats is how many Readers may read at once."}}})json";
@@ -87,9 +106,10 @@ constexpr konductor_kind lantern =
         .claim_fields(claim_fields)
         .columns(columns)
         .commands(command_list)
+        .extensions(extensions)
         .decided_by<decide>();
 
 }  // namespace
 
-// The name of the file, the plugin's version, and the oldest minor version of the ABI that it needs: 3 for group().
-KONDUCTOR_PLUGIN("lantern", "1.0.0", 3, &lantern);
+// The name of the file, the plugin's version, and the oldest minor version of the ABI that it needs: 4 for facts.
+KONDUCTOR_PLUGIN("lantern", "1.0.0", 4, &lantern);

@@ -4,9 +4,6 @@
 #include <konductor/plugin.h>
 #include <konductor/testing.hpp>
 
-#include <cstdio>
-#include <exception>
-
 namespace {
 
 using namespace konductor::plugin::testing;
@@ -37,19 +34,22 @@ bool wrong_spec_is_not_understood() {
   return !World(lantern(), R"({"seats": "many"})").decide().is_understood;
 }
 
+bool free_seats_are_stated() {
+  World world(lantern(), R"({"seats": 2})");
+  world.ask("first");
+  world.step();
+  const Description facts = world.describe();
+  if (facts.limit != 2 || facts.used != 1 || facts.availability != KONDUCTOR_AVAILABLE) return false;
+  return world.describe_stored("2").availability == KONDUCTOR_NOT_YET;
+}
+
 }  // namespace
 
-int main() try {
-  int failed = 0;
-  const auto run = [&failed](const char* name, bool passed) {
-    std::printf("%s: %s\n", passed ? "passed" : "FAILED", name);
-    failed += passed ? 0 : 1;
-  };
-  run("readers take turns", readers_take_turns());
-  run("too much light is denied", too_much_light_is_denied());
-  run("a wrong spec is not understood", wrong_spec_is_not_understood());
-  return failed == 0 ? 0 : 1;
-} catch (const std::exception& error) {
-  std::printf("FAILED: %s\n", error.what());
-  return 1;
+int main() {
+  return run_tests({
+      {"readers take turns", readers_take_turns},
+      {"too much light is denied", too_much_light_is_denied},
+      {"a wrong spec is not understood", wrong_spec_is_not_understood},
+      {"free seats are stated", free_seats_are_stated},
+  });
 }

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <konductor/claim.hpp>
+#include <konductor/detail/test_facts.hpp>
+#include <konductor/detail/test_runner.hpp>
 #include <konductor/detail/test_values.hpp>
 
 #include <algorithm>
@@ -14,9 +16,9 @@
 ///     world.ask("second").set("spec.mode", "Read");
 ///     const Decision decision = world.step();
 ///     assert(decision.granted() == Names{"first"} && decision.of("second").reason == "Waiting");
-/// TestClaim and Decision are in detail/test_values.hpp. A World applies no schema, so it fills in no defaults. It
-/// always shows all claims, observes no objects, and ends no claim by its TTL. `kondctl plugin verify` checks the
-/// output against the host's rules.
+/// TestClaim, Decision, Description and run_tests are in detail/test_*.hpp. A World applies no schema, so it fills in
+/// no defaults. It always shows all claims, observes no objects, and ends no claim by its TTL. `kondctl plugin verify`
+/// checks the output against the host's rules.
 namespace konductor::plugin::testing {
 
 /// One primitive and its claims.
@@ -27,6 +29,7 @@ class World {
 
   std::string spec;                          // JSON; a test may change each of these between decisions
   std::string state = "{}";                  // JSON; apply() sets it
+  std::string status = "{}";                 // JSON; apply() merges into it
   std::int64_t now = 1'800'000'000'000'000;  // microseconds; only the test moves it
   std::uint32_t max_grants = 128;
 
@@ -61,6 +64,12 @@ class World {
     return decision;
   }
 
+  /// Calls the kind's describe with all claims, as `kondctl why` does. `value` is that of KIND/NAME=VALUE. Throws
+  /// std::out_of_range if the kind states no facts.
+  [[nodiscard]] Description describe(std::string_view value = {}) const { return described(value, true); }
+  /// The same without claims, as for a Gate: the kind must answer by `status` and `state`.
+  [[nodiscard]] Description describe_stored(std::string_view value = {}) const { return described(value, false); }
+
   /// All claims, the oldest first.
   [[nodiscard]] const std::list<TestClaim>& claims() const { return claims_; }
   [[nodiscard]] Names holders() const { return names_of(&TestClaim::holds); }
@@ -75,6 +84,9 @@ class World {
     return names;
   }
   [[nodiscard]] std::vector<const TestClaim*> in_order() const;
+  template <class Call>
+  std::int32_t with_input(const std::vector<const TestClaim*>& order, Call call) const;
+  [[nodiscard]] Description described(std::string_view value, bool has_claims) const;
   void carry_out(const Verdict& verdict, bool is_state_stored);
 
   const konductor_kind* kind_;
@@ -97,8 +109,8 @@ inline std::vector<const TestClaim*> World::in_order() const {
   return order;
 }
 
-inline Decision World::decide() const {
-  const std::vector<const TestClaim*> order = in_order();
+template <class Call>
+std::int32_t World::with_input(const std::vector<const TestClaim*>& order, Call call) const {
   std::list<detail::ShownClaim> shown;
   std::vector<const konductor_claim*> pointers;
   pointers.reserve(order.size());
@@ -115,17 +127,35 @@ inline Decision World::decide() const {
   input.now = now;
   input.claims = pointers.data();
   input.claim_count = pointers.size();
+  return call(input);
+}
 
-  detail::Recorder recorder{order, {}};
+inline Decision World::decide() const {
+  detail::Recorder recorder{in_order(), {}};
   const konductor_sink sink = recorder.sink();
-  recorder.decision.is_understood = kind_->decide(&input, &sink) == 0;
+  const auto call = [&](const konductor_input& input) { return kind_->decide(&input, &sink); };
+  recorder.decision.is_understood = with_input(recorder.claims, call) == 0;
   return std::move(recorder.decision);
+}
+
+inline Description World::described(std::string_view value, bool has_claims) const {
+  detail::FactsRecorder recorder{{}, now, {}};
+  if (has_claims) recorder.claims = in_order();
+  std::stable_partition(recorder.claims.begin(), recorder.claims.end(), [](auto* one) { return one->holds(); });
+  const konductor_facts_sink sink = recorder.sink();
+  const auto call = [&](const konductor_input& input) {
+    const konductor_question question{sizeof(question), has_claims ? 1 : 0, &input, str(status), str(value)};
+    return detail::facts_of(*kind_).describe(&question, &sink);
+  };
+  recorder.description.is_understood = with_input(recorder.claims, call) == 0;
+  return std::move(recorder.description);
 }
 
 inline void World::apply(const Decision& decision) {
   if (!decision.is_understood) return;
   const bool is_state_stored = !decision.state || *decision.state == state;
   if (decision.state) state = *decision.state;
+  status = detail::merged(status, decision.status);
   for (const Verdict& verdict : decision.verdicts) carry_out(verdict, is_state_stored);
   if (decision.granted().size() >= max_grants) return;  // the next decision may grant more
   for (TestClaim& one : claims_) {

@@ -32,4 +32,4 @@ loaded=$("$build/bin/kondctl" --plugin-dir build/lib/konductor/1 plugin list -o 
 }
 "$build/bin/kondctl" plugin verify build/lib/konductor/1/lantern.so
 dpkg-deb --contents build/konductor-plugin-lantern_1.0.0_*.deb | grep ' root/root .* ./usr/lib/konductor/1/lantern.so$'
-dpkg-deb --field build/konductor-plugin-lantern_1.0.0_*.deb Depends | grep -F 'konductor-abi-1 (>= 3)'
+dpkg-deb --field build/konductor-plugin-lantern_1.0.0_*.deb Depends | grep -F 'konductor-abi-1 (>= 4)'

@@ -39,6 +39,7 @@ struct TestClaim {
   std::int64_t work_sequence = 0;
   bool is_announced = false;
   bool is_overtaken = false;
+  konductor_pod_state pod_state = KONDUCTOR_POD_NONE;
   std::map<std::string, std::pair<std::string, std::int64_t>> fields;  // by path: the text, or the number
 
   /// Sets a declared claim field by its path, such as "spec.mode".
@@ -126,6 +127,7 @@ struct ShownClaim {
     raw.created = claim.is_known ? claim.created : 0;
     raw.token = claim.token;
     raw.no_wait = claim.no_wait ? 1 : 0;
+    raw.pod_state = claim.pod_state;
     raw.completion_index = -1;
     raw.outcome = str(claim.outcome);
     raw.fields = fields.data();
@@ -148,12 +150,19 @@ struct ShownClaim {
   konductor_claim raw{};
 };
 
+inline std::string text(konductor_str from) {
+  return std::string(view(from));
+}
+
+inline std::string name_at(const std::vector<const TestClaim*>& claims, std::size_t index) {
+  return index < claims.size() ? claims[index]->name : "at the index " + std::to_string(index);
+}
+
 /// Writes the calls of a sink into a Decision.
 struct Recorder {
   std::vector<const TestClaim*> claims;  // as in the input
   Decision decision;
 
-  static std::string text(konductor_str from) { return std::string(view(from)); }
   static Decision& of(void* context) { return static_cast<Recorder*>(context)->decision; }
 
   konductor_sink sink() {
@@ -162,9 +171,8 @@ struct Recorder {
     made.context = this;
     made.verdict = [](void* self, std::size_t index, const konductor_verdict* said) noexcept {
       const auto& all = static_cast<Recorder*>(self)->claims;
-      of(self).verdicts.push_back({index < all.size() ? all[index]->name : "at the index " + std::to_string(index),
-                                   said->kind, text(said->reason), text(said->message), text(said->given),
-                                   said->grace});
+      of(self).verdicts.push_back(
+          {name_at(all, index), said->kind, text(said->reason), text(said->message), text(said->given), said->grace});
     };
     made.state = [](void* self, konductor_str json) noexcept { of(self).state = text(json); };
     made.status = [](void* self, konductor_str json) noexcept { of(self).status = text(json); };
