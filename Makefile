@@ -86,9 +86,10 @@ image: build ## container images of the release build, without a shell: build/ko
 manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs, WORKLOADS=LIST
 	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)'
 
-package: $(if $(ARCH),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64
+package: $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin
+	$(if $(and $(ARCH),$(PLUGIN)),$(error PLUGIN builds only for this machine. make package ARCH=$(ARCH) builds all packages))
 	@packaging/setup --package
-	@$(if $(ARCH),packaging/cross $(ARCH),packaging/package)
+	@$(if $(ARCH),packaging/cross $(ARCH),packaging/package $(if $(PLUGIN),--plugin '$(PLUGIN)'))
 
 release: manifests build ## dist/ with all that a page of releases needs; REGISTRY=HOST/PATH is where its images will be, DOWNLOADS=URL where its files will be; ARCH=arm64: for that too
 	@packaging/setup --package

@@ -1,24 +1,20 @@
-# What `cmake --install` installs besides headers. Each part is a component, and becomes a package of its own.
+# What `cmake --install` installs besides headers and plugins. Each part is a component, and becomes a package of its own.
 include(GNUInstallDirs)
 
 # Relative to the prefix. Programs look there from their own directory, so this is no CMAKE_INSTALL_LIBDIR, which varies.
 set(plugin_directory lib/konductor/1)
-set(kinds barrier gate lease once pool ratelimit rwlock semaphore)
 
 set(share ${PROJECT_BINARY_DIR}/share)
-set(pages ${share}/man/man1/kondctl.1)
-foreach(kind IN LISTS kinds)
-  list(APPEND pages ${share}/man/man1/kondctl-${kind}.1)
-endforeach()
-add_custom_command(OUTPUT ${pages}
+set(page ${share}/man/man1/kondctl.1)
+add_custom_command(OUTPUT ${page}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manuals $<TARGET_FILE:kondctl> ${share} ${CMAKE_CROSSCOMPILING_EMULATOR}
-  DEPENDS manuals kondctl ${kinds}
+  DEPENDS manuals kondctl ${konductor_plugins}
   COMMENT "Writing manual pages and shell completion"
   VERBATIM)
-add_custom_target(manuals ALL DEPENDS ${pages})
+add_custom_target(manuals ALL DEPENDS ${page})
 
 install(TARGETS kondctl COMPONENT kondctl)
-install(FILES ${share}/man/man1/kondctl.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT kondctl)
+install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT kondctl)
 foreach(shell bash-completion zsh fish)
   install(DIRECTORY ${share}/${shell} DESTINATION ${CMAKE_INSTALL_DATADIR} COMPONENT kondctl)
 endforeach()
@@ -30,10 +26,6 @@ foreach(link kubectl-konductor kubectl_complete-konductor)
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${link} TYPE BIN COMPONENT kondctl)
 endforeach()
 
-foreach(kind IN LISTS kinds)
-  install(TARGETS ${kind} LIBRARY DESTINATION ${plugin_directory} COMPONENT plugin-${kind})
-  install(FILES ${share}/man/man1/kondctl-${kind}.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1 COMPONENT plugin-${kind})
-endforeach()
 # Without a plugin the programs still want the directory.
 foreach(program operator kondctl)
   install(DIRECTORY DESTINATION ${plugin_directory} COMPONENT ${program})

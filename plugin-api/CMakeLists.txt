@@ -1,4 +1,4 @@
-# What a plugin is built against: headers and a CMake function, nothing to link. Also what the package
+# What a plugin is built against: headers and CMake functions, nothing to link. Also what the package
 # konductor-plugin-dev installs.
 set(headers
   include/konductor/abi/commands.h
@@ -22,6 +22,8 @@ set(headers
   include/konductor/text.hpp
   include/konductor/time.hpp
   include/konductor/detail/json_scanner.hpp
+  include/konductor/detail/test_facts.hpp
+  include/konductor/detail/test_runner.hpp
   include/konductor/detail/test_values.hpp)
 
 add_library(konductor_plugin_api INTERFACE)
@@ -31,6 +33,7 @@ target_sources(konductor_plugin_api INTERFACE FILE_SET HEADERS BASE_DIRS include
 target_compile_features(konductor_plugin_api INTERFACE c_std_11 cxx_std_17)
 
 include(cmake/KonductorPlugin.cmake)
+include(cmake/KonductorPackage.cmake)
 
 # A plugin that got this by FetchContent installs itself alone.
 if(NOT CMAKE_PROJECT_NAME STREQUAL "konductor")
@@ -50,10 +53,7 @@ list(JOIN abi_version "." abi_version)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS include/konductor/plugin.h)
 write_basic_package_version_file(konductor-plugin-apiConfigVersion.cmake
   VERSION ${abi_version} COMPATIBILITY AnyNewerVersion ARCH_INDEPENDENT)
-install(FILES
-  cmake/konductor-plugin-apiConfig.cmake
-  cmake/KonductorPlugin.cmake
-  ${CMAKE_CURRENT_BINARY_DIR}/konductor-plugin-apiConfigVersion.cmake
-  DESTINATION ${package_dir} COMPONENT dev)
+install(DIRECTORY cmake/ DESTINATION ${package_dir} COMPONENT dev)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/konductor-plugin-apiConfigVersion.cmake DESTINATION ${package_dir} COMPONENT dev)
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME plugin-api.md COMPONENT dev)
 install(DIRECTORY template/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/plugin-template COMPONENT dev)

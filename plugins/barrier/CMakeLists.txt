@@ -1,8 +1,7 @@
-# The library is the plugin without its entry, for unit tests; it is included as "barrier/file.hpp".
-add_library(konductor_barrier STATIC codec.cpp decide.cpp words.cpp)
-add_library(konductor::barrier ALIAS konductor_barrier)
-target_sources(konductor_barrier PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/plugins
-  FILES codec.hpp decide.hpp types.hpp words.hpp)
-target_link_libraries(konductor_barrier PUBLIC konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(barrier LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(barrier SOURCES entry.cpp LINK konductor::barrier konductor_warnings)
+konductor_official_plugin(barrier SOURCES codec.cpp decide.cpp words.cpp)

@@ -1,8 +1,7 @@
-# The library is the plugin without its entry, for unit tests; it is included as "lease/file.hpp".
-add_library(konductor_lease STATIC codec.cpp decide.cpp)
-add_library(konductor::lease ALIAS konductor_lease)
-target_sources(konductor_lease PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/plugins
-  FILES codec.hpp decide.hpp types.hpp)
-target_link_libraries(konductor_lease PUBLIC konductor::order konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(lease LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(lease SOURCES entry.cpp LINK konductor::lease konductor_warnings)
+konductor_official_plugin(lease SOURCES codec.cpp decide.cpp LINK konductor::order)

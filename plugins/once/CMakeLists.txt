@@ -1,9 +1,8 @@
-# In C++17 and with nothing but plugin-api, as a third party's plugin. The library is the plugin without its entry, for
-# the simulation; it is included as "once/file.hpp".
-add_library(konductor_once STATIC codec.cpp decide.cpp)
-add_library(konductor::once ALIAS konductor_once)
-target_sources(konductor_once PUBLIC FILE_SET HEADERS BASE_DIRS .. FILES codec.hpp decide.hpp)
-target_link_libraries(konductor_once PUBLIC konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(once LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(once SOURCES entry.cpp LINK konductor::once konductor_warnings)
-set_target_properties(konductor_once once PROPERTIES CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
+konductor_official_plugin(once SOURCES codec.cpp decide.cpp)

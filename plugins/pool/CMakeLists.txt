@@ -1,9 +1,8 @@
-# In C++17 and with nothing but plugin-api, as a third party's plugin. The library is the plugin without its entry, for
-# the simulation; it is included as "pool/file.hpp".
-add_library(konductor_pool STATIC decide.cpp)
-add_library(konductor::pool ALIAS konductor_pool)
-target_sources(konductor_pool PUBLIC FILE_SET HEADERS BASE_DIRS .. FILES decide.hpp)
-target_link_libraries(konductor_pool PUBLIC konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(pool LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(pool SOURCES entry.cpp LINK konductor::pool konductor_warnings)
-set_target_properties(konductor_pool pool PROPERTIES CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
+konductor_official_plugin(pool SOURCES decide.cpp)

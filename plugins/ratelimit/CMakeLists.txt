@@ -1,9 +1,8 @@
-# In C++17 and with nothing but plugin-api, as a third party's plugin. The library is the plugin without its entry, for
-# the simulation; it is included as "ratelimit/file.hpp".
-add_library(konductor_ratelimit STATIC codec.cpp decide.cpp)
-add_library(konductor::ratelimit ALIAS konductor_ratelimit)
-target_sources(konductor_ratelimit PUBLIC FILE_SET HEADERS BASE_DIRS .. FILES codec.hpp decide.hpp)
-target_link_libraries(konductor_ratelimit PUBLIC konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(ratelimit LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(ratelimit SOURCES entry.cpp LINK konductor::ratelimit konductor_warnings)
-set_target_properties(konductor_ratelimit ratelimit PROPERTIES CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
+konductor_official_plugin(ratelimit SOURCES codec.cpp decide.cpp)

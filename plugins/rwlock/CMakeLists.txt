@@ -1,9 +1,8 @@
-# In C++17 and with nothing but plugin-api, as a third party's plugin. The library is the plugin without its entry, for
-# the simulation; it is included as "rwlock/file.hpp".
-add_library(konductor_rwlock STATIC decide.cpp)
-add_library(konductor::rwlock ALIAS konductor_rwlock)
-target_sources(konductor_rwlock PUBLIC FILE_SET HEADERS BASE_DIRS .. FILES decide.hpp)
-target_link_libraries(konductor_rwlock PUBLIC konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(rwlock LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(rwlock SOURCES entry.cpp LINK konductor::rwlock konductor_warnings)
-set_target_properties(konductor_rwlock rwlock PROPERTIES CXX_STANDARD 17)
+set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
+konductor_official_plugin(rwlock SOURCES decide.cpp)

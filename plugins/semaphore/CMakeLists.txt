@@ -1,8 +1,7 @@
-# The library is the plugin without its entry, for unit tests; it is included as "semaphore/file.hpp".
-add_library(konductor_semaphore STATIC codec.cpp decide.cpp keys.cpp newest_commands.cpp)
-add_library(konductor::semaphore ALIAS konductor_semaphore)
-target_sources(konductor_semaphore PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/plugins
-  FILES codec.hpp decide.hpp keys.hpp newest_commands.hpp types.hpp work_age.hpp)
-target_link_libraries(konductor_semaphore PUBLIC konductor::order konductor::plugin_api PRIVATE konductor_warnings)
+cmake_minimum_required(VERSION 3.25)
+project(semaphore LANGUAGES CXX) # entry.cpp has the version
+if(PROJECT_IS_TOP_LEVEL)
+  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+endif()
 
-konductor_add_plugin(semaphore SOURCES entry.cpp LINK konductor::semaphore konductor_warnings)
+konductor_official_plugin(semaphore SOURCES codec.cpp decide.cpp keys.cpp newest_commands.cpp LINK konductor::order)

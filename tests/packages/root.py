@@ -84,6 +84,10 @@ class Root:
         files = [f"/packages/{file.name}" for package in packages for file in self.path.glob(f"packages/{package}_*.deb")]
         self.run("apt-get", "install", "-qq", "--no-install-recommends", *files)
 
+    def installed(self) -> dict[str, str]:
+        """The version of each package."""
+        return dict(line.split("\t") for line in self.run("dpkg-query", "--show").splitlines())
+
     def rpm(self, *arguments: str | Path) -> str:
         """This machine's rpm, which works on the root from outside. Debian's asks to be told that this is meant."""
         return output_of("rpm", "--root", self.path, "--dbpath=/var/lib/rpm", "--force-debian", *arguments)

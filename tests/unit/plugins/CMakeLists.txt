@@ -52,6 +52,12 @@ konductor_test(NAME unit_kinds
 set_property(SOURCE built_kind.cpp APPEND PROPERTY COMPILE_DEFINITIONS PLUGIN_DIR="$<TARGET_FILE_DIR:once>")
 add_dependencies(unit_kinds once pool ratelimit rwlock semaphore)
 
+# The test in each plugin's own folder.
+foreach(plugin IN LISTS konductor_plugins)
+  konductor_official_test(${plugin})
+  add_dependencies(suites ${plugin}_test)
+endforeach()
+
 # The libraries as they are shipped: what they export, state and need. Only the sources that open them are compiled for
 # this directory, so that ccache knows the others from any.
 set(sources_with_paths barrier_plugin_test.cpp barrier_samples_test.cpp declare_test.cpp gate_world.cpp lease_plugin_test.cpp

@@ -1,0 +1,32 @@
+// Runs wherever the plugin is built. tests/unit/plugins in the repository has more tests of its decisions.
+
+#include <konductor/testing.hpp>
+
+namespace {
+
+using namespace konductor::plugin::testing;
+
+bool names_the_object_that_it_waits_for() {
+  World world(*konductor_plugin_v1.kinds[0], R"({"conditions": [{"for": "job/load"}]})");
+  world.step();
+  const Description facts = world.describe_stored();
+  return facts.availability == KONDUCTOR_NOT_YET && facts.summary == "0 of 1 met" && facts.dependencies.size() == 1 &&
+         facts.dependencies[0].object_name == "load";
+}
+
+bool is_available_by_its_stored_phase() {
+  World world(*konductor_plugin_v1.kinds[0], R"({"conditions": [{"for": "job/load"}]})");
+  world.status = R"({"phase": "Open"})";
+  if (world.describe_stored().availability != KONDUCTOR_AVAILABLE) return false;
+  world.status = R"({"phase": "Failed"})";
+  return world.describe_stored().availability == KONDUCTOR_NEVER;
+}
+
+}  // namespace
+
+int main() {
+  return run_tests({
+      {"names the object that it waits for", names_the_object_that_it_waits_for},
+      {"is available by its stored phase", is_available_by_its_stored_phase},
+  });
+}
