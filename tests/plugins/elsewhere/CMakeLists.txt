@@ -11,7 +11,10 @@ add_test(NAME PluginElsewhere.verify_passes_good_plugins_and_names_each_fault
 set_tests_properties(PluginElsewhere.primitives_need_only_the_installed_package
   PluginElsewhere.verify_passes_good_plugins_and_names_each_fault PROPERTIES LABELS lint)
 
+# The template compiles without a warning.
+add_library(plugin_template OBJECT ${PROJECT_SOURCE_DIR}/plugin-api/template/lantern.cpp)
+target_link_libraries(plugin_template PRIVATE konductor::plugin_api konductor_warnings)
+
 # Kinds in API groups of their own, for tests/integration.
-konductor_add_plugin(lantern SOURCES ${PROJECT_SOURCE_DIR}/plugin-api/template/lantern.cpp LINK konductor_warnings
-  OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+konductor_add_plugin(lantern SOURCES former_lantern.cpp LINK konductor_warnings OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 konductor_add_plugin(namesake SOURCES namesake.cpp LINK konductor_warnings OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
