@@ -114,6 +114,7 @@ konductor_library(kondctl_terminal
     commands/help_page.cpp
     commands/kind_words.cpp
     commands/man_page.cpp
+    commands/missing_kinds.cpp
     commands/object_name.cpp
     commands/primitive_edit.cpp
     commands/stdio_flags.cpp
@@ -129,6 +130,7 @@ konductor_library(kondctl_terminal
     tables/primitive_tables.cpp
     tables/status_lists.cpp
     tables/table.cpp
+    tables/version_table.cpp
   HEADERS
     commands/command_description.hpp
     commands/command_line.hpp
@@ -140,6 +142,7 @@ konductor_library(kondctl_terminal
     commands/flag_value.hpp
     commands/help_page.hpp
     commands/man_page.hpp
+    commands/missing_kinds.hpp
     commands/object_name.hpp
     commands/options.hpp
     commands/primitive_edit.hpp
@@ -156,6 +159,7 @@ konductor_library(kondctl_terminal
     tables/primitive_tables.hpp
     tables/status_lists.hpp
     tables/table.hpp
+    tables/version_table.hpp
   LINK konductor::kondctl_claim
   LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json
   PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)
@@ -274,6 +278,7 @@ konductor_library(kondctl_os
 konductor_library(kondctl
   SOURCES
     app.cpp
+    client/cluster_kinds.cpp
     client/console.cpp
     client/dialogue_driver.cpp
     client/elections.cpp
@@ -322,12 +327,14 @@ konductor_library(kondctl
     why/survey.cpp
   HEADERS
     app.hpp
+    client/cluster_kinds.hpp
     client/console.hpp
     client/dialogue_driver.hpp
     client/elections.hpp
     client/evaluation_run.hpp
     client/identity.hpp
     client/missing_role.hpp
+    client/plugin_warnings.hpp
     client/session.hpp
     client/watches.hpp
     commands/explanation.hpp

@@ -1,9 +1,11 @@
 #include "kondctl/app.hpp"
 
-#include "core/loader/plugin_call.hpp"
+#include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "kondctl/claim/enclosing.hpp"
+#include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/missing_role.hpp"
+#include "kondctl/client/plugin_warnings.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/completion.hpp"
@@ -11,6 +13,7 @@
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/typed_words.hpp"
 #include "kondctl/os/file.hpp"
+#include "kondctl/os/full_screen.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
@@ -57,7 +60,8 @@ struct Understood {
   core::PluginRegistry plugins;
   std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points to them
   CommandLine line;
-  std::vector<std::string> trusted_plugin_dirs;
+  std::shared_ptr<PluginWarnings> warnings = std::make_shared<PluginWarnings>();
+  FirstLook look;
 };
 
 // Errors, help and `-v` are about all plugins. An observed kind may be about objects of other kinds. So may the
@@ -69,20 +73,29 @@ bool is_about_one_kind(const CommandLine& line) {
          (invocation->action != core::Action::run || variable(enclosing_variable).empty());
 }
 
+// Lines that a plugin prints would destroy the picture.
+bool may_fill_screen(std::span<const std::string> args) {
+  return leading_words(args, 1) == std::vector<std::string>{"top"} && FullScreen::is_possible() &&
+         is_terminal(StandardFile::error);
+}
+
 // Each plugin takes about a millisecond to load. So this loads only the one of the typed kind, if that is enough.
 Result<Understood> understand(const std::vector<std::string>& args, const std::string& program) {
   FirstLook look = first_look(args);
   // This command loads the file that it is given, and no other.
   if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) look.needs_plugins = false;
   const auto by = [&](core::PluginRegistry plugins) {
-    core::note_calls(plugins, "kondctl");
     Understood all;
+    core::decide_in_children(plugins, {.warn = std::bind_front(&PluginWarnings::add, all.warnings),
+                                       .elapsed = kube::mono_now,
+                                       .is_client = true,
+                                       .is_muted = may_fill_screen(args)});
     const bool has_stdio = std::ranges::find(args, "--stdio") != args.end();
     all.kinds = std::make_unique<const std::vector<core::KindDeclaration>>(has_stdio ? with_hold(plugins.kinds())
                                                                                      : plugins.kinds());
     all.plugins = std::move(plugins);
     all.line = parse_command_line(args, *all.kinds, variable(participant_variable), program);
-    all.trusted_plugin_dirs = look.trusted_plugin_dirs;
+    all.look = look;
     return all;
   };
   if (auto plugin = core::load_plugin_of(look.kind, folders_for(look), kube::thread_now)) {
@@ -99,14 +112,15 @@ ExitCode status(Session& session, std::span<const core::KindDeclaration> kinds) 
   return session.invocation.action == core::Action::list ? list(session) : show(session);
 }
 
-ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds) {
-  if (session.invocation.view.waiting) return with_catalogue(session, kinds, list_waiting);
+ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds, PluginWarnings& warnings) {
+  if (session.invocation.view.waiting) return with_catalogue(session, kinds, warnings.all(), list_waiting);
   switch (session.invocation.purpose) {
-    case Invocation::Purpose::why: return with_catalogue(session, kinds, why);
-    case Invocation::Purpose::top: return with_catalogue(session, kinds, top);
-    case Invocation::Purpose::dashboard: return with_catalogue(session, kinds, dashboard);
+    case Invocation::Purpose::why: return with_catalogue(session, kinds, warnings.all(), why);
+    case Invocation::Purpose::top: return with_catalogue(session, kinds, warnings.all(), top);
+    case Invocation::Purpose::dashboard: return with_catalogue(session, kinds, warnings.all(), dashboard);
     default: break;
   }
+  warnings.print_on(session.console);
   switch (session.invocation.action) {
     case core::Action::acquire: return acquire(session);
     case core::Action::run: return run(session, kinds);
@@ -160,8 +174,8 @@ bool login_took_all_time(const Session& session) {
   return timeout && !session.exec_plugin().empty() && kube::mono_now() >= session.started + *timeout;
 }
 
-ExitCode act(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
-             kube::MonoTime started) {
+ExitCode act(const Invocation& invocation, const Understood& understood, Console& console, kube::MonoTime started) {
+  const std::span<const core::KindDeclaration> kinds = *understood.kinds;
   const auto session = Session::open(invocation, console, started);
   if (!session) return report(console, session.error());
   (*session)->log_in();
@@ -170,7 +184,7 @@ ExitCode act(const Invocation& invocation, std::span<const core::KindDeclaration
                   (*session)->exec_plugin());
     return ExitCode::timed_out;
   }
-  const ExitCode code = act(**session, kinds);
+  const ExitCode code = act(**session, kinds, *understood.warnings);
   advise(**session, code, kinds);
   if (code == ExitCode::interrupted && !(*session)->command_exited) kube::end_interrupted();
   return code;
@@ -216,10 +230,12 @@ std::string typed_name(const std::string& called) {
 
 ExitCode carry_out(Invocation& invocation, const Understood& understood, Console& console, kube::MonoTime started) {
   const std::span<const core::KindDeclaration> kinds = *understood.kinds;
+  const auto load_all = [&] { return core::load_plugins(folders_for(understood.look), kube::thread_now); };
   switch (invocation.purpose) {
-    case Invocation::Purpose::version: return print_version(invocation, version_text, console, started);
+    case Invocation::Purpose::version: return print_version(invocation, {version_text, load_all}, console, started);
     case Invocation::Purpose::plugin_list: return list_plugins(understood.plugins, invocation.global.output, console);
-    case Invocation::Purpose::plugin_verify: return verify_plugin(invocation, understood.trusted_plugin_dirs, console);
+    case Invocation::Purpose::plugin_verify:
+      return verify_plugin(invocation, understood.look.trusted_plugin_dirs, console);
     case Invocation::Purpose::completion: return print_script(invocation.topic, console);
     case Invocation::Purpose::explain: return print_explanation(kinds, invocation.topic, console);
     case Invocation::Purpose::manual:
@@ -230,7 +246,15 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
     case Invocation::Purpose::dashboard:
     case Invocation::Purpose::action: break;
   }
-  return act(invocation, kinds, console, started);
+  return act(invocation, understood, console, started);
+}
+
+// Says so, and returns true, if the command line is only wrong because a plugin is missing.
+bool blame_missing_kind(ExitCode code, std::span<const std::string> args, const Understood& understood,
+                        Console& console) {
+  const std::string lack = code == ExitCode::usage ? missing_kind_in(args, *understood.kinds) : "";
+  if (!lack.empty()) console.error(lack);
+  return !lack.empty();
 }
 
 // A command whose result could not be written has failed.
@@ -254,6 +278,7 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
       early.error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
       return static_cast<int>(ExitCode::usage);
     }
+    if (blame_missing_kind(farewell->code, args, *understood, early)) return static_cast<int>(farewell->code);
     std::cout << farewell->out << std::flush;
     std::cerr << farewell->err << std::flush;
     return exit_code(early, farewell->code);
@@ -265,7 +290,9 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   for (const core::RefusedPlugin& plugin : understood->plugins.refused) {
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
-  return exit_code(console, carry_out(invocation, *understood, console, started));
+  const ExitCode code = carry_out(invocation, *understood, console, started);
+  if (invocation.purpose != Invocation::Purpose::action) blame_missing_kind(code, args, *understood, console);
+  return exit_code(console, code);
 }
 
 }  // namespace konductor::kondctl

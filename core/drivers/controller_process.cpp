@@ -24,12 +24,13 @@ constexpr std::size_t connections_of_lock = 2;
 
 /// `access` names the namespace of the lock if the command line does not.
 kube::ElectorSettings election_settings(const ControllerOptions& options, const kube::ClusterAccess& access,
-                                        const std::string& lock) {
+                                        const ControllerProcess::Settings& process) {
   kube::ElectorSettings settings;
   settings.ns = !options.leader_elect_namespace.empty() ? options.leader_elect_namespace
                 : !access.ns.empty()                    ? access.ns
                                                         : lock_namespace;
-  settings.name = lock;
+  settings.name = process.lock;
+  settings.plugins = published_text(process.plugins);
   settings.identity = options.identity.empty() ? kube::unique_identity() : options.identity;
   settings.version = KONDUCTOR_VERSION;
   settings.lease_duration = options.lease_duration;
@@ -85,7 +86,7 @@ Result<void> ControllerProcess::serve_probes() {
 void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   // The lock has connections of its own. So its renewal never waits behind other requests.
   election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
-  const auto settings = election_settings(options_, access, settings_.lock);
+  const auto settings = election_settings(options_, access, settings_);
   spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
   const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {
     // The lock can still name this process after it has stopped leading.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/drivers/controller_options.hpp"
+#include "core/model/plugin_origin.hpp"
 #include "kube/client/pacer.hpp"
 #include "kube/config/kubeconfig.hpp"
 #include "kube/http/elector_driver.hpp"
@@ -32,6 +33,7 @@ class ControllerProcess {
   struct Settings {
     std::string lock;             // name of the coordination.k8s.io Lease that elects the leading process
     std::size_t connections = 0;  // so many requests can be in flight, and never fewer than the client's default
+    PluginOrigins plugins;        // the leader publishes them on its Lease
   };
 
   virtual ~ControllerProcess() = default;

@@ -2,6 +2,7 @@
 
 #include "core/manifests/claim_rules.hpp"
 #include "core/manifests/host_fields.hpp"
+#include "core/model/plugin_origin.hpp"
 #include "core/model/readiness.hpp"
 #include "kube/values/json_text.hpp"
 
@@ -88,7 +89,10 @@ json root(const std::string& description, json spec, json status, json rules) {
   return schema;
 }
 
-json definition(const Names& names, const std::string& group, json schema, json columns, json selectable) {
+json definition(const KindDeclaration& kind, Place place, json schema, json columns, json selectable) {
+  const Names& names = place == Place::claim ? kind.claim : kind.names;
+  json origin = {{plugin_annotation, kind.plugin_name}, {plugin_version_annotation, kind.plugin_version}};
+  if (place == Place::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
   json accepted = {{"kind", names.kind},
                    {"listKind", names.kind + "List"},
                    {"plural", names.plural},
@@ -104,9 +108,12 @@ json definition(const Names& names, const std::string& group, json schema, json 
   if (!selectable.empty()) version["selectableFields"] = std::move(selectable);
   return {{"apiVersion", "apiextensions.k8s.io/v1"},
           {"kind", "CustomResourceDefinition"},
-          {"metadata", {{"name", crd_name(names, group)}, {"labels", {{"app.kubernetes.io/part-of", "konductor"}}}}},
+          {"metadata",
+           {{"name", crd_name(names, kind.group)},
+            {"annotations", std::move(origin)},
+            {"labels", {{"app.kubernetes.io/part-of", "konductor"}}}}},
           {"spec",
-           {{"group", group},
+           {{"group", kind.group},
             {"scope", "Namespaced"},
             {"names", std::move(accepted)},
             {"versions", json::array({std::move(version)})}}}};
@@ -179,7 +186,7 @@ json primitive_crd(const KindDeclaration& kind) {
   json rules = primitive_rules(kind);
   for (auto& rule : plugin_rules(kind, Place::primitive)) rules.push_back(std::move(rule));
   auto schema = root(kind.description, std::move(spec), std::move(status), std::move(rules));
-  auto crd = definition(kind.names, kind.group, std::move(schema), std::move(columns), json::array());
+  auto crd = definition(kind, Place::primitive, std::move(schema), std::move(columns), json::array());
   if (kind.scales()) crd["spec"]["versions"][0]["subresources"]["scale"] = scale(kind.scale);
   return crd;
 }
@@ -195,7 +202,7 @@ json claim_crd(const KindDeclaration& kind) {
   lay_on(schema, rules);
   const json selectable =
       json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
-  return definition(kind.claim, kind.group, std::move(schema), claim_columns(kind), selectable);
+  return definition(kind, Place::claim, std::move(schema), claim_columns(kind), selectable);
 }
 
 std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/kind.hpp"
+#include "core/model/unknown_field.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -26,8 +27,11 @@ std::string crd_name(const Names& names, const std::string& group);
 std::string why_not_served(const nlohmann::json& served, const KindDeclaration& kind, Place place);
 
 /// Returns the sentence for a served CRD that is newer than this version: it names the first field that users can set
-/// and that we ignore, and says what to do. Empty if there is none.
+/// and that we do not know, and says what to do. Empty if there is none.
 std::string what_is_newer(const nlohmann::json& served, const KindDeclaration& kind, Place place);
+
+/// Returns the schemas by which first_unknown() judges the objects of a served CRD.
+SpecSchemas spec_schemas(const nlohmann::json& served, const KindDeclaration& kind, Place place);
 
 /// Manifests list kinds in this order. So they do not depend on the order in which the plugins were loaded.
 std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given);

@@ -1,6 +1,7 @@
 #include "core/manifests/claim_rules.hpp"
 #include "core/manifests/crd.hpp"
 #include "core/model/apply_manifests.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -78,17 +79,23 @@ std::string why_not_served(const json& served, const KindDeclaration& kind, Plac
   return {};
 }
 
+SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, Place place) {
+  const auto spec_of = [](const json& crd) {
+    const json* schema = served_schema_of(crd);
+    const json* spec = schema == nullptr ? nullptr : kube::find_path(*schema, "properties.spec");
+    return spec == nullptr ? nullptr : std::make_shared<const json>(*spec);
+  };
+  return {spec_of(composed(kind, place)), spec_of(served), origin_of(served)};
+}
+
 std::string what_is_newer(const json& served, const KindDeclaration& kind, Place place) {
-  const json::json_pointer spec("/properties/spec");
-  const auto* schema = served_schema_of(served);
-  if (schema == nullptr || !schema->contains(spec)) return {};
-  const auto crd = composed(kind, place);
+  const auto schemas = spec_schemas(served, kind, place);
+  if (!schemas.served) return {};
   try {
-    const auto field = lost_member(served_schema_of(crd)->at(spec), schema->at(spec), "spec");
+    const auto field = lost_member(*schemas.known, *schemas.served, "spec");
     if (field.empty()) return {};
     return name_of(kind, place) + " in the cluster has " + field +
-           ", which this operator ignores: upgrade the operator, or run " + apply_manifests +
-           " if no object has that field";
+           ", which this operator does not know. Objects that use it grant nothing: see `kondctl version`";
   } catch (const json::exception&) {
     return {};
   }

@@ -11,11 +11,13 @@ konductor_library(core_model
     ledger.cpp
     namespace_view.cpp
     participant.cpp
+    plugin_origin.cpp
     primitive.cpp
     primitive_status.cpp
     readiness.cpp
     reservation.cpp
     running_pods.cpp
+    unknown_field.cpp
     upkeep.cpp
     wait_verdict.cpp
   HEADERS
@@ -35,6 +37,7 @@ konductor_library(core_model
     ledger.hpp
     namespace_view.hpp
     participant.hpp
+    plugin_origin.hpp
     plan.hpp
     primitive.hpp
     primitive_status.hpp
@@ -43,6 +46,7 @@ konductor_library(core_model
     reservation.hpp
     reserved_words.hpp
     running_pods.hpp
+    unknown_field.hpp
     upkeep.hpp
     user_annotation.hpp
     wait_verdict.hpp

@@ -1,5 +1,6 @@
 #include "core/model/claim.hpp"
 
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
 #include "kube/values/resource_version.hpp"
@@ -106,12 +107,8 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
 
 /// Ignores what the kind does not take: such a claim simply asks for its grant.
 void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
-  const json* annotations = kube::find_path(object, "metadata.annotations");
-  if (annotations == nullptr || !(kind.consumes() || kind.orders_work)) return;
-  const auto said = [annotations](const char* key) {
-    const json* value = kube::member(*annotations, key);
-    return value == nullptr ? std::string_view{} : std::string_view(kube::text_at(*value, ""));
-  };
+  if (!kind.consumes() && !kind.orders_work) return;
+  const auto said = [&object](const char* key) { return kube::annotation_at(object, key); };
   const Intent intent = parse_intent(said(intent_annotation));
   if (intent == (kind.consumes() ? Intent::reserve : Intent::announce)) claim.spec.intent = intent;
   if (!kind.orders_work) return;

@@ -1,6 +1,7 @@
 #include "jobs/claims/claim_step.hpp"
 
 #include "core/model/reservation.hpp"
+#include "core/model/unknown_field.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
@@ -53,7 +54,8 @@ Step wait_to_pass(const Need& need, const std::vector<KeptClaim>& claims) {
 /// Returns whether the claim is granted when its turn comes.
 bool has_prospects(const core::Claim& claim) {
   return claim.status.phase == Phase::pending && claim.status.reason != core::exceeds_limit &&
-         claim.status.reason != core::not_available && !claim.status.reason.ends_with(core::not_found_suffix);
+         claim.status.reason != core::unknown_field && claim.status.reason != core::not_available &&
+         !claim.status.reason.ends_with(core::not_found_suffix);
 }
 
 /// A Job that waits for one grant gives back the others. One that insists keeps those that come before all that it

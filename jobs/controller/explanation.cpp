@@ -1,6 +1,7 @@
 #include "jobs/controller/explanation.hpp"
 
 #include "core/model/readiness.hpp"
+#include "core/model/unknown_field.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
@@ -77,7 +78,7 @@ Explanation on_claim(const Need& need, const KeptClaim& kept) {
   if (!claim.status.acknowledged) return on_silence(need);
   if (claim.status.reason.empty()) return {};
   if (is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit ||
-      claim.status.reason == core::order_unknown)
+      claim.status.reason == core::order_unknown || claim.status.reason == core::unknown_field)
     return {{true, claim.status.reason, words_for(kept)}};
   const PlanEvent waits{false, waiting_reason, words_for(kept)};
   if (claim.status.reason == core::not_available) return {waits, {true, claim.status.reason, waits.message}};

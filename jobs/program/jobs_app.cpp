@@ -18,7 +18,9 @@ namespace {
 class JobsApp final : public core::ControllerProcess {
  public:
   JobsApp(const core::ControllerOptions& options, Configuration configuration)
-      : core::ControllerProcess(options, {.lock = core::jobs_lock_name, .connections = 2 * JobSettings{}.parallel}),
+      : core::ControllerProcess(options, {.lock = core::jobs_lock_name,
+                                          .connections = 2 * JobSettings{}.parallel,
+                                          .plugins = core::origins_of(configuration.kinds)}),
         configuration_(std::move(configuration)) {}
 
  private:

@@ -3,6 +3,7 @@
 #include "core/model/user_annotation.hpp"
 #include "kondctl/claim/claim_host.hpp"
 #include "kondctl/claim/enclosing.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 
@@ -162,9 +163,7 @@ std::string why_not_ready(const json& primitive) {
 }
 
 std::string annotation_of(const json& object, const char* name) {
-  const json* annotations = find_path(object, "metadata.annotations");
-  const json* said = annotations == nullptr ? nullptr : kube::member(*annotations, name);
-  return said != nullptr && said->is_string() ? said->get<std::string>() : std::string{};
+  return std::string(kube::annotation_at(object, name));
 }
 
 std::string other_container(const json& object, const std::string& container) {

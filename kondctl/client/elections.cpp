@@ -31,15 +31,19 @@ std::string operator_namespace() {
   return given.empty() ? core::lock_namespace : given;
 }
 
-Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {
-  const auto request = kube::get(kube::lease_resource(), lease);
+Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing) {
   std::optional<Result<kube::Response>> answer;
   boost::asio::co_spawn(session.io, send_once(*session.client, request, answer),
                         [&session](const std::exception_ptr&) { session.io.stop(); });
   session.io.restart();
   session.io.run();
   if (!answer) return Error{Errc::cancelled, "interrupted", 0};
-  return kube::read_answer(*answer, "get leases.coordination.k8s.io " + kube::to_string(lease));
+  return kube::read_answer(*answer, doing);
+}
+
+Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {
+  return ask_once(session, kube::get(kube::lease_resource(), lease),
+                  "get leases.coordination.k8s.io " + kube::to_string(lease));
 }
 
 }  // namespace konductor::kondctl

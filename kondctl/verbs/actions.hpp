@@ -11,6 +11,7 @@
 #include "kondctl/dialogue/dialogue.hpp"
 #include "kondctl/dialogue/exit_codes.hpp"
 
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -50,8 +51,13 @@ ExitCode offer(const CommandDescription& commands, std::span<const std::string> 
 ExitCode print_manual(const CommandDescription& commands, const Invocation& invocation, const std::string& version,
                       Console& console);
 
-/// `own` is that of this program. The operator's is printed too, if a cluster is configured and tells it.
-ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console, kube::MonoTime started);
+/// This program. Loading its plugins would double the time of its start, so that waits until a cluster has answered.
+struct Build {
+  std::string version;
+  std::function<Result<core::PluginRegistry>()> load_plugins;
+};
+/// Also prints the versions of the operator and of each kind, if a cluster is configured and tells them.
+ExitCode print_version(const Invocation& invocation, const Build& build, Console& console, kube::MonoTime started);
 
 ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Console& console);
 

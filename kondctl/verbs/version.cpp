@@ -2,6 +2,7 @@
 
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
+#include "kondctl/tables/version_table.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/client/election_record.hpp"
 
@@ -17,10 +18,12 @@ namespace {
 
 using nlohmann::json;
 
-Result<std::string> operator_version(Session& session) {
-  const std::string& chosen = session.invocation.global.ns;
-  const std::string ns = chosen.empty() ? operator_namespace() : chosen;
-  const auto lock = read_election(session, {ns, core::lock_name});
+struct ClusterVersions {
+  std::string of_operator;  // empty: not known
+  PluginVersions plugins;
+};
+
+Result<std::string> operator_version(const Result<json>& lock, const std::string& ns) {
   if (!lock && lock.error().code == Errc::not_found) {
     return Error{Errc::not_found,
                  "no operator with --leader-elect has run in namespace " + ns + "; use -n for another namespace", 0};
@@ -33,16 +36,31 @@ Result<std::string> operator_version(Session& session) {
   return version;
 }
 
-/// Empty if it is not known; people are told why, unless no cluster is configured.
-std::string ask_operator(const Invocation& invocation, Console& console, kube::MonoTime started) {
+std::optional<core::PluginOrigins> plugins_of_leader(const Result<json>& lock) {
+  return lock ? core::parse_published(kube::leader_plugins(*lock)) : std::nullopt;
+}
+
+/// People are told why something is not known, unless no cluster is configured.
+ClusterVersions ask_cluster(const Invocation& invocation, Console& console, kube::MonoTime started) {
   const auto session = Session::open(invocation, console, started, Session::Asks::nothing);
   if (!session) {
     console.detail(session.error().detail);
     return {};
   }
-  const auto version = operator_version(**session);
+  const std::string ns = invocation.global.ns.empty() ? operator_namespace() : invocation.global.ns;
+  const auto lock = read_election(**session, {ns, core::lock_name});
+  const auto version = operator_version(lock, ns);
   if (!version) console.note("the operator's version is not known: " + version.error().detail);
-  return version ? *version : std::string{};
+  ClusterVersions found{version ? *version : std::string{}, {}};
+  if (!lock && lock.error().code != Errc::not_found && lock.error().code != Errc::forbidden) return found;
+  found.plugins.in_operator = plugins_of_leader(lock);
+  found.plugins.in_jobs = plugins_of_leader(read_election(**session, {ns, core::jobs_lock_name}));
+  if (const auto crds = ask_once(**session, core::list_our_crds(), "list customresourcedefinitions")) {
+    found.plugins.crds = core::origins_in(*crds);
+  } else {
+    console.note("the versions of the CRDs are not known: " + crds.error().detail);
+  }
+  return found;
 }
 
 struct Minor {
@@ -69,18 +87,28 @@ bool are_far_apart(std::string_view one, std::string_view other) {
   return left->major != right->major || std::abs(left->minor - right->minor) > 1;
 }
 
-ExitCode print_version(const Invocation& invocation, const std::string& own, Console& console, kube::MonoTime started) {
+ExitCode print_version(const Invocation& invocation, const Build& build, Console& console, kube::MonoTime started) {
+  const std::string& own = build.version;
   const Format format = invocation.global.output;
   const bool as_object = format == Format::json || format == Format::yaml;
   if (!as_object) console.print("kondctl " + own + "\n");
-  const std::string other = ask_operator(invocation, console, started);
+  auto [other, plugins] = ask_cluster(invocation, console, started);
+  const bool has_kinds = plugins.crds || plugins.in_operator;
+  if (has_kinds) {
+    const auto loaded = build.load_plugins();
+    if (!loaded) console.note(loaded.error().detail);
+    if (loaded) plugins.here = core::origins_of(loaded->kinds());
+  }
   if (as_object) {
     json versions = {{"version", own}};
     if (!other.empty()) versions["operatorVersion"] = other;
+    if (has_kinds) versions["kinds"] = version_list(plugins);
     console.print(to_text(versions, format));
-  } else if (!other.empty()) {
-    console.print("operator " + other + "\n");
+  } else {
+    if (!other.empty()) console.print("operator " + other + "\n");
+    if (has_kinds) console.print("\n" + version_table(plugins));
   }
+  for (const auto& line : version_advice(plugins)) console.note(line);
   if (are_far_apart(own, other)) {
     console.note("kondctl " + own + " and operator " + other +
                  " are more than one minor version apart: upgrade the older one");

@@ -1,5 +1,6 @@
 #include "kube/client/election_record.hpp"
 
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 
@@ -24,15 +25,22 @@ std::int64_t whole_seconds(Duration duration) {
   return std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::seconds>(duration).count());
 }
 
+/// Returns what follows the signature in this annotation. Empty if somebody else has signed it.
+std::string signed_text(const nlohmann::json& lease, const char* annotation, const std::string& signature) {
+  const std::string_view text = annotation_at(lease, annotation);
+  return std::string(text.starts_with(signature) ? text.substr(signature.size()) : std::string_view{});
+}
+
 }  // namespace
 
 std::string leader_version(const nlohmann::json& lease) {
   const std::string& holder = text_at(lease, "spec.holderIdentity");
-  const nlohmann::json* annotations = find_path(lease, "metadata.annotations");
-  const nlohmann::json* signature = annotations == nullptr ? nullptr : member(*annotations, leader_annotation);
-  if (holder.empty() || signature == nullptr || !signature->is_string()) return {};
-  const auto text = signature->get<std::string>();
-  return text.starts_with(holder + "/") ? text.substr(holder.size() + 1) : std::string{};
+  return holder.empty() ? holder : signed_text(lease, leader_annotation, holder + "/");
+}
+
+std::string leader_plugins(const nlohmann::json& lease) {
+  return signed_text(lease, plugins_annotation,
+                     text_at(lease, "spec.holderIdentity") + "/" + leader_version(lease) + " ");
 }
 
 const Resource& lease_resource() {
@@ -40,11 +48,11 @@ const Resource& lease_resource() {
   return resource;
 }
 
-ElectionRecord::ElectionRecord(NamespacedName lease, std::string identity, const std::string& version,
-                               Duration duration)
+ElectionRecord::ElectionRecord(NamespacedName lease, const Candidate& own, Duration duration)
     : lease_(std::move(lease)),
-      identity_(std::move(identity)),
-      signature_(identity_ + "/" + version),
+      identity_(own.identity),
+      signature_(own.identity + "/" + own.version),
+      plugins_(own.plugins),
       duration_(duration) {}
 
 void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
@@ -78,8 +86,7 @@ Request ElectionRecord::create(WallTime now) {
   const nlohmann::json record = {
       {"apiVersion", "coordination.k8s.io/v1"},
       {"kind", "Lease"},
-      {"metadata",
-       {{"name", lease_.name}, {"namespace", lease_.ns}, {"annotations", {{leader_annotation, signature_}}}}},
+      {"metadata", {{"name", lease_.name}, {"namespace", lease_.ns}, {"annotations", annotations()}}},
       {"spec", std::move(spec)}};
   return kube::create(lease_resource(), lease_.ns, record);
 }
@@ -111,10 +118,15 @@ nlohmann::json ElectionRecord::next_spec(WallTime now) {
           {"renewTime", to_rfc3339_micro(written_)}};
 }
 
+nlohmann::json ElectionRecord::annotations() const {
+  nlohmann::json all = {{leader_annotation, signature_}};
+  if (!plugins_.empty()) all[plugins_annotation] = signature_ + " " + plugins_;
+  return all;
+}
+
 Request ElectionRecord::patch(const nlohmann::json& spec) const {
   return merge_patch(lease_resource(), lease_,
-                     {{"metadata", {{"resourceVersion", version_}, {"annotations", {{leader_annotation, signature_}}}}},
-                      {"spec", spec}});
+                     {{"metadata", {{"resourceVersion", version_}, {"annotations", annotations()}}}, {"spec", spec}});
 }
 
 }  // namespace konductor::kube

@@ -16,6 +16,17 @@ inline constexpr const char* leader_annotation = "sync.konductor.io/leader";
 /// Returns the version of the program that leads by this Lease. Empty if no program leads, or if the leader did not
 /// write its version.
 [[nodiscard]] std::string leader_version(const nlohmann::json& lease);
+/// An annotation of the Lease: "IDENTITY/VERSION TEXT". TEXT says which plugins that program has loaded.
+inline constexpr const char* plugins_annotation = "sync.konductor.io/plugins";
+/// Returns that text if it is the leader's. A leader of a former release leaves the annotation as it was.
+[[nodiscard]] std::string leader_plugins(const nlohmann::json& lease);
+
+/// A process that takes part in an election.
+struct Candidate {
+  std::string identity;
+  std::string version;
+  std::string plugins;  // may be empty
+};
 
 /// Returns the resource of the Lease.
 [[nodiscard]] const Resource& lease_resource();
@@ -24,8 +35,8 @@ inline constexpr const char* leader_annotation = "sync.konductor.io/leader";
 /// it.
 class ElectionRecord {
  public:
-  /// `identity` names this process, and `version` is that of its program. It leads for `duration` without a renewal.
-  ElectionRecord(NamespacedName lease, std::string identity, const std::string& version, Duration duration);
+  /// This process leads for `duration` without a renewal.
+  ElectionRecord(NamespacedName lease, const Candidate& own, Duration duration);
 
   void observe(const nlohmann::json& lease, MonoTime now);
   /// Returns the identity of the holder. Empty: there is none.
@@ -47,11 +58,13 @@ class ElectionRecord {
 
  private:
   nlohmann::json next_spec(WallTime now);
+  [[nodiscard]] nlohmann::json annotations() const;
   [[nodiscard]] Request patch(const nlohmann::json& spec) const;
 
   NamespacedName lease_;
   std::string identity_;
   std::string signature_;  // value of leader_annotation
+  std::string plugins_;
   Duration duration_;
   WallTime written_{};  // the last renewTime that this process wrote
   std::string version_;

@@ -22,7 +22,8 @@ constexpr Duration longest_pause = std::chrono::seconds{2};
 
 Elector::Elector(ElectorSettings settings)
     : settings_(std::move(settings)),
-      record_({settings_.ns, settings_.name}, settings_.identity, settings_.version, settings_.lease_duration) {}
+      record_({settings_.ns, settings_.name}, {settings_.identity, settings_.version, settings_.plugins},
+              settings_.lease_duration) {}
 
 Elector::Action Elector::resume(const Event& event, Now now) {
   // If the deadline passed in the meantime, this process no longer leads, whatever the event is.

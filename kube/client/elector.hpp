@@ -29,6 +29,7 @@ struct ElectorSettings {
   Duration renew_deadline = std::chrono::seconds{5};      // below lease_duration
   Duration retry_period = std::chrono::seconds{1};        // below renew_deadline; also between two renewals
   Duration look_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
+  std::string plugins = {};                               // for people, see plugins_annotation
 };
 
 /// Leader election with a coordination.k8s.io/v1 Lease. It does no I/O: a driver carries out one action at a time, and

@@ -20,6 +20,7 @@ konductor_library(kube_values
     watch_event.cpp
     words.cpp
   HEADERS
+    annotation.hpp
     api_catalogue.hpp
     base64.hpp
     error.hpp

@@ -59,7 +59,7 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
     case kube::ViewEvent::Kind::begin: claim_list_.emplace(); break;
     case kube::ViewEvent::Kind::apply:
     case kube::ViewEvent::Kind::remove: {
-      auto claim = core::parse_claim(*event.object, kind_);
+      auto claim = fields_.parse_claim(*event.object, now.mono);
       if (!claim) {
         journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
         if (!claim_list_) claims.progress(rv_of(event));
@@ -164,6 +164,11 @@ void KindMachine::Impl::on_types(const Result<core::ObservedView::Types>& types)
   primitives_.look_again(observed_.on_types(types));
 }
 
+void KindMachine::Impl::on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked) {
+  if (!claim_list_) fields_.forget_gone_claims();
+  for (const auto& name : fields_.on_schemas(schemas, asked)) primitives_.entry(name).on_news();
+}
+
 void KindMachine::Impl::lead(bool leading, kube::Now now) {
   const bool begins = leading && !leading_;
   if (begins) led_since_ = now.mono;
@@ -240,6 +245,7 @@ void KindMachine::Impl::drop_unused() {
   for (const auto& name : primitives_.drop_unused(has_request)) {
     reader_.forget(name);
     status_.forget(name);
+    fields_.forget(name);
     decider_.forget(name);
     policy_->forget(name);
     access_.forget(name);
@@ -300,6 +306,12 @@ bool KindMachine::on_observed(const core::WatchTarget& target, const kube::ViewE
 }
 void KindMachine::on_types(const Result<core::ObservedView::Types>& types) {
   impl_->on_types(types);
+}
+void KindMachine::on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked) {
+  impl_->on_schemas(schemas, asked);
+}
+bool KindMachine::begin_schema_read(kube::MonoTime now) {
+  return impl_->begin_schema_read(now);
 }
 void KindMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
   impl_->on_answer(id, answer, now);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/kind.hpp"
+#include "core/model/unknown_field.hpp"
 #include "core/observe/observed_view.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/client/view_event.hpp"
@@ -46,6 +47,10 @@ class KindMachine {
   /// Takes the types that the API server serves, or the Error if it did not answer. Call this while seeks_types() is
   /// true.
   void on_types(const Result<core::ObservedView::Types>& types);
+  /// Takes the kind's CRDs, which were asked for at `asked`. Call this before the first primitive or claim.
+  void on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked);
+  /// Call this after each work(). If it returns true, read the CRDs again and pass them to on_schemas().
+  bool begin_schema_read(kube::MonoTime now);
   /// Takes the answer to a request. If no answer came, it is an Error (unavailable, timeout), and the server may still
   /// have executed the request.
   void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);

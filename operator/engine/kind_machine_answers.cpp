@@ -92,7 +92,7 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
   }
   switch (outcome) {
     case WriteOutcome::stored:
-      if (auto claim = core::parse_claim(*object, kind_)) note(claims.overlay(std::move(*claim)), now);
+      if (auto claim = fields_.parse_claim(*object, now.mono)) note(claims.overlay(std::move(*claim)), now);
       announcer_.publish(about.announce, now);
       break;
     case WriteOutcome::gone: note(claims.tombstone(about.claim_key, about.claim_uid), now); break;

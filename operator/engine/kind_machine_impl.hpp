@@ -26,6 +26,8 @@ class KindMachine::Impl {
   void on_namespace(const kube::ViewEvent& event, kube::Now now);
   bool on_observed(const core::WatchTarget& target, const kube::ViewEvent& event);
   void on_types(const Result<core::ObservedView::Types>& types);
+  void on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked);
+  bool begin_schema_read(kube::MonoTime now) { return fields_.begin_read(now); }
   void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
   void lead(bool leading, kube::Now now);
   std::vector<Outgoing> work(kube::Now now);
@@ -66,6 +68,7 @@ class KindMachine::Impl {
   // Views
   core::ClaimView claims_;
   std::optional<ClaimList> claim_list_;  // while its pages come
+  UnknownFields fields_{kind_, claims_};
   PodTracker pods_;
   core::NamespaceView namespaces_;
   core::SharedObjects shared_{settings_.shared_types, namespaces_};
@@ -77,12 +80,13 @@ class KindMachine::Impl {
   Outbox outbox_{settings_.parallel, kind_.mode};
   BackOff back_off_{{settings_.retry_first, settings_.retry_most}, journal_};
   Announcer announcer_{settings_.component, outbox_};
-  FreshReader reader_{{kind_, claims_, primitives_, outbox_, back_off_}};
+  FreshReader reader_{{kind_, claims_, primitives_, fields_, outbox_, back_off_}};
   ClaimWriter writer_{{kind_, pods_, outbox_, journal_}};
   StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, announcer_, journal_}};
 
   // The turn of a primitive
-  Decider decider_{{kind_, settings_, claims_, terms_, observed_, primitives_, breaches_, status_, outbox_, journal_}};
+  Decider decider_{
+      {kind_, settings_, claims_, terms_, observed_, primitives_, fields_, breaches_, status_, outbox_, journal_}};
   std::unique_ptr<ServingPolicy> policy_ = make_policy();
   AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
   PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};

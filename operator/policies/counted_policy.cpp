@@ -30,6 +30,11 @@ void CountedPolicy::serve(Entry& entry, kube::Now now) {
   auto& decider = use_.decider;
   if (const auto step = next_step(decider.obstacles_of(entry, now)); step != Step::decide)
     return decider.hold_back(entry, nullptr, step, now);
+  const auto role_of = [&entry](const core::Claim& claim) {
+    const bool counts = !core::is_terminal(claim.status.phase) && core::may_count(*entry.primitive, claim);
+    return counts ? UnknownFields::Role::counts : UnknownFields::Role::none;
+  };
+  if (decider.check_fields(entry, nullptr, role_of, now).stop) return;
   const auto time = decision_time(entry, now);
   const auto decision = decide(entry, time, now);
   if (!decider.accept(entry, nullptr, decision, now)) return;

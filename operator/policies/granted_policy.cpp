@@ -89,7 +89,42 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   if (step == Step::wait_for_answers || is_reservation_in_flight(entry)) return;
   reserving_.forget(entry.name);
   if (step == Step::bind_claims && (!bind_claims(entry, ledger, now) || is_batch_in_flight(ledger, now))) return;
-  decide(entry, ledger, now);
+  if (answer_unknown_fields(entry, ledger, now)) decide(entry, ledger, now);
+}
+
+bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Claim& claim) const {
+  return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
+}
+
+/// Answers the claims that cannot be granted because of a field that the plugin lacks. They keep their places, because
+/// an upgrade may be under way. Returns whether the plugin may decide on the others.
+bool GrantedPolicy::answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+  using Role = UnknownFields::Role;
+  const auto role_of = [&](const core::Claim& claim) {
+    if (core::holds(claim.status.phase)) return claim.is_used_up() ? Role::none : Role::counts;
+    if (std::ranges::count(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid) > 0) return Role::counts;
+    return claim.status.phase == core::Phase::pending && may_serve(*entry.primitive, claim) ? Role::waits : Role::none;
+  };
+  const auto answer = [&](core::KnownClaim& known, const std::string& message) {
+    if (known.is_ending()) return;
+    use_.claims.open(known);
+    if (known.claim.spec.wait)
+      return explain_wait(entry, known, {core::Phase::pending, core::unknown_field, message}, entry.primitive->uid,
+                          now);
+    const core::Ending denial{core::Phase::denied, core::unknown_field, message};
+    entry.postpone(known, use_.writer.deny(entry, known, denial, Urgency::end, now));
+  };
+  const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);
+  for (const auto& [known, message] : findings.waiting) answer(*known, message);
+  if (!findings.stop || findings.stop->empty()) return !findings.stop;
+  entry.rest(use_.claims.of(entry.name).size(), now.mono);
+  // Other namespaces must not learn the names of holders.
+  const std::string elsewhere =
+      "it grants nothing, because the operator does not know a field that is in use; ask its owner";
+  for (auto* known : use_.claims.of(entry.name))
+    if (role_of(known->claim) == Role::waits)
+      answer(*known, known->claim.crosses_namespaces() ? elsewhere : *findings.stop);
+  return false;
 }
 
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
@@ -107,9 +142,7 @@ void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now n
 
 Result<core::Decision> GrantedPolicy::ask_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
   const auto& primitive = *entry.primitive;
-  const auto is_for = [&](const core::Claim& claim) {
-    return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
-  };
+  const auto is_for = [&](const core::Claim& claim) { return may_serve(primitive, claim); };
   Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
   scope.kept = deleted_holders(use_.claims, entry, ledger);
   return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, scope, now);

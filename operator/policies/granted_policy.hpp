@@ -52,6 +52,8 @@ class GrantedPolicy final : public ServingPolicy {
   bool publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now);
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry) const;
   void show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const;
+  [[nodiscard]] bool may_serve(const core::Primitive& primitive, const core::Claim& claim) const;
+  bool answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
   void answer(Entry& entry, const core::Decision& decision, kube::Now now);
   void publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   [[nodiscard]] bool is_reservation_in_flight(const Entry& entry) const;

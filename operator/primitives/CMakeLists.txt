@@ -13,6 +13,7 @@ konductor_library(operator_primitives
     primitive_view.cpp
     refusals.cpp
     status_writer.cpp
+    unknown_fields.cpp
     write_outcome.cpp
   HEADERS
     announcer.hpp
@@ -32,6 +33,7 @@ konductor_library(operator_primitives
     primitive_view.hpp
     refusals.hpp
     status_writer.hpp
+    unknown_fields.hpp
     write_outcome.hpp
   LINK konductor::operator_claims konductor::core_observe
   LINK_PRIVATE nlohmann_json::nlohmann_json

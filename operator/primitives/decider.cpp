@@ -35,6 +35,15 @@ void Decider::hold_back(Entry& entry, const core::Ledger* ledger, Step step, kub
   use_.status.refuse(entry, ledger, {core::ledger_unreadable, entry.primitive->ledger_error}, now);
 }
 
+UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* ledger,
+                                              const std::function<UnknownFields::Role(const core::Claim&)>& role_of,
+                                              kube::Now now) {
+  auto findings = use_.fields.look_at(entry, role_of, now.mono);
+  if (findings.stop && !findings.stop->empty())
+    use_.status.refuse(entry, ledger, {core::unknown_field, *findings.stop}, now);
+  return findings;
+}
+
 Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
                                           kube::Now now) const {
   const auto observed = use_.observed.shown_to(entry.name, time);
@@ -53,7 +62,10 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
       .now = time,
       .observed = observed,
       .kept = scope.kept,
-      .may_be_served = [&](const core::KnownClaim& known) { return !known.is_ending() && scope.is_for(known.claim); },
+      .may_be_served =
+          [&](const core::KnownClaim& known) {
+            return !known.is_ending() && scope.is_for(known.claim) && !use_.fields.hides(known.claim);
+          },
       .deadline = [&](const core::KnownClaim& known) -> std::int64_t {
         if (!core::holds(known.claim.status.phase)) return 0;
         const auto left = known.notes.seen.stamp + use_.terms.term_of(known.claim, entry.primitive).ttl - now.mono;
@@ -130,6 +142,7 @@ void Decider::retire(const Entry& entry) {
   states_[entry].counts = {};
   use_.observed.forget(entry.name);
   use_.primitives.look_again(use_.observed.take_moved());
+  use_.fields.forget(entry.name);
   use_.primitives.forget_breach(entry.name);
 }
 

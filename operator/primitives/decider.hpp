@@ -10,6 +10,7 @@
 #include "operator/primitives/next_step.hpp"
 #include "operator/primitives/primitive_view.hpp"
 #include "operator/primitives/status_writer.hpp"
+#include "operator/primitives/unknown_fields.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -45,6 +46,7 @@ class Decider {
     const ClaimTerms& terms;
     core::ObservedView& observed;
     PrimitiveView& primitives;
+    UnknownFields& fields;
     Breaches& breaches;
     StatusWriter& status;
     const Outbox& outbox;
@@ -56,6 +58,10 @@ class Decider {
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, kube::Now now) const;
   /// Takes the step that next_step() gives for one of these obstacles.
   void hold_back(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now);
+  /// Finds the fields that the plugin would ignore. If one stops the primitive, says so in its status.
+  UnknownFields::Findings check_fields(Entry& entry, const core::Ledger* ledger,
+                                       const std::function<UnknownFields::Role(const core::Claim&)>& role_of,
+                                       kube::Now now);
   /// Asks the plugin what it decides at `time`.
   [[nodiscard]] Result<core::Decision> decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
                                                  kube::Now now) const;

@@ -114,7 +114,7 @@ void FreshReader::on_answer(SentPage page, const Result<kube::Response>& answer,
   if (rv == 0 || items == nullptr || !items->is_array()) return unlisted({Errc::protocol_violation, not_comparable, 0});
   if (!page.list.take(*list, answer->body.size())) return unlisted({Errc::protocol_violation, page_again, 0});
   for (const auto& item : *items) {
-    auto claim = core::parse_claim(item, use_.kind);
+    auto claim = use_.fields.parse_claim(item, now.mono);
     if (!claim || claim->spec.primitive != entry.name) continue;
     state.listed.insert(claim->metadata.uid);
     changed(use_.claims.overlay(std::move(*claim)));

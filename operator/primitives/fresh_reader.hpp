@@ -5,6 +5,7 @@
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/journal.hpp"
 #include "operator/primitives/primitive_view.hpp"
+#include "operator/primitives/unknown_fields.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -25,6 +26,7 @@ class FreshReader {
     const core::KindDeclaration& kind;
     core::ClaimView& claims;
     PrimitiveView& primitives;
+    UnknownFields& fields;
     Outbox& outbox;
     BackOff back_off;
   };

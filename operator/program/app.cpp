@@ -16,10 +16,12 @@
 #include "kube/os/clock.hpp"
 #include "kube/os/environment.hpp"
 #include "kube/os/process.hpp"
+#include "operator/program/installation_check.hpp"
 #include "operator/program/kind_runner.hpp"
 #include "operator/program/manifests.hpp"
 #include "operator/program/metrics.hpp"
 #include "operator/program/missing_plugin_runner.hpp"
+#include "operator/program/staging.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -44,6 +46,10 @@ int complain(const Error& error) {
   return wrong_start;
 }
 
+int exit_code_of(const Result<void>& done) {
+  return done ? 0 : complain(done.error());
+}
+
 Result<core::PluginRegistry> load(const Options& options, const kube::Environment& environment) {
   const auto folders =
       core::plugin_folders(options.plugin_dirs, options.trusted_plugin_dirs,
@@ -65,14 +71,18 @@ Result<core::PluginRegistry> load(const Options& options, const kube::Environmen
   return registry;
 }
 
-/// Manifests without a plugin would take its rights from the operator, and a tool that prunes would delete its objects.
 int print_manifests(const Options& options, const core::PluginRegistry& registry,
                     std::span<const jobs::WorkloadType> types) {
+  if (options.plugin) {
+    const auto text = plugin_manifests(*options.plugin, registry.kinds(), options.guards, types);
+    return text ? print_result(*text) : complain(text.error());
+  }
   const bool names_types = !options.workloads.empty() || !options.workload_files.empty();
   if (names_types && !options.jobs)
     return complain({Errc::bad_config, "--workloads and --workload-types need --jobs role or --jobs workloads"});
   if (!names_types && options.jobs == jobs::JobManifests::workloads)
     return complain({Errc::bad_config, "--jobs workloads needs --workloads or --workload-types"});
+  // A tool that prunes would delete the CRDs of a plugin that is left out, and with them its objects.
   const auto missing = std::ranges::find(registry.refused, false, &core::RefusedPlugin::is_replaced);
   if (missing != registry.refused.end()) {
     return complain({Errc::bad_config, "no manifests are printed, because they would lack the refused plugin " +
@@ -94,7 +104,9 @@ class App final : public core::ControllerProcess {
  public:
   /// `options` and `registry` must outlive this object.
   App(const Options& options, const core::PluginRegistry& registry)
-      : core::ControllerProcess(options, {.lock = core::lock_name, .connections = connections_for(registry)}),
+      : core::ControllerProcess(options, {.lock = core::lock_name,
+                                          .connections = connections_for(registry),
+                                          .plugins = core::origins_of(registry.kinds())}),
         options_(options),
         registry_(registry) {}
 
@@ -104,6 +116,8 @@ class App final : public core::ControllerProcess {
     start_pods();
     start_namespaces();
     start_missing_plugins();
+    installation_ = std::make_unique<InstallationCheck>(executor(), client(), pacer(), registry_.kinds());
+    kube::run_in_background(executor(), installation_->run());
     std::vector<std::string> files;
     files.reserve(registry_.loaded.size());
     for (const auto& plugin : registry_.loaded) files.push_back(plugin.file);
@@ -117,6 +131,7 @@ class App final : public core::ControllerProcess {
     pods_->stop();
     namespaces_->stop();
     missing_plugins_->stop();
+    installation_->stop();
   }
 
   void nudge() override {
@@ -223,6 +238,7 @@ class App final : public core::ControllerProcess {
   std::vector<std::unique_ptr<KindRunner>> runners_;
   std::unique_ptr<kube::WatchDriver> pods_;
   std::unique_ptr<MissingPluginRunner> missing_plugins_;
+  std::unique_ptr<InstallationCheck> installation_;
   core::WatchTrouble pods_trouble_;
   std::unique_ptr<kube::WatchDriver> namespaces_;
   core::WatchTrouble namespaces_trouble_;
@@ -237,9 +253,12 @@ int print_result(std::string_view text) {
 }
 
 int run(const Options& options) {
-  if (options.task != Task::manifests) core::exit_at_termination();
-  // `konductor manifests` prints its result. So its log has only warnings and errors.
-  core::start_log(options.task == Task::manifests ? "warning" : options.log_level, options.log_format);
+  if (options.task == Task::stage_self) return exit_code_of(stage_self(options.stage_to));
+  if (options.task == Task::stage_copy) return exit_code_of(stage_file(options.stage_from, options.stage_to));
+  const bool serves = options.task == Task::run || options.task == Task::jobs;
+  if (serves) core::exit_at_termination();
+  // The other tasks print their result. So their log has only warnings and errors.
+  core::start_log(serves ? options.log_level : "warning", options.log_format);
   std::signal(SIGPIPE, SIG_IGN);
   auto environment = kube::system_environment();
   // A login plugin may print a code that somebody has to type in. The operator shows it if its stderr is a terminal.
@@ -249,12 +268,14 @@ int run(const Options& options) {
   auto registry = load(options, environment);
   if (!registry) return complain(registry.error());
   if (options.task == Task::manifests) return print_manifests(options, *registry, *types);
-  core::decide_in_children(*registry, kube::mono_now);
+  if (options.task == Task::stage_check) return exit_code_of(check_staged(*registry, options.trusted_plugin_dirs));
+  const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
+  core::decide_in_children(*registry, {warn, kube::mono_now});
   const auto done =
       options.task == Task::jobs
           ? jobs::run_jobs(options, {registry->kinds(), std::move(*types), options.workload_files}, environment)
           : App(options, *registry).run(environment);
-  return done ? 0 : complain(done.error());
+  return exit_code_of(done);
 }
 
 }  // namespace konductor::engine

@@ -17,10 +17,11 @@ constexpr auto crd_deadline = std::chrono::seconds{10};
 
 }  // namespace
 
-boost::asio::awaitable<void> CrdCheck::run() {
+boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   const kube::Resource crds{"apiextensions.k8s.io", "v1", "customresourcedefinitions"};
   std::string problem;
   std::string newer;
+  core::KindSchemas schemas;
   for (const auto place : {core::Place::primitive, core::Place::claim}) {
     if (place == core::Place::claim && kind_.mode == core::Mode::observed) continue;
     const auto name = core::crd_name(place == core::Place::primitive ? kind_.names : kind_.claim, kind_.group);
@@ -35,10 +36,14 @@ boost::asio::awaitable<void> CrdCheck::run() {
     problem = core::why_not_served(*crd, kind_, place);
     if (!problem.empty()) break;
     if (newer.empty()) newer = core::what_is_newer(*crd, kind_, place);
+    (place == core::Place::claim ? schemas.claim : schemas.primitive) = core::spec_schemas(*crd, kind_, place);
   }
-  if (problem != problem_ && !problem.empty()) spdlog::error("{}: {}", kind_.word(), problem);
-  if (problem.empty() && !newer.empty()) spdlog::warn("{}: {}", kind_.word(), newer);
-  problem_ = std::move(problem);
+  const std::string& line = problem.empty() ? newer : problem;
+  if (std::exchange(logged_, line) != line && !line.empty())
+    spdlog::log(problem.empty() ? spdlog::level::warn : spdlog::level::err, "{}: {}", kind_.word(), line);
+  if (!problem_.empty()) problem_ = problem;
+  if (!problem.empty()) co_return std::nullopt;
+  co_return schemas;
 }
 
 }  // namespace konductor::engine

@@ -1,10 +1,12 @@
 #pragma once
 
 #include "core/model/kind.hpp"
+#include "core/model/unknown_field.hpp"
 #include "kube/http/kube_client.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
+#include <optional>
 #include <string>
 
 namespace konductor::engine {
@@ -15,16 +17,17 @@ class CrdCheck {
   /// `client` and `kind` must outlive this object.
   CrdCheck(kube::KubeClient& client, const core::KindDeclaration& kind) : client_(client), kind_(kind) {}
 
-  /// Reads the CRDs. Logs a problem once, however often it is found. Also logs whether the CRDs are newer than this
-  /// program.
-  boost::asio::awaitable<void> run();
-  /// Returns why the kind cannot be served. Empty if the last run() found no problem.
+  /// Reads the CRDs, and returns nothing if they have a problem. Logs a problem once, however often it is found. Also
+  /// logs whether the CRDs are newer than this program.
+  boost::asio::awaitable<std::optional<core::KindSchemas>> run();
+  /// Returns why the kind cannot be served. Empty from the first run() that found no problem.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
   kube::KubeClient& client_;
   const core::KindDeclaration& kind_;
   std::string problem_ = "not started";
+  std::string logged_;
 };
 
 }  // namespace konductor::engine

@@ -80,7 +80,7 @@ std::string KindRunner::problem() const {
 
 asio::awaitable<void> KindRunner::run() {
   while (!stopped_) {
-    co_await crds_.run();
+    co_await read_crds();
     if (crds_.problem().empty()) break;
     timer_.expires_after(look_for_crds);
     const auto waiting = asio::as_tuple(asio::use_awaitable);
@@ -89,6 +89,14 @@ asio::awaitable<void> KindRunner::run() {
   if (stopped_) co_return;
   if (machine_.kind().mode != core::Mode::observed) kube::run_in_background(executor_, claims_.watch.run());
   co_await primitives_.watch.run();
+}
+
+asio::awaitable<void> KindRunner::read_crds() {
+  const auto asked = client_.now().mono;
+  const auto schemas = co_await crds_.run();
+  if (!schemas) co_return;
+  machine_.on_schemas(*schemas, asked);
+  schedule();
 }
 
 void KindRunner::on_pod(const kube::ViewEvent& event) {
@@ -126,6 +134,7 @@ void KindRunner::pump() {
     machine_.lead(may, client_.now());
   }
   for (auto& outgoing : machine_.work(client_.now())) kube::run_in_background(executor_, send(std::move(outgoing)));
+  if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());
   follow_needs();
   for (const auto& line : machine_.take_log()) write_log(line);
   set_timer();

@@ -51,6 +51,7 @@ class KindRunner {
 
   kube::WatchDriver::Consumer feed(Sink sink, core::WatchTrouble& trouble);
   boost::asio::awaitable<void> send(Outgoing outgoing);
+  boost::asio::awaitable<void> read_crds();
   void schedule();
   void pump();
   void set_timer();

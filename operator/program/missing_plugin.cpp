@@ -34,15 +34,6 @@ bool says_no_plugin(const Primitive& object) {
 
 }  // namespace
 
-kube::Request list_our_crds() {
-  kube::ListOptions options;
-  options.label_selector = "app.kubernetes.io/part-of=konductor";
-  options.limit = 0;
-  options.resource_version = "0";  // from the API server's cache, because the CRDs of a cluster are large
-  options.metadata_only = true;
-  return kube::list({"apiextensions.k8s.io", "v1", "customresourcedefinitions"}, "", options);
-}
-
 std::map<std::string, std::set<std::string>> unserved_elsewhere(const json& crds, const std::set<std::string>& served) {
   std::map<std::string, std::set<std::string>> plurals;
   for (const auto& crd : list_in(crds, "items")) {

@@ -29,8 +29,6 @@ struct UnservedType {
   [[nodiscard]] kube::Resource resource() const { return {group, core::api_version, plural}; }
 };
 
-/// Requests the names of the CRDs that `konductor manifests` has made.
-kube::Request list_our_crds();
 /// Returns by API group the plurals in the answer to list_our_crds() whose CRDs are not named in `served`. Konductor's
 /// own group is left out.
 std::map<std::string, std::set<std::string>> unserved_elsewhere(const nlohmann::json& crds,

@@ -1,6 +1,7 @@
 #include "operator/program/missing_plugin_runner.hpp"
 
 #include "core/drivers/pacing.hpp"
+#include "core/model/plugin_origin.hpp"
 #include "kube/client/paged_list.hpp"
 #include "kube/values/response.hpp"
 
@@ -64,7 +65,7 @@ asio::awaitable<void> MissingPluginRunner::run() {
 asio::awaitable<Result<void>> MissingPluginRunner::look_at_all() {
   const std::string ours = core::api_group;
   auto result = co_await look_at_group(ours, nullptr);
-  const auto request = list_our_crds();
+  const auto request = core::list_our_crds();
   const std::string doing = "list the CRDs of Konductor";
   const auto crds = co_await send(request, doing);
   // Roles of earlier versions lack this right, and have no kinds of other groups.

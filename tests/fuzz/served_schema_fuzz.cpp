@@ -25,5 +25,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(core::why_not_served(input, kind, core::Place::claim));
   static_cast<void>(core::what_is_newer(served, kind, core::Place::primitive));
   static_cast<void>(core::what_is_newer(input, kind, core::Place::claim));
+  const auto schemas = core::spec_schemas(served, kind, core::Place::primitive);
+  fuzz::expect(core::first_unknown(input, schemas, core::CrdRead::after_object).empty() ||
+                   !core::first_unknown(input, schemas, core::CrdRead::before_object).empty(),
+               "a field that counts is also suspected");
+  static_cast<void>(core::origins_in(input));
+  static_cast<void>(core::parse_published(fuzz::text_of(data, size)));
   return 0;
 }

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/claim_links.hpp"
 
 #include "core/decision/description.hpp"
+#include "core/model/unknown_field.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/why/graph/absence.hpp"
@@ -53,20 +54,22 @@ void order_as_served(std::vector<const ClaimRecord*>& waiting, const std::vector
 
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
-  if (view.answered && reason != core::exceeds_limit && reason != core::not_available) return std::nullopt;
+  if (view.answered && reason != core::exceeds_limit && reason != core::not_available && reason != core::unknown_field)
+    return std::nullopt;
   const Node& primitive = graph.nodes[link.to];
   const std::string asker = graph.label(link.from);
   const std::string asked = graph.subject(link.to);
   if (!view.answered)
     return Cause{
         "NoOperator", fmt::format("no operator has answered {} for {}", asker, asked), {}, *link.since + usual_silence};
-  return Cause{
-      reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
-      reason == core::exceeds_limit
-          ? fmt::format("Ask for less, or raise the {}: kubectl edit {} {} -n {}", primitive.kind->facts.limit_word,
-                        kube::to_string(primitive.kind->primitive_resource()), shell_word(primitive.ref.name),
-                        shell_word(primitive.ref.ns))
-          : "Check the name, or ask its owner to add your namespace to spec.allowedNamespaces."};
+  return Cause{reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
+               reason == core::exceeds_limit ? fmt::format("Ask for less, or raise the {}: kubectl edit {} {} -n {}",
+                                                           primitive.kind->facts.limit_word,
+                                                           kube::to_string(primitive.kind->primitive_resource()),
+                                                           shell_word(primitive.ref.name), shell_word(primitive.ref.ns))
+               : reason == core::unknown_field
+                   ? "Compare the versions: kondctl version"
+                   : "Check the name, or ask its owner to add your namespace to spec.allowedNamespaces."};
 }
 
 LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, NodeId primitive,

@@ -25,13 +25,15 @@ def test_version_tells_that_of_the_operator(world: World) -> None:
     own = json.loads(without_cluster(world, "-o", "json").stdout)["version"]
     with world.namespace() as ns:
         nobody = world.kondctl("version", "-n", ns, check=True)
-        assert nobody.stdout == f"kondctl {own}\n" and "no operator with --leader-elect" in nobody.stderr, nobody
+        assert nobody.stdout.startswith(f"kondctl {own}\n\nKIND") and "no operator with --leader-elect" in nobody.stderr, nobody
         with world.operator("--leader-elect", "--leader-elect-namespace", ns):
             both = f"kondctl {own}\noperator {own}\n"
-            done = wait_for("the operator leads", lambda: (said := world.kondctl("version", "-n", ns)).stdout == both and said)
+            done = wait_for("the operator leads", lambda: (said := world.kondctl("version", "-n", ns)).stdout.startswith(both) and said)
             assert done.stderr == "", done
-            assert world.kondctl("version", env={"KONDUCTOR_OPERATOR_NAMESPACE": ns}).stdout == both
-            assert json.loads(world.kondctl("version", "-n", ns, "-o", "json").stdout) == {"version": own, "operatorVersion": own}
+            assert world.kondctl("version", env={"KONDUCTOR_OPERATOR_NAMESPACE": ns}).stdout == done.stdout
+            told = json.loads(world.kondctl("version", "-n", ns, "-o", "json").stdout)
+            assert told["version"] == told["operatorVersion"] == own
+            assert {(one["version"] == one["crdVersion"] == one["operatorVersion"]) for one in told["kinds"]} == {True}
 
 
 def test_version_warns_of_an_operator_that_is_far_apart(world: World, ns: str) -> None:
@@ -39,4 +41,4 @@ def test_version_warns_of_an_operator_that_is_far_apart(world: World, ns: str) -
             "metadata": {"name": "konductor", "annotations": {"sync.konductor.io/leader": "op/99.0.0"}}}
     world.api.request("POST", f"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases", lock)
     done = world.kondctl("version", "-n", ns, check=True)
-    assert done.stdout.endswith("operator 99.0.0\n") and "upgrade the older one" in done.stderr, done
+    assert "\noperator 99.0.0\n" in done.stdout and "upgrade the older one" in done.stderr, done

@@ -8,6 +8,7 @@ konductor_test(NAME unit_model
     model/namespace_view_test.cpp
     model/participant_test.cpp
     model/running_pods_test.cpp
+    model/unknown_field_test.cpp
     model/upkeep_test.cpp
   APART
     model/event_write_test.cpp
@@ -45,7 +46,7 @@ konductor_test(NAME unit_host
     loader/first_claims_test.cpp
     loader/kind_plugin_test.cpp
     loader/patience_test.cpp
-    loader/plugin_call_test.cpp
+    loader/memory_budget_test.cpp
     loader/plugin_file_test.cpp
     loader/plugin_library_test.cpp
     loader/plugin_registry_test.cpp

@@ -43,11 +43,9 @@ TEST_F(ServedSchema, is_newer_when_users_can_set_a_field_that_is_unknown) {
   EXPECT_EQ(what_is_newer(claim, kind, Place::claim), "");
   EXPECT_EQ(what_is_newer(primitive, kind, Place::primitive), "");
   schema(claim)["properties"]["spec"]["properties"]["pod"]["properties"]["node"] = {{"type", "string"}};
-  EXPECT_EQ(
-      what_is_newer(claim, kind, Place::claim),
-      "switches.sync.konductor.io in the cluster has spec.pod.node, which this operator ignores: upgrade the operator, "
-      "or "
-      "run `konductor manifests | kubectl apply --server-side --force-conflicts -f -` if no object has that field");
+  EXPECT_EQ(what_is_newer(claim, kind, Place::claim),
+            "switches.sync.konductor.io in the cluster has spec.pod.node, which this operator does not know. Objects "
+            "that use it grant nothing: see `kondctl version`");
 }
 
 TEST_F(ServedSchema, is_refused_without_what_makes_grants_safe) {

@@ -1,6 +1,6 @@
 {{- /* Not in the chart's crds/ directory: Helm never upgrades what is there. */ -}}
 {{- $crds := .Files.Get "files/crds.yaml" }}
 {{- if .Values.keep }}
-{{- $crds = $crds | replace "\nmetadata:\n" "\nmetadata:\n  annotations:\n    helm.sh/resource-policy: keep\n" }}
+{{- $crds = $crds | replace "\n  annotations:\n" "\n  annotations:\n    helm.sh/resource-policy: keep\n" }}
 {{- end }}
 {{- $crds }}

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "core/model/plugin_origin.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// The plugins in each place that has some. Absent: kondctl could not find out.
+struct PluginVersions {
+  std::optional<core::PluginOrigins> here;
+  std::optional<core::PluginOrigins> crds;
+  std::optional<core::PluginOrigins> in_operator;
+  std::optional<core::PluginOrigins> in_jobs;
+};
+
+/// A row for each kind. The column of `konductor jobs` is there only if its plugins are known.
+[[nodiscard]] std::string version_table(const PluginVersions& versions);
+/// The same as a list of objects, each with its advice.
+[[nodiscard]] nlohmann::json version_list(const PluginVersions& versions);
+/// Returns a sentence for each thing that does not fit, with what to do.
+[[nodiscard]] std::vector<std::string> version_advice(const PluginVersions& versions);
+
+}  // namespace konductor::kondctl
