@@ -3,6 +3,9 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: barrier
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: barriers.sync.konductor.io
@@ -286,6 +289,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: barriers.sync.konductor.io
+    sync.konductor.io/plugin: barrier
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: arrivals.sync.konductor.io
@@ -561,6 +568,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: gate
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -1115,6 +1125,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: lease
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leases.sync.konductor.io
@@ -1527,6 +1540,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: leases.sync.konductor.io
+    sync.konductor.io/plugin: lease
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leaserequests.sync.konductor.io
@@ -1870,6 +1887,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: once
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onces.sync.konductor.io
@@ -2254,6 +2274,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: onces.sync.konductor.io
+    sync.konductor.io/plugin: once
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onceclaims.sync.konductor.io
@@ -2627,6 +2651,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: pool
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -3019,6 +3046,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: pools.sync.konductor.io
+    sync.konductor.io/plugin: pool
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3382,6 +3413,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: rwlock
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlocks.sync.konductor.io
@@ -3749,6 +3783,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: rwlocks.sync.konductor.io
+    sync.konductor.io/plugin: rwlock
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlockclaims.sync.konductor.io
@@ -4100,6 +4138,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: ratelimit
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4498,6 +4539,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: ratelimits.sync.konductor.io
+    sync.konductor.io/plugin: ratelimit
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4848,6 +4893,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: semaphore
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5291,6 +5339,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: semaphores.sync.konductor.io
+    sync.konductor.io/plugin: semaphore
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
@@ -5664,19 +5716,15 @@ kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-  name: konductor-operator
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-operator.barrier
 rules:
 - apiGroups:
   - sync.konductor.io
   resources:
   - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
   verbs:
   - get
   - list
@@ -5685,25 +5733,12 @@ rules:
   - sync.konductor.io
   resources:
   - barriers/status
-  - gates/status
-  - leases/status
-  - onces/status
-  - pools/status
-  - rwlocks/status
-  - ratelimits/status
-  - semaphores/status
   verbs:
   - patch
 - apiGroups:
   - sync.konductor.io
   resources:
   - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
   verbs:
   - list
   - watch
@@ -5712,14 +5747,1667 @@ rules:
   - sync.konductor.io
   resources:
   - arrivals/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - barriers.sync.konductor.io
+  - arrivals.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-user.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-act-for-others.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-view.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-edit.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-operator.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  - leases
+  - semaphores
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - gates.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-user.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-view.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-edit.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-operator.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - leaserequests/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - leases.sync.konductor.io
+  - leaserequests.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-user.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-act-for-others.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-view.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-edit.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-held-claims.lease
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - leaserequests
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-held-claims.lease
+spec:
+  policyName: konductor-held-claims.lease
+  validationActions:
+  - Deny
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-operator.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - onceclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - onces.sync.konductor.io
+  - onceclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-user.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-act-for-others.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-view.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-edit.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-held-claims.once
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - onceclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-held-claims.once
+spec:
+  policyName: konductor-held-claims.once
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-keys.once
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - onceclaims
+      scope: "*"
+  validations:
+  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
+    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  variables:
+  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'onceclaims' ? 'key' : ''"
+    name: field
+  - expression: "dyn(object).spec[?variables.field].orValue('')"
+    name: key
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-keys.once
+spec:
+  policyName: konductor-keys.once
+  validationActions:
+  - Warn
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-operator.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - poolclaims/status
-  - rwlockclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - pools.sync.konductor.io
+  - poolclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-user.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-act-for-others.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-view.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-edit.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-held-claims.pool
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - poolclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-held-claims.pool
+spec:
+  policyName: konductor-held-claims.pool
+  validationActions:
+  - Deny
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-operator.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - ratelimitclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - ratelimits.sync.konductor.io
+  - ratelimitclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-user.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-act-for-others.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-view.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-edit.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-held-claims.ratelimit
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - ratelimitclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-held-claims.ratelimit
+spec:
+  policyName: konductor-held-claims.ratelimit
+  validationActions:
+  - Deny
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-operator.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - rwlocks.sync.konductor.io
+  - rwlockclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-user.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-act-for-others.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-view.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-edit.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-held-claims.rwlock
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - rwlockclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-held-claims.rwlock
+spec:
+  policyName: konductor-held-claims.rwlock
+  validationActions:
+  - Deny
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-operator.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - permits/status
   verbs:
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - semaphores.sync.konductor.io
+  - permits.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-user.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-act-for-others.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-view.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-edit.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-held-claims.semaphore
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - permits
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-held-claims.semaphore
+spec:
+  policyName: konductor-held-claims.semaphore
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-keys.semaphore
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - permits
+      scope: "*"
+  validations:
+  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
+    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  variables:
+  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'permits' ? 'key' : ''"
+    name: field
+  - expression: "dyn(object).spec[?variables.field].orValue('')"
+    name: key
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-keys.semaphore
+spec:
+  policyName: konductor-keys.semaphore
+  validationActions:
+  - Warn
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-operator: "true"
+  name: konductor-operator-base
+rules:
 - apiGroups:
   - sync.konductor.io
   resources:
@@ -5738,33 +7426,6 @@ rules:
   - pods
   verbs:
   - get
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - namespaces
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - nodes
-  verbs:
-  - get
-- apiGroups:
-  - batch
-  resources:
-  - jobs
-  verbs:
-  - get
-- apiGroups:
-  - batch
-  resources:
-  - jobs
-  verbs:
   - list
   - watch
 - apiGroups:
@@ -5795,27 +7456,22 @@ rules:
   verbs:
   - list
 - apiGroups:
-  - apiextensions.k8s.io
+  - rbac.authorization.k8s.io
   resourceNames:
-  - barriers.sync.konductor.io
-  - arrivals.sync.konductor.io
-  - gates.sync.konductor.io
-  - leases.sync.konductor.io
-  - leaserequests.sync.konductor.io
-  - onces.sync.konductor.io
-  - onceclaims.sync.konductor.io
-  - pools.sync.konductor.io
-  - poolclaims.sync.konductor.io
-  - rwlocks.sync.konductor.io
-  - rwlockclaims.sync.konductor.io
-  - ratelimits.sync.konductor.io
-  - ratelimitclaims.sync.konductor.io
-  - semaphores.sync.konductor.io
-  - permits.sync.konductor.io
+  - konductor-operator
+  - konductor-user
+  - konductor-jobs
   resources:
-  - customresourcedefinitions
+  - clusterroles
   verbs:
   - get
+- apiGroups:
+  - admissionregistration.k8s.io
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - list
 ---
 aggregationRule:
   clusterRoleSelectors:
@@ -5827,46 +7483,6 @@ metadata:
   labels:
     app.kubernetes.io/part-of: konductor
   name: konductor-observer
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-user
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - create
-  - get
-  - list
-  - watch
-  - patch
-  - delete
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -5915,121 +7531,60 @@ rules:
   - list
   - watch
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-operator: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+  name: konductor-operator
+---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-user: "true"
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-user
+---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-act-for-others: "true"
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
   name: konductor-act-for-others
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - act-for-others
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-view: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
   name: konductor-view
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - ratelimits/scale
-  - semaphores/scale
-  verbs:
-  - get
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-edit: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
   name: konductor-edit
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - create
-  - update
-  - patch
-  - delete
-  - deletecollection
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - create
-  - update
-  - patch
-  - delete
-  - deletecollection
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - ratelimits/scale
-  - semaphores/scale
-  verbs:
-  - update
-  - patch
 ---
 aggregationRule:
   clusterRoleSelectors:
@@ -6092,151 +7647,6 @@ spec:
   policyName: konductor-kept-claims
   validationActions:
   - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-held-claims
-spec:
-  failurePolicy: Fail
-  matchConditions:
-  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
-    name: is-garbage-collector
-  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
-    name: holds
-  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
-    name: is-owned-by-its-pod
-  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
-    name: ends-with-its-pod
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-    resourceRules:
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - leaserequests
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - onceclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - poolclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - rwlockclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - ratelimitclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - permits
-      scope: "*"
-  validations:
-  - expression: has(namespaceObject.metadata.deletionTimestamp)
-    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
-    reason: Forbidden
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-held-claims
-spec:
-  policyName: konductor-held-claims
-  validationActions:
-  - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-keys
-spec:
-  failurePolicy: Ignore
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-    resourceRules:
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - onceclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - permits
-      scope: "*"
-  validations:
-  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
-    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
-  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
-    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
-  variables:
-  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'onceclaims' ? 'key' : request.resource.group == 'sync.konductor.io' && request.resource.resource == 'permits' ? 'key' : ''"
-    name: field
-  - expression: "dyn(object).spec[?variables.field].orValue('')"
-    name: key
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-keys
-spec:
-  policyName: konductor-keys
-  validationActions:
-  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -6385,9 +7795,13 @@ spec:
     name: labels
   - expression: "variables.job.?metadata.?annotations.orValue({})"
     name: notes
-  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait']"
+  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
+    name: rules
+  - expression: "variables.rules.filter(r, r.verbs[0] == 'declare')"
+    name: declared
+  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'] + variables.declared.filter(r, 'job-labels' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'])).map(r, string(r.resourceNames[0]))"
     name: labelKeys
-  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout']"
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
   - expression: "variables.labelKeys + variables.noteKeys"
     name: keys
@@ -6399,11 +7813,9 @@ spec:
     name: strayNotes
   - expression: "variables.noteKeys.filter(k, k in variables.notes && k != 'sync.konductor.io/stop')"
     name: idle
-  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
-    name: rules
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
-  - expression: "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting']) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
+  - expression: "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
     name: unknown
   - expression: "variables.unknown[0].split('/')[1].lowerAscii()"
     name: word
@@ -6579,47 +7991,44 @@ spec:
       - pods
       scope: "*"
   validations:
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on a Pipeline does not limit its runs. Put the label and spec.status: PipelineRunPending on each PipelineRun, or into the TriggerTemplate"
-  - expression: "!(request.resource.resource in ['tasks']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['tasks']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on a Task does not limit its runs. Put the label and spec.status: TaskRunPending on each TaskRun. For a task of a Pipeline, use kondctl in its step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'spec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'spec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelineruns']) || !((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['pipelineruns']) || !((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
     message: "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to metadata.labels, and set spec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to spec.workflowMetadata.labels, and set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
     message: "the Workflows of this CronWorkflow cannot wait for their turn: set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
     message: "concurrencyPolicy: Replace ends a Workflow that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['cronjobs']) || !((dyn(dyn(object)[?'spec'][?'jobTemplate'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
+  - expression: "!(request.resource.resource in ['cronjobs']) || !((dyn(dyn(object)[?'spec'][?'jobTemplate'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
     message: "concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
     message: "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set spec.template.suspend: true"
   - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(dyn(object).metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/')))"
     message: the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no effect. Remove them, or create the applications with a CronJob
-  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob
-  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
-  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && (dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && (dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
-  variables:
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore']"
-    name: keys
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

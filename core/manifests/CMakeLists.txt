@@ -8,6 +8,7 @@ konductor_library(core_manifests
     host_fields.cpp
     ledger_schema.cpp
     namespace_fields.cpp
+    plugin_objects.cpp
     rbac.cpp
     role_rules.cpp
     schema_parts.cpp
@@ -22,6 +23,7 @@ konductor_library(core_manifests
     host_fields.hpp
     ledger_schema.hpp
     namespace_fields.hpp
+    plugin_objects.hpp
     rbac.hpp
     role_rules.hpp
     schema_parts.hpp

@@ -1,6 +1,8 @@
 #include "core/manifests/guards.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/claim_policies.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "core/model/claim_lifetime.hpp"
 #include "core/model/user_annotation.hpp"
 
@@ -33,13 +35,19 @@ constexpr const char* has_right = "variables.mayActForOthers || variables.isOper
 /// Plurals by API group.
 using GuardedTypes = std::map<std::string, std::set<std::string>>;
 
-/// The resource "*" matches every kind of a group, but no subresources. Other groups may have types of other programs.
+/// The resource "*" matches every kind of a group, but no subresources.
+GuardedTypes our_group() {
+  GuardedTypes types;
+  types[api_group].insert("*");
+  return types;
+}
+
+/// Other groups may have types of other programs, so each type is named.
 GuardedTypes types_of(std::span<const KindDeclaration> kinds) {
   GuardedTypes types;
   for (const auto& kind : kinds) {
-    const bool is_ours = kind.group == api_group;
-    types[kind.group].insert(is_ours ? "*" : kind.names.plural);
-    if (!is_ours && kind.mode != Mode::observed) types[kind.group].insert(kind.claim.plural);
+    types[kind.group].insert(kind.names.plural);
+    if (kind.mode != Mode::observed) types[kind.group].insert(kind.claim.plural);
   }
   return types;
 }
@@ -205,7 +213,7 @@ json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
 
 /// Such a claim ends with no Pod and with no time. So only those may make one who take care of its end, and a workload
 /// that deletes one would let another run beside the workload that it is kept for.
-json kept_claims(const GuardedTypes& types) {
+std::vector<json> kept_claims(const GuardedTypes& types) {
   const std::string kept = std::string("'") + std::string(to_string(ClaimLifetime::until_released)) + "'";
   const std::string is_kept =
       "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + kept + ")";
@@ -213,12 +221,20 @@ json kept_claims(const GuardedTypes& types) {
   rule["messageExpression"] =
       "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
       "User ' + request.userInfo.username + ' lacks the right act-for-others on ' + request.resource.resource";
-  return admission_object("ValidatingAdmissionPolicy", kept_claims_policy,
-                          {{"failurePolicy", "Fail"},
-                           {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},
-                           {"matchConditions", json::array({named("lasts-until-released", is_kept)})},
-                           {"variables", with_rights(json::array())},
-                           {"validations", json::array({std::move(rule)})}});
+  return with_binding(kept_claims_policy,
+                      {{"failurePolicy", "Fail"},
+                       {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},
+                       {"matchConditions", json::array({named("lasts-until-released", is_kept)})},
+                       {"variables", with_rights(json::array())},
+                       {"validations", json::array({std::move(rule)})}},
+                      "Deny");
+}
+
+std::vector<json> guards_of(const GuardedTypes& types, GuardLevel level) {
+  std::vector<json> documents = {claims(types), status(types), reserved_names(types), claims_of_users(types)};
+  for (const auto* policy : {claims_policy, status_policy, names_policy, users_policy})
+    for (const auto one : {GuardLevel::refuse, GuardLevel::warn}) documents.push_back(binding(policy, one, level));
+  return documents;
 }
 
 }  // namespace
@@ -227,20 +243,34 @@ std::string_view to_string(GuardLevel level) noexcept {
   return level == GuardLevel::refuse ? "refuse" : "warn";
 }
 
-std::vector<json> standing_guards(std::span<const KindDeclaration> kinds) {
-  if (kinds.empty()) return {};
-  return {kept_claims(types_of(kinds)),
-          admission_object("ValidatingAdmissionPolicyBinding", kept_claims_policy,
-                           {{"policyName", kept_claims_policy}, {"validationActions", json::array({"Deny"})}})};
+std::vector<json> shared_guards(GuardLevel level) {
+  return guards_of(our_group(), level);
 }
 
-std::vector<json> guards(std::span<const KindDeclaration> kinds, GuardLevel level) {
-  if (kinds.empty()) return {};
-  const auto types = types_of(kinds);
-  std::vector<json> documents = {claims(types), status(types), reserved_names(types), claims_of_users(types)};
-  for (const auto* policy : {claims_policy, status_policy, names_policy, users_policy})
-    for (const auto one : {GuardLevel::refuse, GuardLevel::warn}) documents.push_back(binding(policy, one, level));
-  return documents;
+std::vector<json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLevel level) {
+  if (kinds.front().group == api_group) return {};
+  return of_plugin(kinds.front(), guards_of(types_of(kinds), level));
+}
+
+std::vector<json> standing_guards() {
+  return kept_claims(our_group());
+}
+
+std::vector<json> plugin_policies(std::span<const KindDeclaration> kinds) {
+  auto policies = held_claims_policy(kinds);
+  append_objects(policies, key_hints(kinds));
+  if (kinds.front().group != api_group) append_objects(policies, kept_claims(types_of(kinds)));
+  return of_plugin(kinds.front(), std::move(policies));
+}
+
+std::optional<GuardLevel> level_shown_by(const json& served) {
+  const json if_warning = binding(claims_policy, GuardLevel::refuse, GuardLevel::warn);
+  const auto agrees_in = [&](const char* path) {
+    const json::json_pointer place(path);
+    return served.contains(place) && served[place] == if_warning[place];
+  };
+  if (!agrees_in("/metadata/name")) return std::nullopt;
+  return agrees_in("/spec/matchResources/namespaceSelector/matchExpressions/0") ? GuardLevel::warn : GuardLevel::refuse;
 }
 
 }  // namespace konductor::core

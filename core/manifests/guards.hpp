@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -28,11 +29,21 @@ inline constexpr const char* reserved_name = "[0-9a-f]{20}[.][0-9a-f]{8}(-[0-9a-
 
 /// Returns admission policies and their bindings. Only the Pod or user that a claim names may change the claim, only a
 /// Pod may take the names with its UID, and only the operator may write a status. They match all of sync.konductor.io,
-/// so they also guard plugins that are added to it later. In other API groups they match only these kinds.
-std::vector<nlohmann::json> guards(std::span<const KindDeclaration> kinds, GuardLevel level);
+/// so they also guard plugins that are added to it later.
+std::vector<nlohmann::json> shared_guards(GuardLevel level);
+
+/// Returns the same for the kinds of one plugin of another API group, and nothing for a plugin of sync.konductor.io.
+/// `kinds` is an element of by_plugin().
+std::vector<nlohmann::json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLevel level);
 
 /// Returns the admission policy that every installation has, and its binding. Claims that last until they are deleted
 /// are for controllers. It refuses in all namespaces, whatever guards they chose.
-std::vector<nlohmann::json> standing_guards(std::span<const KindDeclaration> kinds);
+std::vector<nlohmann::json> standing_guards();
+
+/// Returns the policies on one plugin's claims that every installation has, and their bindings.
+std::vector<nlohmann::json> plugin_policies(std::span<const KindDeclaration> kinds);
+
+/// Returns the level of an installation, if this is the binding of shared_guards() that shows it.
+std::optional<GuardLevel> level_shown_by(const nlohmann::json& served);
 
 }  // namespace konductor::core

@@ -1,6 +1,7 @@
 #include "core/manifests/rbac.hpp"
 
 #include "core/manifests/guards.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/role_rules.hpp"
 
 #include <nlohmann/json.hpp>
@@ -16,6 +17,11 @@ namespace {
 
 using nlohmann::json;
 using Kinds = std::span<const KindDeclaration>;
+
+constexpr const char* observers_role = "konductor-observer";
+constexpr const char* deputies_role = "konductor-act-for-others";
+constexpr const char* viewers_role = "konductor-view";
+constexpr const char* editors_role = "konductor-edit";
 
 Resources scales(Kinds kinds) {
   Resources names;
@@ -57,16 +63,50 @@ bool count_participants(Kinds kinds) {
 
 }  // namespace
 
+std::vector<json> shared_roles() {
+  std::vector<json> roles = {operator_base_role(), observer_role(), wait_role()};
+  for (const char* name : {operators_role, workloads_role, deputies_role, viewers_role, editors_role})
+    roles.push_back(aggregating_role(name));
+  return roles;
+}
+
+std::vector<json> plugin_roles(Kinds kinds) {
+  std::vector<json> roles = {operator_role(kinds), user_role(kinds), act_for_others_role(kinds)};
+  append_objects(roles, aggregated_roles(kinds));
+  std::erase_if(roles, [](const json& role) { return role["rules"].empty(); });
+  roles = of_plugin(kinds.front(), std::move(roles));
+  for (const auto& kind : kinds)
+    if (kind.group != api_group) roles.push_back(missing_plugin_role(kind));
+  return roles;
+}
+
+json operator_base_role() {
+  json rules = json::array();
+  // Objects whose plugin was removed say so, after the plugin's roles were deleted.
+  allow(rules, api_group, json::array({"*"}), json::array({"list"}));
+  allow(rules, api_group, json::array({"*/status"}), json::array({"patch"}));
+  allow(rules, "", {"pods"}, {"get", "list", "watch"});
+  allow(rules, "", {"events"}, json::array({"create"}));
+  // Other Leases are heartbeats of nodes and locks of other programs. `create` cannot be limited to a name. The
+  // administrator chooses the namespace of the lock, so a Role for it would have to exist before an upgrade.
+  allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
+  allow_named(rules, "coordination.k8s.io", "leases", json::array({lock_name}), {"get", "patch"});
+  // The operator finds the kinds of other API groups whose plugins were removed, and notices new schemas.
+  allow(rules, "apiextensions.k8s.io", json::array({"customresourcedefinitions"}), json::array({"list", "watch"}));
+  // The operator says which plugins lack their rights or guards.
+  allow_named(rules, "rbac.authorization.k8s.io", "clusterroles", {operators_role, workloads_role, job_starters_role},
+              json::array({"get"}));
+  allow(rules, "admissionregistration.k8s.io",
+        json::array({"validatingadmissionpolicies", "validatingadmissionpolicybindings"}), json::array({"list"}));
+  return adding_to({operators_role}, cluster_role("konductor-operator-base", std::move(rules)));
+}
+
 json operator_role(Kinds kinds) {
   json rules = json::array();
   allow(rules, primitive_resources(kinds), {"get", "list", "watch"});
   allow(rules, primitive_resources(kinds, "/status"), {"patch"});
   allow(rules, claim_resources(kinds), {"list", "watch", "delete"});
   allow(rules, claim_resources(kinds, "/status"), {"patch"});
-  // Objects whose plugin was removed say so, after this role has lost the rules of their kind.
-  allow(rules, api_group, json::array({"*"}), json::array({"list"}));
-  allow(rules, api_group, json::array({"*/status"}), json::array({"patch"}));
-  allow(rules, "", {"pods"}, {"get", "list", "watch"});
   // A primitive can choose by labels which namespaces may claim or see it.
   if (std::ranges::any_of(kinds, &KindDeclaration::can_be_shared))
     allow(rules, "", json::array({"namespaces"}), {"get", "list", "watch"});
@@ -74,16 +114,10 @@ json operator_role(Kinds kinds) {
   if (std::ranges::any_of(kinds, &KindDeclaration::offers_lifetime)) allow(rules, "", {"nodes"}, {"get"});
   if (count_participants(kinds)) allow(rules, "batch", {"jobs"}, {"get"});
   for (const auto& [group, plurals] : observed(kinds)) allow(rules, group.c_str(), plurals, {"list", "watch"});
-  allow(rules, "", {"events"}, json::array({"create"}));
-  // Other Leases are heartbeats of nodes and locks of other programs. `create` cannot be limited to a name. The
-  // administrator chooses the namespace of the lock, so a Role for it would have to exist before an upgrade.
-  allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
-  allow_named(rules, "coordination.k8s.io", "leases", json::array({lock_name}), {"get", "patch"});
-  // The operator finds the kinds of other API groups whose plugins were removed.
-  allow(rules, "apiextensions.k8s.io", json::array({"customresourcedefinitions"}), json::array({"list"}));
   // The operator checks at its start whether the served schemas keep the ledger.
   allow_named(rules, "apiextensions.k8s.io", "customresourcedefinitions", definitions(kinds), json::array({"get"}));
-  return cluster_role("konductor-operator", std::move(rules));
+  // In release 0.3.0 only konductor-observer aggregates. It is bound to the operator too.
+  return adding_to({operators_role, observers_role}, cluster_role(operators_role, std::move(rules)));
 }
 
 json missing_plugin_role(const KindDeclaration& kind) {
@@ -92,20 +126,18 @@ json missing_plugin_role(const KindDeclaration& kind) {
   allow(rules, primitive_resources(one), json::array({"list"}));
   allow(rules, primitive_resources(one, "/status"), json::array({"patch"}));
   allow(rules, claim_resources(one), json::array({"list"}));
-  auto made = cluster_role(("konductor-kind-" + kind.full_name()).c_str(), std::move(rules));
-  made["metadata"]["labels"][observer_label] = "true";
-  return made;
+  return adding_to({observers_role}, cluster_role(("konductor-kind-" + kind.full_name()).c_str(), std::move(rules)));
 }
 
 json observer_role() {
-  return aggregating_role("konductor-observer", observer_label);
+  return aggregating_role(observers_role);
 }
 
 json user_role(Kinds kinds) {
   json rules = json::array();
   allow(rules, primitive_resources(kinds), {"get", "list", "watch"});
   allow(rules, claim_resources(kinds), {"create", "get", "list", "watch", "patch", "delete"});
-  return cluster_role("konductor-user", std::move(rules));
+  return adding_to({workloads_role}, cluster_role(workloads_role, std::move(rules)));
 }
 
 json wait_role() {
@@ -121,7 +153,7 @@ json wait_role() {
 json act_for_others_role(Kinds kinds) {
   json rules = json::array();
   allow(rules, claim_resources(kinds), json::array({act_for_others}));
-  return cluster_role("konductor-act-for-others", std::move(rules), "edit");
+  return adding_to({deputies_role}, cluster_role(deputies_role, std::move(rules), "edit"));
 }
 
 std::vector<json> aggregated_roles(Kinds kinds) {
@@ -134,8 +166,8 @@ std::vector<json> aggregated_roles(Kinds kinds) {
   allow(edit, primitive_resources(kinds), all);
   allow(edit, claim_resources(kinds), all);
   allow(edit, scales(kinds), {"update", "patch"});
-  return {cluster_role("konductor-view", std::move(view), "view"),
-          cluster_role("konductor-edit", std::move(edit), "edit")};
+  return {adding_to({viewers_role}, cluster_role(viewers_role, std::move(view), "view")),
+          adding_to({editors_role}, cluster_role(editors_role, std::move(edit), "edit"))};
 }
 
 }  // namespace konductor::core

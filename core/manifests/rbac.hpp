@@ -16,27 +16,40 @@ inline constexpr const char* jobs_lock_name = "konductor-jobs";
 /// Namespace of these Leases if neither --leader-elect-namespace, nor the kubeconfig, nor the Pod names one.
 inline constexpr const char* lock_namespace = "konductor-system";
 
-/// Returns the ClusterRole konductor-operator. It allows exactly what the operator does with these kinds.
+inline constexpr const char* operators_role = "konductor-operator";
+inline constexpr const char* workloads_role = "konductor-user";
+inline constexpr const char* job_starters_role = "konductor-jobs";
+
+/// Returns the ClusterRoles that people bind. They name no kind: Kubernetes adds the rules of each plugin_roles().
+std::vector<nlohmann::json> shared_roles();
+
+/// Returns the ClusterRoles of one plugin, which add to shared_roles(). `kinds` is an element of by_plugin().
+std::vector<nlohmann::json> plugin_roles(std::span<const KindDeclaration> kinds);
+
+/// Returns what the operator needs whatever its plugins are.
+nlohmann::json operator_base_role();
+
+/// Returns exactly what the operator needs in addition for these kinds.
 nlohmann::json operator_role(std::span<const KindDeclaration> kinds);
 
 /// A ClusterRole with this label and the value "true" adds its rules to konductor-observer.
 inline constexpr const char* observer_label = "sync.konductor.io/aggregate-to-observer";
 
 /// Returns the ClusterRole konductor-observer: the other types that decisions may look at. Its rules come from all
-/// roles with observer_label. It is separate from operator_role(), because aggregation replaces a role's own rules.
+/// roles with observer_label.
 nlohmann::json observer_role();
 
 /// Returns a ClusterRole for a kind of another API group, which adds to konductor-observer. It lets the operator say on
-/// the kind's objects that their plugin is missing. operator_role() cannot: it loses the rules of a removed plugin.
+/// the kind's objects that their plugin is missing. It stays when the plugin's other roles are deleted.
 nlohmann::json missing_plugin_role(const KindDeclaration& kind);
 
-/// Returns the ClusterRole konductor-user: the rights that a workload needs. Bind it in the workload's namespace.
+/// Returns a part of konductor-user: the rights that a workload needs.
 nlohmann::json user_role(std::span<const KindDeclaration> kinds);
 
 /// Returns the ClusterRole konductor-wait: it reads the types of Kubernetes that workloads usually wait for.
 nlohmann::json wait_role();
 
-/// Returns the ClusterRole konductor-act-for-others. Where guards are installed, it lets a user create, change and
+/// Returns a part of konductor-act-for-others. Where guards are installed, it lets a user create, change and
 /// delete claims that name any Pod. The built-in role edit includes it, because its users can run anything in the
 /// namespace's Pods.
 nlohmann::json act_for_others_role(std::span<const KindDeclaration> kinds);

@@ -8,6 +8,14 @@ namespace konductor::core {
 
 using nlohmann::json;
 
+namespace {
+
+std::string aggregation_label(const std::string& role) {
+  return "sync.konductor.io/aggregate-to" + role.substr(role.find('-'));
+}
+
+}  // namespace
+
 Resources primitive_resources(std::span<const KindDeclaration> kinds, const std::string& subresource) {
   Resources names;
   for (const auto& kind : kinds) names[kind.group].push_back(kind.names.plural + subresource);
@@ -47,11 +55,17 @@ json cluster_role(const char* name, json rules, const char* aggregate_to) {
           {"rules", std::move(rules)}};
 }
 
-json aggregating_role(const char* name, const char* label) {
+json aggregating_role(const char* name) {
+  const auto label = aggregation_label(name);
   auto role = cluster_role(name, {});
   // The control plane fills in the rules. Without this, applying the manifest again would remove them.
   role.erase("rules");
   role["aggregationRule"] = {{"clusterRoleSelectors", json::array({{{"matchLabels", {{label, "true"}}}}})}};
+  return role;
+}
+
+json adding_to(std::initializer_list<const char*> names, json role) {
+  for (const char* name : names) role["metadata"]["labels"][aggregation_label(name)] = "true";
   return role;
 }
 

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <initializer_list>
 #include <map>
 #include <span>
 #include <string>
@@ -27,7 +28,10 @@ void allow_named(nlohmann::json& rules, const char* group, const char* resource,
 
 /// `aggregate_to` names a built-in role, such as "edit", that gets these rules too.
 nlohmann::json cluster_role(const char* name, nlohmann::json rules, const char* aggregate_to = nullptr);
-/// Returns a role that has the rules of all roles with this label.
-nlohmann::json aggregating_role(const char* name, const char* label);
+/// Returns the role konductor-NAME, which has the rules of all roles with the label
+/// sync.konductor.io/aggregate-to-NAME.
+nlohmann::json aggregating_role(const char* name);
+/// Labels a role, so that each aggregating_role() of these names gets its rules.
+nlohmann::json adding_to(std::initializer_list<const char*> names, nlohmann::json role);
 
 }  // namespace konductor::core

@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_guards.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "jobs/claims/needs.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -62,15 +63,19 @@ std::string is_idle(const std::string& object, const WorkloadType::Hold& hold) {
                      hold.graceful.values.empty() ? "" : " || " + cel_ends_without_cleanup(object, hold));
 }
 
-json job_variables(Kinds kinds, const WorkloadType& type) {
-  // The template of a CronJob counts as a new Job.
+/// CEL: the workload of the request. The template of a CronJob counts as a new Job.
+std::string requested_job(const WorkloadType& type) {
+  return type.is_batch_job() ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object;
+}
+
+json job_variables(const WorkloadType& type) {
   const bool cron = type.is_batch_job();
-  std::string labelled = has_any("variables.labels", label_keys(kinds));
+  std::string labelled = cel_asks("variables.labels");
   if (!type.skip_if_label.empty()) labelled += " && !" + has_any("variables.labels", type.skip_if_label);
   std::string asks = "variables.labelled";
   if (type.started_by_kueue) asks += " && !(" + has_key("variables.labels", queue_label) + ")";
   return json::array(
-      {core::named("job", cron ? "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)" : new_object),
+      {core::named("job", requested_job(type)),
        core::named("isNew", std::string(cron ? "object.kind == 'CronJob' || " : "") + "request.operation == 'CREATE'"),
        core::named("labels", "variables.job.?metadata.?labels.orValue({})"),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
@@ -251,16 +256,24 @@ std::vector<json> job_guards(Kinds kinds, const WorkloadType& type) {
                             {{"failurePolicy", "Fail"},
                              {"matchConstraints", workload_rules({&type, 1})},
                              {"matchConditions", std::move(conditions)},
-                             {"variables", job_variables(kinds, type)},
+                             {"variables", job_variables(type)},
                              {"validations", std::move(checks)}},
                             "Deny");
 }
 
-std::vector<json> job_suspension(Kinds kinds) {
+std::vector<json> plugin_job_guards(Kinds kinds, const WorkloadType& type) {
+  auto keys = label_keys(kinds);
+  std::erase(keys, wait_label);
+  auto objects = job_guards(kinds, type);
+  objects.front()["spec"]["matchConditions"].push_back(
+      core::named("asks-this-plugin", has_any("(" + requested_job(type) + ").?metadata.?labels.orValue({})", keys)));
+  return core::of_plugin(kinds.front(), std::move(objects));
+}
+
+std::vector<json> job_suspension() {
   const std::string labels = "object.metadata.?labels.orValue({})";
   const std::string queued = has_key(labels, queue_label);
-  const json new_jobs =
-      json::array({core::named("asks", has_any(labels, label_keys(kinds)) + " && !(" + queued + ")")});
+  const json new_jobs = json::array({core::named("asks", cel_asks(labels) + " && !(" + queued + ")")});
   // A manifest that is applied again still says `suspend: true`. It must not kill the Pods of a Job that runs.
   const json running_jobs = json::array(
       {core::named("started", has_key("oldObject.metadata.?annotations.orValue({})", started_annotation)),

@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_hints.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/role_rules.hpp"
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/needs.hpp"
 #include "jobs/manifests/job_guards.hpp"
@@ -10,10 +11,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace konductor::jobs {
 namespace {
@@ -22,6 +25,11 @@ using nlohmann::json;
 using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
+
+// The resources in job_keys_role(). The API server has none of these names.
+constexpr const char* declared_labels = "job-labels";
+constexpr const char* declared_notes = "job-annotations";
+constexpr const char* declared_outputs = "job-outputs";
 
 Keys annotation_keys(std::span<const core::KindDeclaration> kinds) {
   Keys keys(written_by_people.begin(), written_by_people.end());
@@ -33,6 +41,22 @@ Keys annotation_keys(std::span<const core::KindDeclaration> kinds) {
     keys.insert(of_fields.begin(), of_fields.end());
   }
   return keys;
+}
+
+/// Returns the keys that `konductor jobs` writes.
+Keys output_keys(std::span<const core::KindDeclaration> kinds) {
+  Keys keys(written_by_program.begin(), written_by_program.end());
+  for (const auto& kind : kinds)
+    if (!kind.given_word.empty()) keys.insert(prefix + kind.given_word);
+  return keys;
+}
+
+/// CEL: these keys, and those that any job_keys_role() has for this resource.
+std::string with_declared(const Keys& keys, const char* resource) {
+  return fmt::format(
+      "{0} + variables.declared.filter(r, '{1}' in r.resources && !(r.resourceNames[0] in {0}))"
+      ".map(r, string(r.resourceNames[0]))",
+      core::cel_list(keys), resource);
 }
 
 /// CEL: the keys that are missing on the Job, but stand on the CronJob itself or on the Pod template.
@@ -51,14 +75,11 @@ std::string may_start(const char* group, const char* plural) {
 
 json hint_variables(std::span<const core::KindDeclaration> kinds) {
   const auto labels = label_keys(kinds);
-  Keys ours(written_by_program.begin(), written_by_program.end());
-  for (const auto& kind : kinds)
-    if (!kind.given_word.empty()) ours.insert(prefix + kind.given_word);
   // Another prefix counts as a mistake only with one of our words.
   const std::string unknown = fmt::format(
       "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/')"
       " && !(k in variables.keys + {0}) && (k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
-      core::cel_list(ours), prefix);
+      with_declared(output_keys(kinds), declared_outputs), prefix);
   return json::array(
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
        core::named("place", "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"),
@@ -68,8 +89,10 @@ json hint_variables(std::span<const core::KindDeclaration> kinds) {
                    "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : "
                    "variables.job.?spec.?template.?metadata.?labels.orValue({})"),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
-       core::named("labelKeys", core::cel_list(Keys(labels.begin(), labels.end()))),
-       core::named("noteKeys", core::cel_list(annotation_keys(kinds))),
+       core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
+       core::named("declared", "variables.rules.filter(r, r.verbs[0] == 'declare')"),
+       core::named("labelKeys", with_declared(Keys(labels.begin(), labels.end()), declared_labels)),
+       core::named("noteKeys", with_declared(annotation_keys(kinds), declared_notes)),
        core::named("keys", "variables.labelKeys + variables.noteKeys"),
        core::named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
        core::named("strayLabels",
@@ -80,7 +103,6 @@ json hint_variables(std::span<const core::KindDeclaration> kinds) {
                        " + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"),
        core::named("idle",
                    fmt::format("variables.noteKeys.filter(k, k in variables.notes && k != '{}')", stop_annotation)),
-       core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
        core::named("installed", may_start("'batch'", "'jobs'")), core::named("unknown", unknown),
        core::named("word", "variables.unknown[0].split('/')[1].lowerAscii()"),
        // Keys with the same word come first, then those with the same beginning, then those with the same end.
@@ -163,6 +185,21 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
                              {{"policyName", hints_policy},
                               {"paramRef", {{"name", jobs_installed_name}, {"parameterNotFoundAction", "Allow"}}},
                               {"validationActions", json::array({"Warn"})}})};
+}
+
+json job_keys_role(std::span<const core::KindDeclaration> kinds) {
+  json rules = json::array();
+  // Each key has its own rule, because the CEL of Kubernetes 1.31 cannot flatten a list.
+  const auto declare = [&](const char* resource, const auto& keys_of) {
+    const auto of_all_kinds = keys_of({});
+    for (const auto& key : keys_of(kinds))
+      if (std::ranges::count(of_all_kinds, key) == 0)
+        core::allow_named(rules, core::api_group, resource, json::array({key}), json::array({"declare"}));
+  };
+  declare(declared_labels, label_keys);
+  declare(declared_notes, annotation_keys);
+  declare(declared_outputs, output_keys);
+  return core::adding_to({jobs_installed_name}, core::cluster_role("konductor-job-keys", std::move(rules)));
 }
 
 }  // namespace konductor::jobs

@@ -1,6 +1,7 @@
 #include "jobs/manifests/job_manifests.hpp"
 
 #include "core/manifests/crd.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/yaml_printer.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_roles.hpp"
@@ -9,7 +10,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <utility>
 #include <vector>
 
 namespace konductor::jobs {
@@ -18,14 +18,18 @@ std::string job_manifests(std::span<const core::KindDeclaration> given, JobManif
                           std::span<const WorkloadType> types) {
   const auto kinds = core::sorted_by_name(given);
   if (kinds.empty()) return {};
-  if (which == JobManifests::suspension) return core::to_yaml_documents(job_suspension(kinds));
+  if (which == JobManifests::suspension) return core::to_yaml_documents(job_suspension());
   if (which == JobManifests::velero) return core::to_yaml(restore_rules(kinds, types));
   const bool only_additions = which == JobManifests::workloads;
   std::vector<nlohmann::json> documents;
-  if (!only_additions) documents.push_back(jobs_role(kinds, types));
+  if (!only_additions) {
+    for (const auto& own : core::by_plugin(kinds))
+      core::append_objects(documents, core::of_plugin(own.front(), {jobs_role(own)}));
+    core::append_objects(documents, {jobs_base_role(types), shared_jobs_role()});
+  }
   for (const auto& type : types.subspan(only_additions ? workload_types().size() : 0)) {
     if (only_additions) documents.push_back(workload_role(type));
-    for (auto& guard : job_guards(kinds, type)) documents.push_back(std::move(guard));
+    core::append_objects(documents, job_guards(kinds, type));
   }
   return core::to_yaml_documents(documents);
 }

@@ -19,8 +19,7 @@ namespace {
 using core::KindDeclaration;
 using nlohmann::json;
 
-constexpr const char* jobs_installed_label = "sync.konductor.io/aggregate-to-jobs-installed";
-constexpr const char* jobs_workloads_label = "sync.konductor.io/aggregate-to-jobs-workloads";
+constexpr const char* jobs_workloads_name = "konductor-jobs-workloads";
 
 void allow_workload(json& rules, const WorkloadType& type) {
   const auto& [group, version, plural] = type.resource;
@@ -36,7 +35,11 @@ void allow_workload(json& rules, const WorkloadType& type) {
 
 }  // namespace
 
-json jobs_role(std::span<const KindDeclaration> kinds, std::span<const WorkloadType> types) {
+json shared_jobs_role() {
+  return core::adding_to({jobs_installed_name}, core::aggregating_role(core::job_starters_role));
+}
+
+json jobs_role(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   // It makes claims for Jobs whose Pods do not exist yet, so it acts for others.
   core::allow(rules, core::claim_resources(kinds),
@@ -50,26 +53,30 @@ json jobs_role(std::span<const KindDeclaration> kinds, std::span<const WorkloadT
   // A primitive that has no claims can choose by labels which namespaces may see it.
   if (std::ranges::any_of(kinds, is_seen_elsewhere))
     core::allow(rules, "", json::array({"namespaces"}), {"list", "watch"});
+  // In release 0.3.0 only konductor-jobs-workloads aggregates. It is bound to `konductor jobs` too.
+  return core::adding_to({core::job_starters_role, jobs_workloads_name},
+                         core::cluster_role(core::job_starters_role, std::move(rules)));
+}
+
+json jobs_base_role(std::span<const WorkloadType> types) {
+  json rules = json::array();
   for (const auto& type : types) allow_workload(rules, type);
   core::allow(rules, "", {"pods"}, json::array({"list"}));
   core::allow(rules, "", {"events"}, json::array({"create"}));
   core::allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
   core::allow_named(rules, "coordination.k8s.io", "leases", json::array({core::jobs_lock_name}), {"get", "patch"});
-  auto made = core::cluster_role("konductor-jobs", std::move(rules));
-  made["metadata"]["labels"][jobs_installed_label] = "true";
-  return made;
+  return core::adding_to({core::job_starters_role}, core::cluster_role("konductor-jobs-base", std::move(rules)));
 }
 
 json workload_role(const WorkloadType& type) {
   json rules = json::array();
   allow_workload(rules, type);
-  auto made = core::cluster_role(manifest_name(type).c_str(), std::move(rules));
-  for (const char* label : {jobs_installed_label, jobs_workloads_label}) made["metadata"]["labels"][label] = "true";
-  return made;
+  return core::adding_to({jobs_installed_name, jobs_workloads_name},
+                         core::cluster_role(manifest_name(type).c_str(), std::move(rules)));
 }
 
 json jobs_installed_role() {
-  return core::aggregating_role(jobs_installed_name, jobs_installed_label);
+  return core::aggregating_role(jobs_installed_name);
 }
 
 }  // namespace konductor::jobs

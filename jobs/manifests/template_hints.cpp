@@ -1,7 +1,6 @@
 #include "jobs/manifests/template_hints.hpp"
 
 #include "core/manifests/admission.hpp"
-#include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 
@@ -32,7 +31,7 @@ struct Mistake {
 std::string label_in(const std::vector<std::string>& paths) {
   std::vector<std::string> tests;
   tests.reserve(paths.size());
-  for (const auto& path : paths) tests.push_back(cel_has_any_key("dyn(object)", path, "variables.keys"));
+  for (const auto& path : paths) tests.push_back(cel_asks_at("dyn(object)", path));
   return fmt::format("({})", fmt::join(tests, " || "));
 }
 
@@ -138,7 +137,7 @@ std::vector<Mistake> other_mistakes() {
 
 }  // namespace
 
-std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
+std::vector<json> template_hints() {
   json rules = json::array();
   json checks = json::array();
   std::set<std::string> matched;
@@ -159,7 +158,6 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
   return core::with_binding(templates_policy,
                             {{"failurePolicy", "Ignore"},
                              {"matchConstraints", {{"resourceRules", std::move(rules)}}},
-                             {"variables", json::array({core::named("keys", core::cel_list(label_keys(kinds)))})},
                              {"validations", std::move(checks)}},
                             "Warn");
 }

@@ -1,16 +1,13 @@
 #pragma once
 
-#include "core/model/kind.hpp"
-
 #include <nlohmann/json_fwd.hpp>
 
-#include <span>
 #include <vector>
 
 namespace konductor::jobs {
 
 /// Returns the admission policy that warns of a label of Konductor on a template, a schedule or a Pod, if the work
 /// that comes from it would not wait as its author means. Then comes its binding. It refuses nothing.
-std::vector<nlohmann::json> template_hints(std::span<const core::KindDeclaration> kinds);
+std::vector<nlohmann::json> template_hints();
 
 }  // namespace konductor::jobs

@@ -1,8 +1,10 @@
 #include "jobs/manifests/workload_cel.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/manifests/guards.hpp"
 #include "jobs/workloads/keys.hpp"
 
+#include <array>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <ranges>
@@ -59,10 +61,13 @@ std::string cel_ends_without_cleanup(const std::string& object, const WorkloadTy
                      cel_field(object, path.substr(0, path.rfind('.'))), cel_or(cel_field(object, path), "null"));
 }
 
-std::string cel_has_any_key(const std::string& object, const std::string& path, const std::string& keys) {
-  const auto in_map = [&keys](const std::string& field) {
-    return fmt::format("{}.exists(k, k in {})", cel_or(field, "{}"), keys);
-  };
+std::string cel_asks(const std::string& labels) {
+  return fmt::format("{}.exists(k, k.startsWith('{}') && !(k in {}))", labels, prefix,
+                     core::cel_list(std::array{run_label, core::guards_label}));
+}
+
+std::string cel_asks_at(const std::string& object, const std::string& path) {
+  const auto in_map = [](const std::string& field) { return cel_asks(cel_or(field, "{}")); };
   constexpr std::string_view each = "[].";
   const auto list = path.find(each);
   if (list == std::string::npos) return in_map(cel_field(object, path));

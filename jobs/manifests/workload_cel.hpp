@@ -15,9 +15,13 @@ std::string cel_has_value(const std::string& object, const std::string& path, co
 /// CEL: the object is cancelled gracefully, and is known to have no cleanup. The hold must have such values.
 std::string cel_ends_without_cleanup(const std::string& object, const WorkloadType::Hold& hold);
 
-/// CEL: the map at this dotted path has one of the keys, which are an expression. One name in the path may end with
-/// "[]": it is a list, and any of its elements counts.
-std::string cel_has_any_key(const std::string& object, const std::string& path, const std::string& keys);
+/// CEL: one of these labels makes a workload wait. Each key of Konductor counts that has no other meaning. So a policy
+/// needs no list of plugins, and a workload does not start just because its plugin is missing.
+std::string cel_asks(const std::string& labels);
+
+/// CEL: cel_asks() of the map at this dotted path. One name in the path may end with "[]": it is a list, and any of its
+/// elements counts.
+std::string cel_asks_at(const std::string& object, const std::string& path);
 
 /// CEL: the object shows at least one of the signs.
 std::string cel_shows_any(const std::string& object, std::span<const Sign> signs);

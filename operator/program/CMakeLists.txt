@@ -2,6 +2,8 @@ konductor_library(operator_program
   SOURCES
     app.cpp
     crd_check.cpp
+    installation.cpp
+    installation_check.cpp
     kind_runner.cpp
     manifests.cpp
     metrics.cpp
@@ -9,9 +11,12 @@ konductor_library(operator_program
     missing_plugin_runner.cpp
     object_metrics.cpp
     options.cpp
+    staging.cpp
   HEADERS
     app.hpp
     crd_check.hpp
+    installation.hpp
+    installation_check.hpp
     kind_runner.hpp
     manifests.hpp
     metrics.hpp
@@ -19,6 +24,7 @@ konductor_library(operator_program
     missing_plugin_runner.hpp
     object_metrics.hpp
     options.hpp
+    staging.hpp
   LINK konductor::operator_engine konductor::jobs_program konductor::jobs_manifests konductor::core_loader konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog CLI11::CLI11
   PRECOMPILED_BY kube_os)

@@ -114,7 +114,9 @@ class App final : public core::ControllerProcess {
   void start() override {
     start_kinds();
     start_pods();
-    start_namespaces();
+    // Without these two watches the operator still serves all claims of a primitive's own namespace.
+    namespaces_ = watch_for_all(core::namespace_watch(), namespaces_trouble_, &KindRunner::on_namespace);
+    crds_ = watch_for_all(crd_watch(), crds_trouble_, &KindRunner::on_crd);
     start_missing_plugins();
     installation_ = std::make_unique<InstallationCheck>(executor(), client(), pacer(), registry_.kinds());
     kube::run_in_background(executor(), installation_->run());
@@ -130,6 +132,7 @@ class App final : public core::ControllerProcess {
     for (auto& runner : runners_) runner->stop();
     pods_->stop();
     namespaces_->stop();
+    crds_->stop();
     missing_plugins_->stop();
     installation_->stop();
   }
@@ -172,21 +175,19 @@ class App final : public core::ControllerProcess {
     pods.field_selector = core::running_pods;
     pods.metadata_only = true;
     pods.by_page = true;
-    pods_ = std::make_unique<kube::WatchDriver>(executor(), client(), pods, [this](const kube::ViewEvent& event) {
-      pods_trouble_.see(event);
-      for (auto& runner : runners_) runner->on_pod(event);
-    });
-    kube::run_in_background(executor(), pods_->run());
+    pods_ = watch_for_all(pods, pods_trouble_, &KindRunner::on_pod);
   }
 
-  /// Without this watch the operator still serves all claims of a primitive's own namespace.
-  void start_namespaces() {
-    namespaces_ = std::make_unique<kube::WatchDriver>(executor(), client(), core::namespace_watch(),
-                                                      [this](const kube::ViewEvent& event) {
-                                                        namespaces_trouble_.see(event);
-                                                        for (auto& runner : runners_) runner->on_namespace(event);
-                                                      });
-    kube::run_in_background(executor(), namespaces_->run());
+  /// Starts a watch whose events all kinds get.
+  std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchTrouble& trouble,
+                                                   void (KindRunner::*sink)(const kube::ViewEvent&)) {
+    const auto feed = [this, &trouble, sink](const kube::ViewEvent& event) {
+      trouble.see(event);
+      for (auto& runner : runners_) (*runner.*sink)(event);
+    };
+    auto watch = std::make_unique<kube::WatchDriver>(executor(), client(), settings, feed);
+    kube::run_in_background(executor(), watch->run());
+    return watch;
   }
 
   void start_missing_plugins() {
@@ -242,6 +243,8 @@ class App final : public core::ControllerProcess {
   core::WatchTrouble pods_trouble_;
   std::unique_ptr<kube::WatchDriver> namespaces_;
   core::WatchTrouble namespaces_trouble_;
+  std::unique_ptr<kube::WatchDriver> crds_;
+  core::WatchTrouble crds_trouble_;
 };
 
 }  // namespace

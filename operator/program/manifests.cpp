@@ -1,51 +1,81 @@
 #include "operator/program/manifests.hpp"
 
-#include "core/manifests/claim_policies.hpp"
 #include "core/manifests/crd.hpp"
+#include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/yaml_printer.hpp"
+#include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_hints.hpp"
 #include "jobs/manifests/job_roles.hpp"
 #include "jobs/manifests/template_hints.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-#include <utility>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <set>
 #include <vector>
 
 namespace konductor::engine {
+namespace {
 
-std::string manifests(std::span<const core::KindDeclaration> given) {
-  const auto kinds = core::sorted_by_name(given);
-  std::vector<nlohmann::json> documents;
-  for (const auto& kind : kinds) {
-    documents.push_back(core::primitive_crd(kind));
-    if (kind.mode != core::Mode::observed) documents.push_back(core::claim_crd(kind));
+/// Returns what these kinds need in every installation.
+std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclaration> kinds) {
+  std::vector<nlohmann::json> objects;
+  for (const auto& kind : core::sorted_by_name(kinds)) {
+    objects.push_back(core::primitive_crd(kind));
+    if (kind.mode != core::Mode::observed) objects.push_back(core::claim_crd(kind));
   }
-  // Roles without rules are not valid.
-  if (!kinds.empty()) {
-    documents.push_back(core::operator_role(kinds));
-    documents.push_back(core::observer_role());
-    for (const auto& kind : kinds)
-      if (kind.group != core::api_group) documents.push_back(core::missing_plugin_role(kind));
-    documents.push_back(core::user_role(kinds));
-    if (std::ranges::count(kinds, core::Mode::observed, &core::KindDeclaration::mode) > 0)
-      documents.push_back(core::wait_role());
-    documents.push_back(core::act_for_others_role(kinds));
-    for (auto& role : core::aggregated_roles(kinds)) documents.push_back(std::move(role));
-    documents.push_back(jobs::jobs_installed_role());
-    for (auto& guard : core::standing_guards(kinds)) documents.push_back(std::move(guard));
-    for (auto& policy : core::held_claims_policy(kinds)) documents.push_back(std::move(policy));
-    for (auto& hint : core::key_hints(kinds)) documents.push_back(std::move(hint));
-    for (auto& hint : jobs::job_hints(kinds)) documents.push_back(std::move(hint));
-    for (auto& hint : jobs::template_hints(kinds)) documents.push_back(std::move(hint));
+  for (const auto& own : core::by_plugin(kinds)) {
+    core::append_objects(objects, core::plugin_roles(own));
+    core::append_objects(objects, core::plugin_policies(own));
   }
-  return core::to_yaml_documents(documents);
+  return objects;
+}
+
+}  // namespace
+
+std::string manifests(std::span<const core::KindDeclaration> kinds) {
+  if (kinds.empty()) return {};
+  auto objects = objects_of_kinds(kinds);
+  core::append_objects(objects, core::shared_roles());
+  objects.push_back(jobs::jobs_installed_role());
+  core::append_objects(objects, core::standing_guards());
+  core::append_objects(objects, jobs::job_hints(kinds));
+  core::append_objects(objects, jobs::template_hints());
+  return core::to_yaml_documents(objects);
 }
 
 std::string guard_manifests(std::span<const core::KindDeclaration> kinds, core::GuardLevel level) {
-  return core::to_yaml_documents(core::guards(kinds, level));
+  if (kinds.empty()) return {};
+  // The shared guards of release 0.3.0 also match other groups. So they are replaced last.
+  std::vector<nlohmann::json> objects;
+  for (const auto& own : core::by_plugin(kinds)) core::append_objects(objects, core::plugin_guards(own, level));
+  core::append_objects(objects, core::shared_guards(level));
+  return core::to_yaml_documents(objects);
+}
+
+Result<std::string> plugin_manifests(const std::string& name, std::span<const core::KindDeclaration> loaded,
+                                     std::optional<core::GuardLevel> level, std::span<const jobs::WorkloadType> types) {
+  std::vector<core::KindDeclaration> kinds;
+  std::set<std::string> names;
+  for (const auto& kind : loaded) {
+    names.insert(kind.plugin_name);
+    if (name == kind.plugin_name || name == kind.plugin_name + "." + kind.group) kinds.push_back(kind);
+  }
+  if (kinds.empty()) {
+    return Error{
+        Errc::bad_config,
+        fmt::format("--plugin: no plugin \"{}\" is loaded. The plugins are: {}. Give its directory with --plugin-dir",
+                    name, fmt::join(names, ", "))};
+  }
+  auto objects = objects_of_kinds(kinds);
+  for (const auto& own : core::by_plugin(kinds)) {
+    if (level) core::append_objects(objects, core::plugin_guards(own, *level));
+    core::append_objects(objects, core::of_plugin(own.front(), {jobs::jobs_role(own), jobs::job_keys_role(own)}));
+    for (const auto& type : types) core::append_objects(objects, jobs::plugin_job_guards(own, type));
+  }
+  return core::to_yaml_documents(objects);
 }
 
 }  // namespace konductor::engine

@@ -110,17 +110,25 @@ CLI::Option* add_reports(CLI::App& app, Options& options) {
 struct ManifestFlags {
   std::string guards;
   std::string jobs;
+  std::optional<std::string> plugin;
 };
 
 CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
   auto* manifests = app.add_subcommand(
       "manifests", "Print the CRDs and roles of the plugins that are loaded, for kubectl apply -f -");
   manifests->fallthrough();
+  auto* plugin = manifests
+                     ->add_option_function<std::string>(
+                         "--plugin", [&flags](const std::string& name) { flags.plugin = name; },
+                         "Print all that this plugin needs, and nothing of the others: CRDs, roles, guards, and the "
+                         "rights and policies of `konductor jobs`")
+                     ->type_name("NAME");
   auto* guards = manifests
                      ->add_option("--guards", flags.guards,
                                   "Print admission policies instead: only the Pod or user that a claim names may "
-                                  "change it. refuse: deny other requests. warn: only warn")
-                     ->check(CLI::IsMember({"refuse", "warn"}));
+                                  "change it. refuse: deny other requests. warn: only warn. With --plugin: the level "
+                                  "of its guards, or off (default: refuse)")
+                     ->check(CLI::IsMember({"refuse", "warn", "off"}));
   manifests
       ->add_option("--jobs", flags.jobs,
                    "Print what `konductor jobs` needs instead. role: its role, and a policy for each type. "
@@ -128,17 +136,36 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
                    "suspension: policies that suspend new Jobs, from Kubernetes 1.36 on. "
                    "velero: resource modifiers that restore running Jobs as waiting ones")
       ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
-      ->excludes(guards);
+      ->excludes(guards)
+      ->excludes(plugin);
   return manifests;
 }
 
-void read(const ManifestFlags& flags, Options& options) {
-  if (!flags.guards.empty())
+Result<void> read(const ManifestFlags& flags, Options& options) {
+  if (flags.guards == "off" && !flags.plugin) return wrong("--guards: off needs --plugin");
+  options.plugin = flags.plugin;
+  if (flags.plugin ? flags.guards != "off" : !flags.guards.empty())
     options.guards = flags.guards == "warn" ? core::GuardLevel::warn : core::GuardLevel::refuse;
   if (flags.jobs == "role") options.jobs = jobs::JobManifests::role;
   if (flags.jobs == "workloads") options.jobs = jobs::JobManifests::workloads;
   if (flags.jobs == "suspension") options.jobs = jobs::JobManifests::suspension;
   if (flags.jobs == "velero") options.jobs = jobs::JobManifests::velero;
+  return {};
+}
+
+void add_stage(CLI::App& app, Options& options) {
+  auto* stage = app.add_subcommand("stage", "For init containers: bring a plugin from its own image into a Pod");
+  stage->fallthrough()->require_subcommand(1);
+  const auto add_step = [&](const char* name, Task task, const char* help) {
+    return stage->add_subcommand(name, help)->callback([&options, task] { options.task = task; });
+  };
+  add_step("self", Task::stage_self, "Copy this program and its libraries, so that it runs in any image")
+      ->add_option("DIRECTORY", options.stage_to, "An existing directory")
+      ->required();
+  auto* copy = add_step("copy", Task::stage_copy, "Copy a plugin");
+  copy->add_option("FROM", options.stage_from, "Path of the plugin")->required();
+  copy->add_option("TO", options.stage_to, "Path of the copy")->required();
+  add_step("check", Task::stage_check, "Exit with 2 if a plugin in a directory of --trust-plugin-dir is refused");
 }
 
 void add_workloads(CLI::App& command, Options& options) {
@@ -194,6 +221,7 @@ Result<Options> parse_options(int argc, const char* const* argv) {
   auto* jobs = app.add_subcommand("jobs",
                                   "Start suspended Jobs when the claims that their labels ask for are granted. Runs "
                                   "beside the operator, with the same flags");
+  add_stage(app, options);
   const auto* version = app.add_subcommand("version", "Print the version");
   jobs->fallthrough();
   for (auto* command : {manifests, jobs}) add_workloads(*command, options);
@@ -213,7 +241,7 @@ Result<Options> parse_options(int argc, const char* const* argv) {
   if (*manifests) options.task = Task::manifests;
   if (*jobs) options.task = Task::jobs;
   if (*jobs && metrics->count() == 0) options.metrics_address = default_jobs_metrics_address;
-  read(manifest_flags, options);
+  if (const auto read_all = read(manifest_flags, options); !read_all) return read_all.error();
   if (*version) options.task = Task::version;
   return options;
 }

@@ -13,7 +13,7 @@
 
 namespace konductor::engine {
 
-enum class Task { run, jobs, manifests, version, help };
+enum class Task { run, jobs, manifests, stage_self, stage_copy, stage_check, version, help };
 
 /// Not the operator's port, so that the operator and `konductor jobs` can run on one host.
 inline constexpr const char* default_jobs_metrics_address = "127.0.0.1:9473";
@@ -34,6 +34,10 @@ struct Options : core::ControllerOptions {
   // For Task::manifests: print these, and not the CRDs and roles.
   std::optional<core::GuardLevel> guards;
   std::optional<jobs::JobManifests> jobs;
+  std::optional<std::string> plugin;  // print all that this plugin needs, with `guards` if there are any
+  // For `konductor stage`.
+  std::string stage_from;
+  std::string stage_to;
 };
 
 /// Parses the operator's command line. If it is wrong, the error is Errc::bad_config with one sentence.

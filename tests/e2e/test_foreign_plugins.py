@@ -1,64 +1,29 @@
-"""A third party's plugin in a cluster, by each way that docs/plugins.md tells."""
-import hashlib
-import io
-import json
+"""A third party's plugin in a cluster, in an image or a volume, as docs/using-plugins.md tells."""
 import re
 import shutil
-import tarfile
 
 import pytest
-from harness.images import CLI, OPERATOR
-from harness.node import BUSYBOX, IMAGE, SAFE, exit_code, is_finished, pod
+from harness.images import CLI, OPERATOR, image_with
+from harness.node import IMAGE, SAFE, exit_code, is_finished, pod
 from harness.node_programs import SYSTEM, in_the_cluster
 from harness.pages import BLOCK
 from harness.world import BUILD, ROOT, wait_for
 
 PLUGIN = BUILD / "tests/plugins/toys/bookshelf.so"
-DOCUMENTED = "registry.example.com/bookshelf"
-WITH_CP, WITH_OPERATOR = f"{DOCUMENTED}:1", "registry.example.com/konductor:1"
+WITH_OPERATOR = "registry.example.com/konductor:1"
 WITH_CLI = "registry.example.com/kondctl:1"
-
-
-def copied_into(world, archive, base, path, name):
-    """An archive with one image: what `FROM base` and `COPY bookshelf.so path` make."""
-    layer = io.BytesIO()
-    with tarfile.open(fileobj=layer, mode="w") as tar:
-        add(tar, path, PLUGIN.read_bytes())
-    target = world.dir / f"{name.replace('/', '_')}.tar"
-    with tarfile.open(world.first_dir / archive) as old, tarfile.open(target, "w") as new:
-        image = next(one for one in json.load(old.extractfile("manifest.json")) if base in one["RepoTags"])
-        settings = json.load(old.extractfile(image["Config"]))
-        settings["rootfs"]["diff_ids"].append(f"sha256:{hashlib.sha256(layer.getvalue()).hexdigest()}")
-        for file in image["Layers"]:
-            add(new, file, old.extractfile(file).read())
-        add(new, "plugin.tar", layer.getvalue())
-        add(new, "config.json", json.dumps(settings).encode())
-        manifest = [{"Config": "config.json", "RepoTags": [name], "Layers": [*image["Layers"], "plugin.tar"]}]
-        add(new, "manifest.json", json.dumps(manifest).encode())
-    return str(target)
-
-
-def add(tar, name, data):
-    entry = tarfile.TarInfo(name)
-    entry.size = len(data)
-    tar.addfile(entry, io.BytesIO(data))
 
 
 def documented(words):
     """The one block of the page that has them."""
-    block, = (block for _, block in BLOCK.findall((ROOT / "docs/plugins.md").read_text()) if words in block)
+    block, = (block for _, block in BLOCK.findall((ROOT / "docs/using-plugins.md").read_text()) if words in block)
     return block
-
-
-def documented_patch():
-    """As it stands on the page, with a tag: without one, the node would ask a registry for the latest."""
-    return documented("--patch-file bookshelf.yaml").replace(f"{DOCUMENTED} ", f"{WITH_CP} ")
 
 
 def documented_image(world, base, name):
     """What the page's Dockerfile makes of that base."""
-    directory, = re.fullmatch(r"FROM \S+\nCOPY --chmod=644 bookshelf.so /(\S+/)\n", documented(f"FROM {base}\n")).groups()
-    return copied_into(world, "konductor.tar", base, f"{directory}bookshelf.so", name)
+    directory, = re.fullmatch(r"FROM \S+\nCOPY --chmod=644 lantern.so /(\S+/)\n", documented(f"FROM {base}\n")).groups()
+    return image_with(world, name, {directory + PLUGIN.name: PLUGIN.read_bytes()}, base)
 
 
 def start(world, ns, name, image, *args, directory=None):
@@ -82,18 +47,12 @@ def is_served(world, ns, name):
 
 @pytest.mark.long
 @pytest.mark.alone
-def test_a_plugin_arrives_by_an_init_container_or_in_the_operators_image(world):
-    world.control("image", copied_into(world, "work.tar", BUSYBOX, "bookshelf.so", WITH_CP),
-                  documented_image(world, IMAGE, WITH_OPERATOR))
-    patch = world.dir / "bookshelf.yaml"
-    patch.write_text(documented_patch())
-    ways = {"init-container": ["patch", "deployment", "konductor", "--patch-file", str(patch)],
-            "image": ["set", "image", "deployment", "konductor", f"konductor={WITH_OPERATOR}"]}
-    for way, change in ways.items():
-        with in_the_cluster(world), world.namespace() as ns:
-            world.kubectl("-n", SYSTEM, *change)
-            world.kubectl("-n", SYSTEM, "rollout", "status", "deployment", "konductor", "--timeout=90s", timeout=100)
-            assert is_served(world, ns, way)
+def test_a_plugin_arrives_in_the_operators_image(world):
+    world.control("image", documented_image(world, IMAGE, WITH_OPERATOR))
+    with in_the_cluster(world), world.namespace() as ns:
+        world.kubectl("-n", SYSTEM, "set", "image", "deployment", "konductor", f"konductor={WITH_OPERATOR}")
+        world.kubectl("-n", SYSTEM, "rollout", "status", "deployment", "konductor", "--timeout=90s", timeout=100)
+        assert is_served(world, ns, "shelf")
 
 
 def test_an_image_from_the_cli_image_has_the_plugins_commands(world):
@@ -104,7 +63,7 @@ def test_an_image_from_the_cli_image_has_the_plugins_commands(world):
             start(world, ns, name, image, "bookshelf", "borrow", "shelf", "--mode=write", "--wait", "--timeout=60s")
         with_plugin, without = result(world, ns, "derived"), result(world, ns, "plain")
         assert with_plugin[0] == 0, with_plugin
-        assert without[0] == 2 and "bookshelf" in without[1], without
+        assert without[0] == 2 and "lacks the plugin for the cluster's Bookshelf" in without[1], without
         loan, = world.api.list(ns, "loans")
         assert (loan["spec"]["pod"]["name"], loan["spec"]["mode"]) == ("derived", "write") and loan["status"]["grantedAt"], loan
 

@@ -21,11 +21,22 @@ def lamps(world: World, plugin_dir: Path) -> Iterator[None]:
         yield
     finally:
         world.kubectl("delete", "crd", *LAMPS, "--ignore-not-found")
-        world.apply_manifests()  # the shared roles name the kind too
+        world.apply_manifests()  # the hints for Jobs name the kind too
 
 
 def lamp(name: str) -> dict[str, Any]:
     return {"apiVersion": "sync.konductor.io/v1", "kind": "Lamp", "metadata": {"name": name}, "spec": {}}
+
+
+def switch(name: str) -> dict[str, Any]:
+    """Asks for the Lamp of its name."""
+    return {"apiVersion": "sync.konductor.io/v1", "kind": "Switch", "metadata": {"name": name}, "spec": {"lamp": name, "holder": name}}
+
+
+def children_of(pid: int) -> dict[str, int]:
+    """Process IDs by name. The process of a plugin has the name of its file."""
+    found = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+    return {Path(f"/proc/{child}/comm").read_text().strip(): int(child) for child in found}
 
 
 def folder(world, name, *bad):
@@ -40,7 +51,7 @@ def folder(world, name, *bad):
 
 
 def with_other_plugins(world: World, operator: Operator, plugins: Path) -> None:
-    """As docs/plugins.md deploys them: the CRDs and roles of all plugins together, then a restart."""
+    """The CRDs and roles of all plugins together, then a restart."""
     world.apply_manifests(plugins)
     operator.kill(signal.SIGTERM)
     operator.start()

@@ -9,7 +9,7 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore'].exists(l, l in object.metadata.?labels.orValue({})) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+  - expression: "object.metadata.?labels.orValue({}).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
     name: asks
   matchConstraints:
     matchPolicy: Equivalent

@@ -48,6 +48,14 @@ workloads: []
 # Helm cannot generate their roles and policies. `helm get notes` shows the command that applies them.
 workloadTypes: ""
 
+# More plugins for the operator and for `konductor jobs`. docs/using-plugins.md has all steps.
+# - image: registry.example.com/lantern:1.0.0 # it needs no shell and no other program
+#   file: /lantern.so # the plugin's path in that image
+#   manifests: "" # the text of `konductor manifests --plugin NAME`, by --set-file. Or apply it with kubectl
+#   replaces: false # true: it takes the place of a plugin in Konductor's image
+#   runAsUser: 65532 # the user who copies the file. null: that of the image, or the one that OpenShift assigns
+plugins: []
+
 # What stored Gates may wait for, beside Jobs and Konductor's kinds. Whoever may create a Gate can find out their fields.
 observe:
   # The types of the ClusterRole konductor-wait: Deployments and other workloads, Pods, Services and PVCs.

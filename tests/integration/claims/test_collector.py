@@ -80,6 +80,6 @@ def test_only_claims_that_end_with_their_owner_are_kept_and_never_in_a_deleted_n
         wait_for("controllers that share one name may empty the namespace", lambda: may_delete(world, ns, "permits", "held", COLLECTORS[1]))
     finally:
         world.api.patch(ns, "permits", "held", {"metadata": {"finalizers": None}})
-    for name in ("konductor-held-claims", "konductor-keys"):
+    for name in ("konductor-held-claims.semaphore", "konductor-keys.semaphore"):
         status = json.loads(world.kubectl("get", "validatingadmissionpolicy", name, "-o", "json").stdout)["status"]
         assert not status.get("typeChecking"), status

@@ -22,8 +22,17 @@ LOST = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "me
 
 
 def shipped_rules(world: World) -> list[dict]:
-    roles = [one for one in objects_of(world, ROOT / "manifests/konductor.yaml") if one["metadata"]["name"] == "konductor-operator"]
-    return roles[0]["rules"]
+    """Each plugin has the same rules for its kinds. They count as one rule for all primitives, or for all claims."""
+    roles = [one for one in objects_of(world, ROOT / "manifests/konductor.yaml") if one["metadata"]["name"].startswith("konductor-operator")]
+    rules = [rule for role in roles for rule in role.get("rules", [])]
+    claims = {plural for rule in rules if "delete" in rule["verbs"] for plural in rule["resources"]}
+    joined = {}
+    for rule in rules:
+        plural = rule["resources"][0].partition("/")[0]
+        is_of_kinds = rule["apiGroups"] == ["sync.konductor.io"] and plural != "*"
+        key = (plural in claims, *rule["verbs"]) if is_of_kinds else json.dumps(rule)
+        joined.setdefault(key, {**rule, "resources": []})["resources"] += rule["resources"]
+    return list(joined.values())
 
 
 @contextlib.contextmanager
@@ -148,7 +157,7 @@ def test_the_operator_reads_and_writes_no_lock_but_its_own(world: World) -> None
 
 def test_the_command_of_the_messages_restores_a_role_that_somebody_has_edited(world: World) -> None:
     def role() -> dict:
-        return json.loads(world.kubectl("get", "clusterrole", "konductor-operator", "-o", "json").stdout)
+        return json.loads(world.kubectl("get", "clusterrole", "konductor-operator.semaphore", "-o", "json").stdout)
 
     cure = re.search(r"`(konductor manifests .*)`", (ROOT / "core/model/apply_manifests.hpp").read_text()).group(1)
     whole = role()

@@ -68,7 +68,7 @@ def test_guards_have_three_levels(world: World) -> None:
     for helm in helms(world):
         assert warn.items() <= helm.objects(CHART, "--set=guards=warn").items()
         for off in ("--set=guards=off", f"--values={values}"):
-            policies = {name for kind, name in helm.objects(CHART, off) if kind == "ValidatingAdmissionPolicy"}
+            policies = {name.partition(".")[0] for kind, name in helm.objects(CHART, off) if kind == "ValidatingAdmissionPolicy"}
             # These are no guards that anybody chooses.
             assert policies == {"konductor-kept-claims", "konductor-held-claims", "konductor-keys", "konductor-job-hints",
                                 "konductor-template-hints"}, policies

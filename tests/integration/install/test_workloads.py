@@ -47,7 +47,7 @@ def test_kustomize_and_install_yaml_add_the_same_objects_and_flags(world: World)
     wanted = objects(world, kustomized(world, "jobs", "jobs/workloads/pipelinerun", "jobs/workloads/workflow"))
     assert objects(world, install_yaml(world, component="jobs", workloads="PipelineRun, workflow,pipelinerun")) == wanted
     assert wanted[DEPLOYMENT]["spec"]["template"]["spec"]["containers"][0]["command"][-2:] == ["--workloads=pipelinerun", "--workloads=workflow"]
-    assert {name for kind, name in wanted if kind == "ClusterRole" and "." in name} == {
+    assert {name for kind, name in wanted if kind == "ClusterRole" and name.startswith("konductor-jobs-") and "." in name} == {
         "konductor-jobs-pipelineruns.tekton.dev", "konductor-jobs-workflows.argoproj.io"}
 
 

@@ -205,11 +205,12 @@ def behind_a_proxy(world, name):
         access.cluster["server"] = proxy.url
 
         def set_rules(rules):
-            world.api.request("PATCH", path, {"rules": rules}, "application/merge-patch+json")
+            world.api.request("PATCH", path, {"rules": rules, "aggregationRule": None}, "application/merge-patch+json")
             for plural in plurals(role) - plurals({"rules": rules}):
                 until_access(world, "default", name, "list", plural, allowed=False)
             proxy.cut()
 
+        finally_.callback(world.apply_manifests)
         finally_.callback(set_rules, role["rules"])
         with world.operator(kubeconfig=access.write()) as operator:
             yield operator, proxy, role, set_rules

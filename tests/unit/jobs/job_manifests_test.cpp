@@ -37,6 +37,7 @@ std::vector<core::KindDeclaration> lamps_and_bells() {
   bells.mode = core::Mode::observed;
   bells.names = {"Bell", "bells", "bell", ""};
   bells.claim = {};
+  lamps.plugin_name = bells.plugin_name = "lamps";
   return {lamps, bells};
 }
 
@@ -61,11 +62,12 @@ std::vector<std::string> rights_in(const json& role) {
 
 TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
   const auto names = [](JobManifests which) { return printed_objects(which, jobs::workload_types()); };
-  EXPECT_THAT(names(JobManifests::role),
-              ElementsAre("ClusterRole konductor-jobs", "ValidatingAdmissionPolicy konductor-jobs",
-                          "ValidatingAdmissionPolicyBinding konductor-jobs",
-                          "ValidatingAdmissionPolicy konductor-jobs-jobsets.jobset.x-k8s.io",
-                          "ValidatingAdmissionPolicyBinding konductor-jobs-jobsets.jobset.x-k8s.io"));
+  EXPECT_THAT(
+      names(JobManifests::role),
+      ElementsAre("ClusterRole konductor-jobs.lamps", "ClusterRole konductor-jobs-base", "ClusterRole konductor-jobs",
+                  "ValidatingAdmissionPolicy konductor-jobs", "ValidatingAdmissionPolicyBinding konductor-jobs",
+                  "ValidatingAdmissionPolicy konductor-jobs-jobsets.jobset.x-k8s.io",
+                  "ValidatingAdmissionPolicyBinding konductor-jobs-jobsets.jobset.x-k8s.io"));
   EXPECT_THAT(names(JobManifests::suspension), ElementsAre("MutatingAdmissionPolicy konductor-jobs-suspend",
                                                            "MutatingAdmissionPolicy konductor-jobs-keep",
                                                            "MutatingAdmissionPolicyBinding konductor-jobs-suspend",
@@ -85,9 +87,9 @@ TEST(JobManifests, add_rights_for_a_type_its_children_and_its_own_definition) {
   const auto added = rights_in(workload_role(types.back()));
   EXPECT_THAT(added, ElementsAre(R"(["pipelineruns"][]["get","list","watch","patch"])", R"(["taskruns"][]["list"])",
                                  R"(["customresourcedefinitions"]["pipelineruns.tekton.dev"]["get"])"));
-  auto both = rights_in(jobs_role(lamps_and_bells(), jobs::workload_types()));
+  auto both = rights_in(jobs_base_role(jobs::workload_types()));
   both.insert(both.end(), added.begin(), added.end());
-  EXPECT_THAT(rights_in(jobs_role(lamps_and_bells(), types)), ::testing::UnorderedElementsAreArray(both));
+  EXPECT_THAT(rights_in(jobs_base_role(types)), ::testing::UnorderedElementsAreArray(both));
 }
 
 TEST(JobManifests, keep_names_and_values_of_a_row_in_string_literals) {
@@ -99,13 +101,15 @@ TEST(JobManifests, keep_names_and_values_of_a_row_in_string_literals) {
 }
 
 TEST(JobManifests, let_kueue_suspend_a_job_again) {
-  EXPECT_THAT(job_suspension(lamps_and_bells()).at(1)["spec"]["matchConditions"].dump(),
+  EXPECT_THAT(job_suspension().at(1)["spec"]["matchConditions"].dump(),
               HasSubstr("!('kueue.x-k8s.io/queue-name' in object.metadata"));
 }
 
 TEST(JobManifests, allow_no_write_on_pods_and_no_change_of_primitives) {
-  const json role = jobs_role(lamps_and_bells(), jobs::built_in_types());
-  for (const auto& rule : role["rules"]) {
+  json rules = jobs_base_role(jobs::built_in_types())["rules"];
+  const json of_kinds = jobs_role(lamps_and_bells())["rules"];
+  rules.insert(rules.end(), of_kinds.begin(), of_kinds.end());
+  for (const auto& rule : rules) {
     const auto resources = rule["resources"].dump();
     if (resources == R"(["pods"])") {
       EXPECT_EQ(rule["verbs"], json::array({"list"}));
@@ -122,7 +126,7 @@ TEST(JobManifests, allow_no_write_on_pods_and_no_change_of_primitives) {
 
 TEST(JobManifests, allow_to_read_namespaces_if_a_kind_has_no_claims) {
   const auto verbs = [](const std::vector<core::KindDeclaration>& kinds) {
-    const json role = jobs_role(kinds, jobs::workload_types());
+    const json role = jobs_role(kinds);
     for (const auto& rule : role["rules"])
       if (rule["resources"] == json::array({"namespaces"})) return rule["verbs"].dump();
     return std::string("none");
@@ -136,7 +140,7 @@ TEST(JobManifests, allow_to_read_namespaces_if_a_kind_has_no_claims) {
 }
 
 TEST(JobManifests, cover_each_type_of_workloads) {
-  const auto default_role = jobs_role(lamps_and_bells(), jobs::workload_types()).dump();
+  const auto default_role = jobs_base_role(jobs::workload_types()).dump();
   for (const auto& type : jobs::built_in_types()) {
     const auto plural = json::array({type.resource.plural}).dump();
     EXPECT_EQ(default_role.find(plural) != std::string::npos, jobs::is_always_on(type)) << plural;
@@ -145,10 +149,9 @@ TEST(JobManifests, cover_each_type_of_workloads) {
 }
 
 TEST(JobManifests, know_the_label_of_each_kind_and_the_annotation_of_its_units) {
-  const auto text = job_guards(lamps_and_bells(), jobs::workload_types().front()).front().dump();
+  const auto text = plugin_job_guards(lamps_and_bells(), jobs::workload_types().front()).front().dump();
   for (const char* name : {"sync.konductor.io/lamp'", "sync.konductor.io/bell'", "sync.konductor.io/bulbs'"})
     EXPECT_THAT(text, HasSubstr(name));
-  EXPECT_THAT(job_suspension(lamps_and_bells()).front().dump(), HasSubstr("sync.konductor.io/lamp'"));
 }
 
 }  // namespace

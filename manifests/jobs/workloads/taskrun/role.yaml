@@ -77,7 +77,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore'].exists(l, l in variables.labels) && !['tekton.dev/pipelineRunUID'].exists(l, l in variables.labels)"
+  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !['tekton.dev/pipelineRunUID'].exists(l, l in variables.labels)"
     name: labelled
   - expression: variables.labelled
     name: asks

@@ -5,19 +5,15 @@ kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    sync.konductor.io/aggregate-to-jobs-installed: "true"
-  name: konductor-jobs
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-jobs.barrier
 rules:
 - apiGroups:
   - sync.konductor.io
   resources:
   - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
   verbs:
   - get
   - list
@@ -30,6 +26,23 @@ rules:
   - sync.konductor.io
   resources:
   - barriers
+  verbs:
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-jobs.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - gates
   verbs:
   - list
@@ -48,6 +61,153 @@ rules:
   verbs:
   - list
   - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-jobs.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-jobs.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-jobs.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-jobs.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-jobs.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+    sync.konductor.io/aggregate-to-jobs-workloads: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-jobs.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - patch
+  - delete
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs: "true"
+  name: konductor-jobs-base
+rules:
 - apiGroups:
   - batch
   resources:
@@ -99,6 +259,18 @@ rules:
   verbs:
   - get
   - patch
+---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-jobs: "true"
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-jobs-installed: "true"
+  name: konductor-jobs
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -166,7 +338,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore'].exists(l, l in variables.labels)"
+  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
     name: labelled
   - expression: "variables.labelled && !('kueue.x-k8s.io/queue-name' in variables.labels)"
     name: asks
@@ -246,7 +418,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore'].exists(l, l in variables.labels)"
+  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
     name: labelled
   - expression: "variables.labelled && !('kueue.x-k8s.io/queue-name' in variables.labels)"
     name: asks

@@ -5,6 +5,392 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-held-claims.lease
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - leaserequests
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-held-claims.lease
+spec:
+  policyName: konductor-held-claims.lease
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-held-claims.once
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - onceclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-held-claims.once
+spec:
+  policyName: konductor-held-claims.once
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-keys.once
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - onceclaims
+      scope: "*"
+  validations:
+  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
+    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  variables:
+  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'onceclaims' ? 'key' : ''"
+    name: field
+  - expression: "dyn(object).spec[?variables.field].orValue('')"
+    name: key
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-keys.once
+spec:
+  policyName: konductor-keys.once
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-held-claims.pool
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - poolclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-held-claims.pool
+spec:
+  policyName: konductor-held-claims.pool
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-held-claims.ratelimit
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - ratelimitclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-held-claims.ratelimit
+spec:
+  policyName: konductor-held-claims.ratelimit
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-held-claims.rwlock
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - rwlockclaims
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-held-claims.rwlock
+spec:
+  policyName: konductor-held-claims.rwlock
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-held-claims.semaphore
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
+    name: is-garbage-collector
+  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
+    name: holds
+  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
+    name: is-owned-by-its-pod
+  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
+    name: ends-with-its-pod
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - permits
+      scope: "*"
+  validations:
+  - expression: has(namespaceObject.metadata.deletionTimestamp)
+    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-held-claims.semaphore
+spec:
+  policyName: konductor-held-claims.semaphore
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-keys.semaphore
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - permits
+      scope: "*"
+  validations:
+  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
+    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  variables:
+  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'permits' ? 'key' : ''"
+    name: field
+  - expression: "dyn(object).spec[?variables.field].orValue('')"
+    name: key
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-keys.semaphore
+spec:
+  policyName: konductor-keys.semaphore
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
   name: konductor-kept-claims
 spec:
   failurePolicy: Fail
@@ -50,151 +436,6 @@ spec:
   policyName: konductor-kept-claims
   validationActions:
   - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-held-claims
-spec:
-  failurePolicy: Fail
-  matchConditions:
-  - expression: "request.userInfo.username in ['system:serviceaccount:kube-system:generic-garbage-collector', 'system:kube-controller-manager']"
-    name: is-garbage-collector
-  - expression: "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"
-    name: holds
-  - expression: "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"
-    name: is-owned-by-its-pod
-  - expression: "!('UntilReleased' in [dyn(oldObject).?spec.?lifetime.orValue(''), dyn(oldObject).?status.?lifetime.orValue('')])"
-    name: ends-with-its-pod
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-    resourceRules:
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - leaserequests
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - onceclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - poolclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - rwlockclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - ratelimitclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - DELETE
-      resources:
-      - permits
-      scope: "*"
-  validations:
-  - expression: has(namespaceObject.metadata.deletionTimestamp)
-    message: "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the garbage collector may delete it"
-    reason: Forbidden
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-held-claims
-spec:
-  policyName: konductor-held-claims
-  validationActions:
-  - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-keys
-spec:
-  failurePolicy: Ignore
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-    resourceRules:
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - onceclaims
-      scope: "*"
-    - apiGroups:
-      - sync.konductor.io
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - permits
-      scope: "*"
-  validations:
-  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
-    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
-  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
-    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
-  variables:
-  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'onceclaims' ? 'key' : request.resource.group == 'sync.konductor.io' && request.resource.resource == 'permits' ? 'key' : ''"
-    name: field
-  - expression: "dyn(object).spec[?variables.field].orValue('')"
-    name: key
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-keys
-spec:
-  policyName: konductor-keys
-  validationActions:
-  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -343,9 +584,13 @@ spec:
     name: labels
   - expression: "variables.job.?metadata.?annotations.orValue({})"
     name: notes
-  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait']"
+  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
+    name: rules
+  - expression: "variables.rules.filter(r, r.verbs[0] == 'declare')"
+    name: declared
+  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'] + variables.declared.filter(r, 'job-labels' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'])).map(r, string(r.resourceNames[0]))"
     name: labelKeys
-  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout']"
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
   - expression: "variables.labelKeys + variables.noteKeys"
     name: keys
@@ -357,11 +602,9 @@ spec:
     name: strayNotes
   - expression: "variables.noteKeys.filter(k, k in variables.notes && k != 'sync.konductor.io/stop')"
     name: idle
-  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
-    name: rules
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
-  - expression: "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting']) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
+  - expression: "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
     name: unknown
   - expression: "variables.unknown[0].split('/')[1].lowerAscii()"
     name: word
@@ -537,47 +780,44 @@ spec:
       - pods
       scope: "*"
   validations:
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on a Pipeline does not limit its runs. Put the label and spec.status: PipelineRunPending on each PipelineRun, or into the TriggerTemplate"
-  - expression: "!(request.resource.resource in ['tasks']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['tasks']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on a Task does not limit its runs. Put the label and spec.status: TaskRunPending on each TaskRun. For a task of a Pipeline, use kondctl in its step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'spec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'spec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelineruns']) || !((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['pipelineruns']) || !((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
     message: "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to metadata.labels, and set spec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to spec.workflowMetadata.labels, and set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
     message: "the Workflows of this CronWorkflow cannot wait for their turn: set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys)) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k in variables.keys))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
     message: "concurrencyPolicy: Replace ends a Workflow that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['cronjobs']) || !((dyn(dyn(object)[?'spec'][?'jobTemplate'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
+  - expression: "!(request.resource.resource in ['cronjobs']) || !((dyn(dyn(object)[?'spec'][?'jobTemplate'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
     message: "concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
     message: "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set spec.template.suspend: true"
   - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(dyn(object).metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/')))"
     message: the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no effect. Remove them, or create the applications with a CronJob
-  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob
-  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys) || dyn(dyn(object)[?'spec'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
-  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && (dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k in variables.keys)))"
+  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && (dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
-  variables:
-  - expression: "['sync.konductor.io/wait', 'sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/rwlock', 'sync.konductor.io/ratelimit', 'sync.konductor.io/semaphore']"
-    name: keys
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -5,19 +5,15 @@ kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-  name: konductor-operator
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-operator.barrier
 rules:
 - apiGroups:
   - sync.konductor.io
   resources:
   - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
   verbs:
   - get
   - list
@@ -26,25 +22,12 @@ rules:
   - sync.konductor.io
   resources:
   - barriers/status
-  - gates/status
-  - leases/status
-  - onces/status
-  - pools/status
-  - rwlocks/status
-  - ratelimits/status
-  - semaphores/status
   verbs:
   - patch
 - apiGroups:
   - sync.konductor.io
   resources:
   - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
   verbs:
   - list
   - watch
@@ -53,14 +36,1281 @@ rules:
   - sync.konductor.io
   resources:
   - arrivals/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - barriers.sync.konductor.io
+  - arrivals.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-user.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-act-for-others.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-view.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: barrier
+  name: konductor-edit.barrier
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - arrivals
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-operator.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - barriers
+  - leases
+  - semaphores
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - gates.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-user.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-view.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: gate
+  name: konductor-edit.gate
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - gates
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-operator.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - leaserequests/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - leases.sync.konductor.io
+  - leaserequests.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-user.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-act-for-others.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-view.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: lease
+  name: konductor-edit.lease
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leases
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - leaserequests
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-operator.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - onceclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - onces.sync.konductor.io
+  - onceclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-user.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-act-for-others.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-view.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: once
+  name: konductor-edit.once
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onces
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - onceclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-operator.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - poolclaims/status
-  - rwlockclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - pools.sync.konductor.io
+  - poolclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-user.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-act-for-others.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-view.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: pool
+  name: konductor-edit.pool
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - pools
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - poolclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-operator.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - ratelimitclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - ratelimits.sync.konductor.io
+  - ratelimitclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-user.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-act-for-others.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-view.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-edit.ratelimit
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimitclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - ratelimits/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-operator.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims/status
+  verbs:
+  - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - rwlocks.sync.konductor.io
+  - rwlockclaims.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-user.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-act-for-others.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-view.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - get
+  - list
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: rwlock
+  name: konductor-edit.rwlock
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlocks
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - rwlockclaims
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-observer: "true"
+    sync.konductor.io/aggregate-to-operator: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-operator.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/status
+  verbs:
+  - patch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - list
+  - watch
+  - delete
+- apiGroups:
+  - sync.konductor.io
+  resources:
   - permits/status
   verbs:
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resources:
+  - nodes
+  verbs:
+  - get
+- apiGroups:
+  - apiextensions.k8s.io
+  resourceNames:
+  - semaphores.sync.konductor.io
+  - permits.sync.konductor.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-user: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-user.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - create
+  - get
+  - list
+  - watch
+  - patch
+  - delete
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-act-for-others: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-act-for-others.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - act-for-others
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    sync.konductor.io/aggregate-to-view: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-view.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/scale
+  verbs:
+  - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    sync.konductor.io/aggregate-to-edit: "true"
+    sync.konductor.io/plugin: semaphore
+  name: konductor-edit.semaphore
+rules:
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - permits
+  verbs:
+  - create
+  - update
+  - patch
+  - delete
+  - deletecollection
+- apiGroups:
+  - sync.konductor.io
+  resources:
+  - semaphores/scale
+  verbs:
+  - update
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/aggregate-to-operator: "true"
+  name: konductor-operator-base
+rules:
 - apiGroups:
   - sync.konductor.io
   resources:
@@ -79,33 +1329,6 @@ rules:
   - pods
   verbs:
   - get
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - namespaces
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - nodes
-  verbs:
-  - get
-- apiGroups:
-  - batch
-  resources:
-  - jobs
-  verbs:
-  - get
-- apiGroups:
-  - batch
-  resources:
-  - jobs
-  verbs:
   - list
   - watch
 - apiGroups:
@@ -136,27 +1359,22 @@ rules:
   verbs:
   - list
 - apiGroups:
-  - apiextensions.k8s.io
+  - rbac.authorization.k8s.io
   resourceNames:
-  - barriers.sync.konductor.io
-  - arrivals.sync.konductor.io
-  - gates.sync.konductor.io
-  - leases.sync.konductor.io
-  - leaserequests.sync.konductor.io
-  - onces.sync.konductor.io
-  - onceclaims.sync.konductor.io
-  - pools.sync.konductor.io
-  - poolclaims.sync.konductor.io
-  - rwlocks.sync.konductor.io
-  - rwlockclaims.sync.konductor.io
-  - ratelimits.sync.konductor.io
-  - ratelimitclaims.sync.konductor.io
-  - semaphores.sync.konductor.io
-  - permits.sync.konductor.io
+  - konductor-operator
+  - konductor-user
+  - konductor-jobs
   resources:
-  - customresourcedefinitions
+  - clusterroles
   verbs:
   - get
+- apiGroups:
+  - admissionregistration.k8s.io
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - list
 ---
 aggregationRule:
   clusterRoleSelectors:
@@ -168,46 +1386,6 @@ metadata:
   labels:
     app.kubernetes.io/part-of: konductor
   name: konductor-observer
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-user
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - create
-  - get
-  - list
-  - watch
-  - patch
-  - delete
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -256,121 +1434,60 @@ rules:
   - list
   - watch
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-operator: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+  name: konductor-operator
+---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-user: "true"
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-user
+---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-act-for-others: "true"
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
   name: konductor-act-for-others
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - act-for-others
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-view: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
   name: konductor-view
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - ratelimits/scale
-  - semaphores/scale
-  verbs:
-  - get
 ---
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      sync.konductor.io/aggregate-to-edit: "true"
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
   name: konductor-edit
-rules:
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - barriers
-  - gates
-  - leases
-  - onces
-  - pools
-  - rwlocks
-  - ratelimits
-  - semaphores
-  verbs:
-  - create
-  - update
-  - patch
-  - delete
-  - deletecollection
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - arrivals
-  - leaserequests
-  - onceclaims
-  - poolclaims
-  - rwlockclaims
-  - ratelimitclaims
-  - permits
-  verbs:
-  - create
-  - update
-  - patch
-  - delete
-  - deletecollection
-- apiGroups:
-  - sync.konductor.io
-  resources:
-  - ratelimits/scale
-  - semaphores/scale
-  verbs:
-  - update
-  - patch
 ---
 aggregationRule:
   clusterRoleSelectors:

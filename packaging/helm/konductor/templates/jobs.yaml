@@ -101,6 +101,7 @@ spec:
       securityContext: # no runAsUser: the image sets a numeric user, and OpenShift assigns one of its own
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
+      {{- include "konductor.pluginContainers" . | nindent 6 }}
       containers:
       - name: konductor
         image: {{ include "konductor.image" . }}
@@ -115,10 +116,8 @@ spec:
         {{- end }}
         {{- if .Values.workloadTypes }}
         - --workload-types=/etc/konductor/workloads/types.yaml
-        volumeMounts:
-        - {name: workload-types, mountPath: /etc/konductor/workloads, readOnly: true}
         {{- end }}
-        {{- with .Values.args }}
+        {{- with concat (include "konductor.pluginFlags" . | fromYamlArray) (.Values.args | default list) }}
         args:
           {{- toYaml . | nindent 10 }}
         {{- end }}
@@ -136,8 +135,16 @@ spec:
           readOnlyRootFilesystem: true
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
-      {{- if .Values.workloadTypes }}
+      {{- if or .Values.plugins .Values.workloadTypes }}
+        volumeMounts:
+        {{- include "konductor.pluginMounts" . | indent 8 }}
+        {{- if .Values.workloadTypes }}
+        - {name: workload-types, mountPath: /etc/konductor/workloads, readOnly: true}
+        {{- end }}
       volumes:
+      {{- include "konductor.pluginVolumes" . | indent 6 }}
+      {{- if .Values.workloadTypes }}
       - {name: workload-types, configMap: {name: konductor-workload-types}}
+      {{- end }}
       {{- end }}
 {{- end }}

@@ -61,12 +61,13 @@ spec:
       securityContext: # no runAsUser: the image sets a numeric user, and OpenShift assigns one of its own
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
+      {{- include "konductor.pluginContainers" . | nindent 6 }}
       containers:
       - name: konductor
         image: {{ include "konductor.image" . }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         command: [konductor, --leader-elect, "--metrics-address=:9472"{{ with (.Values.observe).clusterTypes }}, "--observe-cluster-types={{ join "," . }}"{{ end }}]
-        {{- with .Values.args }}
+        {{- with concat (include "konductor.pluginFlags" . | fromYamlArray) (.Values.args | default list) }}
         args:
           {{- toYaml . | nindent 10 }}
         {{- end }}
@@ -84,6 +85,12 @@ spec:
           readOnlyRootFilesystem: true
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
+      {{- if .Values.plugins }}
+        volumeMounts:
+        {{- include "konductor.pluginMounts" . | indent 8 }}
+      volumes:
+      {{- include "konductor.pluginVolumes" . | indent 6 }}
+      {{- end }}
 {{- if and .Values.podDisruptionBudget (gt (int .Values.replicas) 1) }}
 ---
 apiVersion: policy/v1

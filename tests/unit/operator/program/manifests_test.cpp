@@ -3,6 +3,10 @@
 #include "core/loader/declarations.hpp"
 #include "core/manifests/guards.hpp"
 #include "core/manifests/rbac.hpp"
+#include "jobs/manifests/job_manifests.hpp"
+#include "jobs/manifests/job_roles.hpp"
+#include "jobs/workloads/workload_table.hpp"
+#include "operator/program/installation.hpp"
 #include "tests/unit/core/lamp.hpp"
 
 #include <gmock/gmock.h>
@@ -10,6 +14,8 @@
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
 
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,12 +26,13 @@ namespace {
 using namespace engine;
 
 using nlohmann::json;
-using ::testing::ElementsAre;
 
 std::vector<core::KindDeclaration> kinds() {
   testing::Lamp lamp;
   auto first = declare_kind(lamp.kind, "plugin lamps", [] { return kube::MonoTime{}; }).value();
+  first.plugin_name = "lamps";
   auto second = first;
+  second.plugin_name = "bells";
   second.mode = core::Mode::observed;
   second.names = {"Bell", "bells", "bell", ""};
   second.claim = {};
@@ -38,22 +45,84 @@ TEST(Manifests, are_documents_in_a_fixed_order) {
   const auto text = manifests(given);
   std::swap(given[0], given[1]);
   EXPECT_EQ(manifests(given), text);
-  std::vector<std::string> names;
-  for (const auto& document : YAML::LoadAll(text)) {
-    names.push_back(document["kind"].as<std::string>() + " " + document["metadata"]["name"].as<std::string>());
+  EXPECT_LT(text.rfind("kind: CustomResourceDefinition"), text.find("kind: ClusterRole"));
+  EXPECT_LT(text.find("name: konductor-user.lamps\n"), text.find("name: konductor-user\n"))
+      << "it gets these rules at once";
+}
+
+/// Returns the text of each object by its kind and name.
+std::map<std::string, std::string> objects_in(const std::string& text) {
+  std::map<std::string, std::string> objects;
+  for (const auto& one : YAML::LoadAll(text))
+    objects[one["kind"].as<std::string>() + " " + one["metadata"]["name"].as<std::string>()] = YAML::Dump(one);
+  return objects;
+}
+
+TEST(Manifests, of_a_plugin_share_no_object_with_konductor_or_another_plugin) {
+  const auto types = jobs::workload_types();
+  for (const char* group : {"sync.konductor.io", "example.com"}) {
+    auto given = kinds();
+    given[0].group = group;
+    const auto text = plugin_manifests("lamps", given, GuardLevel::refuse, types).value();
+    EXPECT_EQ(text, plugin_manifests("lamps", std::span(given).first(1), GuardLevel::refuse, types).value());
+    const auto rest = std::span(given).last(1);
+    const auto others = objects_in(manifests(rest) + guard_manifests(rest, GuardLevel::refuse) +
+                                   jobs::job_manifests(rest, jobs::JobManifests::role, types) +
+                                   plugin_manifests("bells", given, GuardLevel::refuse, types).value());
+    const auto own = objects_in(text);
+    for (const auto& [name, object] : own) EXPECT_FALSE(others.contains(name)) << name;
+    for (const auto& [name, object] : objects_in(manifests(given) + guard_manifests(given, GuardLevel::refuse))) {
+      if (name == "ValidatingAdmissionPolicy konductor-job-hints") continue;  // it also reads the keys from a role
+      EXPECT_EQ((own.contains(name) ? own : others).at(name), object);
+    }
   }
-  EXPECT_THAT(
-      names,
-      ElementsAre(
-          "CustomResourceDefinition bells.sync.konductor.io", "CustomResourceDefinition lamps.sync.konductor.io",
-          "CustomResourceDefinition switches.sync.konductor.io", "ClusterRole konductor-operator",
-          "ClusterRole konductor-observer", "ClusterRole konductor-user", "ClusterRole konductor-wait",
-          "ClusterRole konductor-act-for-others", "ClusterRole konductor-view", "ClusterRole konductor-edit",
-          "ClusterRole konductor-jobs-installed", "ValidatingAdmissionPolicy konductor-kept-claims",
-          "ValidatingAdmissionPolicyBinding konductor-kept-claims", "ValidatingAdmissionPolicy konductor-held-claims",
-          "ValidatingAdmissionPolicyBinding konductor-held-claims", "ValidatingAdmissionPolicy konductor-job-hints",
-          "ValidatingAdmissionPolicyBinding konductor-job-hints", "ValidatingAdmissionPolicy konductor-template-hints",
-          "ValidatingAdmissionPolicyBinding konductor-template-hints"));
+}
+
+TEST(Manifests, of_a_plugin_that_is_not_loaded_name_the_loaded_ones) {
+  EXPECT_THAT(plugin_manifests("lamp", kinds(), std::nullopt, {}).error().detail,
+              ::testing::HasSubstr("no plugin \"lamp\" is loaded. The plugins are: bells, lamps."));
+}
+
+TEST(Installation, says_what_a_plugin_lacks) {
+  std::vector own = {kinds().front()};
+  own[0].group = "example.com";
+  const auto standing = plugin_policies(own);
+  const auto guards = plugin_guards(own, GuardLevel::warn);
+  const std::vector<json> roles = {operator_role(own), user_role(own), jobs::jobs_role(own)};
+  const std::vector<json> roles_of_others = {operator_role(own), user_role(kinds()), jobs::shared_jobs_role()};
+  const struct {
+    std::vector<std::vector<json>> objects;
+    std::string lacks;
+    std::string level;
+  } cases[] = {
+      {{roles, standing, shared_guards(GuardLevel::warn), guards}, "", ""},
+      {{roles, standing}, "", ""},
+      {{standing}, "", ""},
+      {{roles}, "the admission policies for its claims", "off"},
+      {{roles, standing, shared_guards(GuardLevel::warn)}, "its guards", "warn"},
+      {{roles, standing, shared_guards(GuardLevel::refuse), std::vector(guards.begin() + 1, guards.end())},
+       "its guards",
+       "refuse"},
+      {{roles, standing, shared_guards(GuardLevel::refuse), std::vector(guards.begin(), guards.end() - 1)},
+       "its guards",
+       "refuse"},
+      {{roles_of_others, standing}, "its rights in konductor-user, konductor-jobs", "off"},
+  };
+  for (const auto& [objects, lacks, level] : cases) {
+    Installation installation;
+    for (const auto& some : objects) {
+      for (const json& one : some) {
+        if (one["kind"] == "ClusterRole") installation.add_role(one);
+        if (one["kind"] == "ValidatingAdmissionPolicy") installation.add_policy(one);
+        if (one["kind"] == "ValidatingAdmissionPolicyBinding") installation.add_binding(one);
+      }
+    }
+    const auto why = installation.why_incomplete(own);
+    EXPECT_EQ(why.substr(0, why.find(" |")),
+              lacks.empty()
+                  ? ""
+                  : "plugin lamps lacks " + lacks + ": run `konductor manifests --plugin lamps --guards " + level);
+  }
 }
 
 TEST(Manifests, of_no_kinds_are_empty) {
@@ -77,21 +146,27 @@ TEST(Rbac, lets_the_operator_do_exactly_what_it_does) {
             json({"lamps.sync.konductor.io", "switches.sync.konductor.io", "bells.sync.konductor.io"}));
   role["rules"].erase(role["rules"].size() - 1);
   const char* ours = "sync.konductor.io";
-  EXPECT_EQ(
-      role["rules"],
-      json::array({rule(ours, {"lamps", "bells"}, {"get", "list", "watch"}),
-                   rule(ours, {"lamps/status", "bells/status"}, {"patch"}),
-                   rule(ours, json::array({"switches"}), {"list", "watch", "delete"}),
-                   rule(ours, json::array({"switches/status"}), json::array({"patch"})),
-                   rule(ours, json::array({"*"}), json::array({"list"})),
-                   rule(ours, json::array({"*/status"}), json::array({"patch"})),
-                   rule("", json::array({"pods"}), {"get", "list", "watch"}),
-                   rule("", json::array({"namespaces"}), {"get", "list", "watch"}),
-                   rule("", json::array({"nodes"}), json::array({"get"})),
-                   rule("", json::array({"events"}), json::array({"create"})),
-                   rule("coordination.k8s.io", json::array({"leases"}), json::array({"create"})),
-                   rule_for("konductor", "coordination.k8s.io", "leases", {"get", "patch"}),
-                   rule("apiextensions.k8s.io", json::array({"customresourcedefinitions"}), json::array({"list"}))}));
+  EXPECT_EQ(role["rules"], json::array({rule(ours, {"lamps", "bells"}, {"get", "list", "watch"}),
+                                        rule(ours, {"lamps/status", "bells/status"}, {"patch"}),
+                                        rule(ours, json::array({"switches"}), {"list", "watch", "delete"}),
+                                        rule(ours, json::array({"switches/status"}), json::array({"patch"})),
+                                        rule("", json::array({"namespaces"}), {"get", "list", "watch"}),
+                                        rule("", json::array({"nodes"}), json::array({"get"}))}));
+  auto own_roles = rule("rbac.authorization.k8s.io", json::array({"clusterroles"}), json::array({"get"}));
+  own_roles["resourceNames"] = {"konductor-operator", "konductor-user", "konductor-jobs"};
+  EXPECT_EQ(operator_base_role()["rules"],
+            json::array({rule(ours, json::array({"*"}), json::array({"list"})),
+                         rule(ours, json::array({"*/status"}), json::array({"patch"})),
+                         rule("", json::array({"pods"}), {"get", "list", "watch"}),
+                         rule("", json::array({"events"}), json::array({"create"})),
+                         rule("coordination.k8s.io", json::array({"leases"}), json::array({"create"})),
+                         rule_for("konductor", "coordination.k8s.io", "leases", {"get", "patch"}),
+                         rule("apiextensions.k8s.io", json::array({"customresourcedefinitions"}),
+                              json::array({"list", "watch"})),
+                         own_roles,
+                         rule("admissionregistration.k8s.io",
+                              json::array({"validatingadmissionpolicies", "validatingadmissionpolicybindings"}),
+                              json::array({"list"}))}));
 }
 
 TEST(Manifests, name_each_resource_of_another_group) {
@@ -105,10 +180,11 @@ TEST(Manifests, name_each_resource_of_another_group) {
   EXPECT_EQ(rules.back()["resourceNames"],
             json({"lamps.example.com", "switches.example.com", "bells.sync.konductor.io"}));
   EXPECT_THAT(manifests(given), ::testing::HasSubstr("konductor-kind-lamp.example.com"));
-  const json matched = guards(given, GuardLevel::refuse)[1]["spec"]["matchConstraints"]["resourceRules"];
+  const json matched =
+      plugin_guards(std::span(given).first(1), GuardLevel::refuse)[1]["spec"]["matchConstraints"]["resourceRules"];
   EXPECT_EQ(matched[0]["apiGroups"], json::array({theirs}));
   EXPECT_EQ(matched[0]["resources"], json::array({"lamps/status", "switches/status"}));
-  EXPECT_EQ(matched[1]["resources"], json::array({"*/status"}));
+  EXPECT_EQ(matched.size(), 1U) << "no write passes two sets of guards";
 }
 
 TEST(Rbac, lets_the_operator_read_what_its_kinds_observe) {
@@ -177,7 +253,7 @@ TEST(Guards, name_no_kind_so_that_a_later_plugin_is_guarded_too) {
   const auto text = guard_manifests(kinds(), GuardLevel::refuse);
   for (const auto* name : {"lamps", "switches", "bells", "Lamp", "Switch", "Bell"})
     EXPECT_EQ(text.find(name), std::string::npos) << name;
-  for (const auto& document : guards(kinds(), GuardLevel::refuse)) {
+  for (const auto& document : shared_guards(GuardLevel::refuse)) {
     if (document["kind"] != "ValidatingAdmissionPolicy") continue;
     EXPECT_EQ(document["spec"]["matchConstraints"]["resourceRules"][0]["apiGroups"],
               json::array({"sync.konductor.io"}));
@@ -186,7 +262,7 @@ TEST(Guards, name_no_kind_so_that_a_later_plugin_is_guarded_too) {
 
 json choices(GuardLevel level) {
   json found = json::object();
-  for (const auto& document : guards(kinds(), level)) {
+  for (const auto& document : shared_guards(level)) {
     if (document["kind"] != "ValidatingAdmissionPolicyBinding") continue;
     const auto& choice = document["spec"]["matchResources"]["namespaceSelector"]["matchExpressions"][0];
     found[document["metadata"]["name"].get<std::string>()] = {choice["operator"], choice["values"]};

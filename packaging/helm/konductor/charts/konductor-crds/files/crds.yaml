@@ -3,6 +3,9 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: barrier
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: barriers.sync.konductor.io
@@ -286,6 +289,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: barriers.sync.konductor.io
+    sync.konductor.io/plugin: barrier
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: arrivals.sync.konductor.io
@@ -561,6 +568,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: gate
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -1115,6 +1125,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: lease
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leases.sync.konductor.io
@@ -1527,6 +1540,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: leases.sync.konductor.io
+    sync.konductor.io/plugin: lease
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leaserequests.sync.konductor.io
@@ -1870,6 +1887,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: once
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onces.sync.konductor.io
@@ -2254,6 +2274,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: onces.sync.konductor.io
+    sync.konductor.io/plugin: once
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onceclaims.sync.konductor.io
@@ -2627,6 +2651,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: pool
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -3019,6 +3046,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: pools.sync.konductor.io
+    sync.konductor.io/plugin: pool
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3382,6 +3413,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: rwlock
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlocks.sync.konductor.io
@@ -3749,6 +3783,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: rwlocks.sync.konductor.io
+    sync.konductor.io/plugin: rwlock
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlockclaims.sync.konductor.io
@@ -4100,6 +4138,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: ratelimit
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4498,6 +4539,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: ratelimits.sync.konductor.io
+    sync.konductor.io/plugin: ratelimit
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4848,6 +4893,9 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/plugin: semaphore
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5291,6 +5339,10 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  annotations:
+    sync.konductor.io/claims-of: semaphores.sync.konductor.io
+    sync.konductor.io/plugin: semaphore
+    sync.konductor.io/plugin-version: "0.4.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io

@@ -1,0 +1,11 @@
+# Brings the plugin Lantern into the operator and into `konductor jobs`: docs/using-plugins.md.
+# Copy this directory for each of your plugins. List it after the component `jobs`.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources: [manifests.yaml] # konductor manifests --plugin lantern > manifests.yaml
+patches:
+- target: {kind: Deployment, name: konductor|konductor-jobs}
+  path: pods.yaml
+- target: {kind: Deployment, name: konductor|konductor-jobs}
+  patch: |
+    - {op: add, path: /spec/template/spec/containers/0/command/-, value: --trust-plugin-dir=/mnt/konductor/plugins}

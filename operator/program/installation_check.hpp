@@ -1,0 +1,46 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "kube/client/pacer.hpp"
+#include "kube/http/kube_client.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/error.hpp"
+#include "operator/program/installation.hpp"
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::engine {
+
+/// Says in the log and in Events which plugins lack their rights or guards: soon after the start, and then every five
+/// minutes. A standby does so too, because in a rollout only the new replica has a new plugin. Client, pacer and
+/// executor must outlive it. Keep it until the event loop has ended.
+class InstallationCheck {
+ public:
+  InstallationCheck(const boost::asio::any_io_executor& executor, kube::KubeClient& client, kube::Pacer& pacer,
+                    std::span<const core::KindDeclaration> kinds);
+
+  /// Runs until stop().
+  boost::asio::awaitable<void> run();
+  void stop();
+
+ private:
+  boost::asio::awaitable<Result<Installation>> read();
+  boost::asio::awaitable<void> report(const Installation& installation);
+  boost::asio::awaitable<Result<nlohmann::json>> send(const kube::Request& request, const char* doing);
+
+  kube::KubeClient& client_;
+  kube::Pacer& pacer_;
+  const std::vector<std::vector<core::KindDeclaration>> plugins_;
+  kube::BootTimer timer_;
+  std::uint64_t events_ = 0;
+  bool stopped_ = false;
+};
+
+}  // namespace konductor::engine

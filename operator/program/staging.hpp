@@ -1,0 +1,23 @@
+#pragma once
+
+#include "core/loader/plugin_registry.hpp"
+#include "kube/values/error.hpp"
+
+#include <filesystem>
+#include <span>
+#include <string>
+
+/// `konductor stage`: init containers bring a plugin into a Pod, from an image that may have no program at all.
+namespace konductor::engine {
+
+/// Copies this program, its libraries and its dynamic loader. In any other image it then runs as
+/// `DIRECTORY/ld.so --library-path DIRECTORY DIRECTORY/konductor`.
+[[nodiscard]] Result<void> stage_self(const std::filesystem::path& directory);
+
+/// Copies a file, so that all users can read and run it. Replaces `to`, because an init container can run again.
+[[nodiscard]] Result<void> stage_file(const std::filesystem::path& from, const std::filesystem::path& to);
+
+/// Returns an Error if a plugin of these directories was refused. A rollout then stops, and the former Pods stay.
+[[nodiscard]] Result<void> check_staged(const core::PluginRegistry& registry, std::span<const std::string> directories);
+
+}  // namespace konductor::engine

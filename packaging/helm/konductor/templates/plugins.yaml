@@ -1,0 +1,23 @@
+{{- $names := list }}
+{{- range $index, $plugin := .Values.plugins }}
+{{- if has (base .file) $names }}
+{{- fail (printf "plugins[%d] brings %s a second time: remove one of the two entries" $index (base .file)) }}
+{{- end }}
+{{- $names = append $names (base .file) }}
+{{- if and .replaces .manifests }}
+{{- fail (printf "plugins[%d] has both replaces and manifests, but this chart has objects of the same names: apply its manifests with kubectl" $index) }}
+{{- end }}
+{{- range regexSplit "(?m)^---\\s*$" (.manifests | default "") -1 }}
+{{- with fromYaml . }}
+{{- if not (and .kind .metadata) }}
+{{- fail (printf "plugins[%d].manifests must be the text that `konductor manifests --plugin NAME` prints: give it with --set-file" $index) }}
+{{- end }}
+{{- /* With the role konductor-kind-* the operator says on the remaining objects that their plugin is missing. */}}
+{{- if and $.Values.crds.keep (or (eq .kind "CustomResourceDefinition") (hasPrefix "konductor-kind-" .metadata.name)) }}
+{{- $_ := merge .metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
+{{- end }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+{{- end }}

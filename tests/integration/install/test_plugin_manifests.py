@@ -1,0 +1,193 @@
+"""docs/using-plugins.md on an API server. The programs run as processes, with the tokens of their service accounts."""
+from __future__ import annotations
+
+import contextlib
+import json
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from harness.credentials import Kubeconfig, until_access, user
+from harness.helm import KEPT, KUBERNETES, SYSTEM, Helm, helms
+from harness.jobs import Jobs, job
+from harness.lanterns import (
+    AT_THE_DESK,
+    LANTERN,
+    LIGHTS,
+    create_desk,
+    lantern_manifests,
+    lights,
+    readers,
+    until_it_waits,
+    with_lantern,
+)
+from harness.manifests import install_yaml, objects
+from harness.plugin_dirs import put
+from harness.releases import V0_3_0, Release, needs_release
+from harness.world import BUILD, ROOT, Api, Client, Operator, World, wait_for
+
+KONDUCTOR, CHART, NS = BUILD / "bin/konductor", "packaging/helm/konductor", "default"
+
+
+@contextlib.contextmanager
+def empty_cluster(world: World) -> Iterator[World]:
+    other = World(world.dir)
+    with world.another_cluster(other.cluster_dir, timeout=120):
+        yield other.attach()
+
+
+def apply(world: World, text: str) -> None:
+    world.kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", input=text)
+
+
+def account(world: World, name: str) -> Path:
+    return Kubeconfig(world).with_token(world.kubectl("-n", SYSTEM, "create", "token", name).stdout.strip())
+
+
+@contextlib.contextmanager
+def programs(world: World, program: Path, plugins: Path) -> Iterator[None]:
+    with (world.operator(program=program, plugin_dir=plugins, kubeconfig=account(world, "konductor")),
+          world.operator("jobs", program=program, plugin_dir=plugins, kubeconfig=account(world, "konductor-jobs"), log_name="jobs.log")):
+        yield
+
+
+def answer_to(world: World, body: dict) -> str:
+    """The warnings and the refusal that a new object gets."""
+    return world.kubectl("-n", NS, "create", "--dry-run=server", "-f", "-", input=json.dumps(body), check=False).stderr
+
+
+def refuses_an_early_start(world: World) -> bool:
+    return "set spec.suspend: true" in answer_to(world, job("early", AT_THE_DESK, suspend=False))
+
+
+def install(world: World, source: Path, helm_version: int | None) -> None:
+    """Installs the Konductor of this clone, or upgrades to it, with `konductor jobs`."""
+    if helm_version:
+        forced = ["--force-conflicts"] if helm_version == 4 else []
+        Helm(world, helm_version)("upgrade", "--install", "konductor", str(source / CHART), "-n", SYSTEM, "--create-namespace",
+                                  "--reset-then-reuse-values", "--set=jobs=true", *forced, kubeconfig=str(world.kubeconfig))
+    else:
+        world.run(str(source / "packaging/manifests"), str(world.dir), "", "", "jobs")
+        apply(world, (world.dir / "install.yaml").read_text())
+
+
+@needs_release
+@pytest.mark.parametrize("helm_version", [None, 3, 4], ids=["kubectl", "helm3", "helm4"])
+def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_version: int | None) -> None:
+    with empty_cluster(world) as cluster, contextlib.ExitStack() as undo:
+        former, clone = Release(cluster, V0_3_0), world.dir / "clone"
+        world.run("git", "-C", str(ROOT), "archive", "-o", f"{clone}.tar", V0_3_0, "manifests", "packaging")
+        shutil.unpack_archive(f"{clone}.tar", clone)
+        plugins = with_lantern(world, former.plugins, "former-plugins")
+        install(cluster, clone, helm_version)
+        for flags in ((), ("--guards", "refuse"), ("--jobs", "role")):
+            apply(cluster, world.run(str(former.konductor), "manifests", *flags, "--plugin-dir", str(plugins)).stdout)
+        cluster.kubectl("-n", NS, "create", "rolebinding", "users", "--clusterrole=konductor-user", "--user=ann", "--user=bob")
+        create_desk(cluster, NS)
+        jobs, bob = Jobs(cluster, NS), Api(user(cluster, "bob"))
+
+        def nothing_has_changed() -> None:
+            until_access(cluster, NS, "bob", "delete", f"readers.{LIGHTS}")
+            before, = readers(cluster, NS, "Granted")
+            wait_for("the holder renews", lambda: readers(cluster, NS, "Granted")[0]["spec"] != before["spec"])
+            assert before["metadata"]["uid"] == held["uid"] and holder.poll() is None
+            status, said = bob.request("DELETE", f"{lights(NS, 'readers')}/{held['name']}", expect_ok=False)
+            assert status == 403 and "names user ann" in said["message"], said
+            until_it_waits(cluster, NS, "reads")
+            assert refuses_an_early_start(cluster) and not jobs.pods()
+
+        with programs(cluster, former.konductor, plugins):
+            holder = undo.enter_context(Client([former.program, "--plugin-dir", plugins, "--kubeconfig", user(cluster, "ann"), "-n", NS,
+                                                "lantern", "read", "desk", "--wait", "--ttl=20s", "--", "cat"], stdin=subprocess.PIPE))
+            held = wait_for("ann holds the seat", lambda: readers(cluster, NS, "Granted"))[0]["metadata"]
+            jobs.create(job("reads", AT_THE_DESK))
+            apply(cluster, lantern_manifests(world))
+            nothing_has_changed()
+            install(cluster, ROOT, helm_version)
+        with programs(cluster, KONDUCTOR, with_lantern(world)):
+            nothing_has_changed()
+            holder.stdin.close()
+            assert holder.wait(30) == 0
+            jobs.succeed("reads")
+
+        install(cluster, clone, helm_version)  # these roles and policies know no Lantern
+        assert "aggregationRule" not in cluster.api.request("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/konductor-user")
+        with programs(cluster, former.konductor, plugins):
+            jobs.create(job("after-going-back", AT_THE_DESK))
+            jobs.succeed("after-going-back")
+            assert refuses_an_early_start(cluster)
+
+
+@pytest.mark.long
+def test_the_operator_names_the_command_that_a_plugin_lacks(world: World) -> None:
+    def versions() -> set[str]:
+        """Of all objects, except for the roles that Kubernetes fills."""
+        listed = cluster.kubectl("get", "crd,clusterrole,validatingadmissionpolicy,validatingadmissionpolicybinding", "-o", "json").stdout
+        return {json.dumps([one["metadata"]["uid"], one["metadata"].get("generation"), one.get("rules")])
+                for one in json.loads(listed)["items"] if "aggregationRule" not in one}
+
+    with empty_cluster(world) as cluster, contextlib.ExitStack() as undo:
+        apply(cluster, install_yaml(world, guards="warn", component="jobs"))
+        without = versions()
+        wait_for("no Job starts just because the plugin is missing", lambda: refuses_an_early_start(cluster))
+        wait_for("its label is unknown", lambda: "does not know the key" in answer_to(cluster, job("reads", AT_THE_DESK)))
+        operator = Operator(cluster, plugin_dir=with_lantern(world), kubeconfig=account(cluster, "konductor")).start(ready=False)
+        undo.callback(operator.kill)
+        events = "/api/v1/events?fieldSelector=reason%3DPluginManifestsMissing"
+        event, = wait_for(lambda: f"an Event: {operator.lines}", lambda: cluster.api.request("GET", events)["items"], 60)
+        operator.says(event["message"], "lantern lacks its rights in konductor-operator, konductor-user, konductor-jobs and its guards", "--guards warn")
+
+        world.run("bash", "-o", "pipefail", "-c", re.search("`(.*)`", event["message"])[1],
+                  env={"KUBECONFIG": str(cluster.kubeconfig), "KONDUCTOR_PLUGIN_DIR": str(with_lantern(world))})
+        wait_for("the operator is ready", operator.is_ready, 90)
+        wait_for("its label is known", lambda: answer_to(cluster, job("reads", AT_THE_DESK)) == "")
+        assert "did you mean sync.konductor.io/lantern or" in answer_to(cluster, job("reads", {"sync.konductor.io/lanterns": "desk"}))
+        added = versions()
+        assert without < added
+        apply(cluster, install_yaml(world, guards="warn", component="jobs"))
+        assert versions() == added
+        cluster.kubectl("delete", "-f", "-", input=lantern_manifests(world))
+        assert versions() == without
+
+
+def test_guards_are_left_out_on_request_and_a_wrong_name_is_refused(world: World) -> None:
+    assert "konductor-users" in lantern_manifests(world) and "konductor-users" not in lantern_manifests(world, "--guards=off")
+    for flags, cause in ((["--plugin", "lantern"], 'no plugin "lantern" is loaded. The plugins are: assembly, barrier,'),
+                         (["--plugin", ""], 'no plugin "" is loaded'), (["--guards=off"], "off needs --plugin"),
+                         (["--plugin=pool", "--jobs=role"], "excludes")):
+        done = world.run(str(KONDUCTOR), "manifests", *flags, "--plugin-dir", str(world.plugins), check=False)
+        assert (done.returncode, done.stdout) == (2, "") and cause in done.stderr, done
+
+
+def test_only_a_staged_plugin_that_is_refused_fails_the_check(world: World) -> None:
+    staged = world.dir / "staged"
+    staged.mkdir()
+    put(LANTERN, staged)
+    check = str(KONDUCTOR), "stage", "check", f"--trust-plugin-dir={staged}"
+    world.run(*check, f"--plugin-dir={world.plugins}")
+    world.run(str(KONDUCTOR), "stage", "copy", str(world.plugins / "pool.so"), str(staged / "pool.so"))
+    world.run(*check, f"--plugin-dir={staged}", f"--plugin-dir={world.plugins}")
+    done = world.run(*check, f"--plugin-dir={world.plugins}", check=False)
+    assert done.returncode == 2 and "the plugin pool is already loaded" in done.stderr, done
+
+
+@pytest.mark.long
+def test_the_chart_has_a_plugins_manifests_and_refuses_wrong_entries(world: World) -> None:
+    file = world.dir / "lantern.yaml"
+    file.write_text(lantern_manifests(world))
+    entry, manifests = "--set=plugins[0].image=lantern:1,plugins[0].file=/lantern.so", f"--set-file=plugins[0].manifests={file}"
+    wrong = {"plugins[0].file=lantern.so": "'lantern.so' does not match", "plugins[1].image=other:1": "missing property 'file'",
+             "plugins[1].image=other:1,plugins[1].file=/lib/lantern.so": "brings lantern.so a second time",
+             "plugins[0].manifests=lantern.yaml": "give it with --set-file",
+             "plugins[0].manifests=any,plugins[0].replaces=true": "has both replaces and manifests"}
+    for helm in helms(world):
+        assert objects(world, file.read_text()).items() <= helm.objects(ROOT / CHART, entry, manifests).items()
+        assert helm.template(ROOT / CHART, entry, manifests, "--set=crds.enabled=false").count(KEPT) == 3
+        assert "runAsUser: 65532" in helm.template(ROOT / CHART, entry)
+        assert "runAsUser: 65532" not in helm.template(ROOT / CHART, entry, "--set=plugins[0].runAsUser=null")
+        for values, cause in wrong.items():
+            done = helm("template", str(ROOT / CHART), KUBERNETES, entry, f"--set={values}", check=False)
+            assert done.returncode != 0 and cause in done.stderr, done.stderr
