@@ -6,10 +6,10 @@ konductor_library(core_loader
     declarations.cpp
     elf_note.cpp
     facts_sink.cpp
+    foreign_code.cpp
     need_check.cpp
     path_walk.cpp
     patience.cpp
-    plugin_call.cpp
     plugin_child.cpp
     plugin_file.cpp
     plugin_library.cpp
@@ -27,11 +27,12 @@ konductor_library(core_loader
     declarations.hpp
     elf_note.hpp
     facts_sink.hpp
+    foreign_code.hpp
     growing.hpp
+    memory_budget.hpp
     need_check.hpp
     path_walk.hpp
     patience.hpp
-    plugin_call.hpp
     plugin_child.hpp
     plugin_file.hpp
     plugin_library.hpp

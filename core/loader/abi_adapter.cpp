@@ -255,6 +255,7 @@ std::function<Result<Facts>(const FactsQuestion&)> adapt_describe(DescribeCall c
 
 std::string decision_name(const std::string& who, const konductor_input& input) {
   const auto view = [](konductor_str text) { return std::string_view(text.data, text.size); };
+  if (input.name.size == 0) return who + ": a decision";
   return std::string(who)
       .append(": a decision on ")
       .append(view(input.namespace_name))

@@ -13,6 +13,7 @@
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <filesystem>
+#include <new>
 #include <string>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -50,6 +51,22 @@ bool tell_parent(std::string_view message, std::string& buffer) {
   return true;
 }
 
+/// A plugin in C seldom checks what malloc() returns.
+void on_crash(int number) {
+  if (errno == ENOMEM) ::_exit(child_out_of_memory);
+  std::signal(number, SIG_DFL);
+  std::raise(number);
+}
+
+/// Otherwise the limit would look like any crash, or like a spec that the plugin does not understand.
+void report_lack_of_memory() {
+  std::set_new_handler([] { ::_exit(child_out_of_memory); });
+  for (const int number : {SIGSEGV, SIGABRT}) {
+    struct sigaction before{};  // a sanitizer keeps its handler
+    if (::sigaction(number, nullptr, &before) == 0 && before.sa_handler == SIG_DFL) std::signal(number, on_crash);
+  }
+}
+
 void become_child(const std::string& file) {
   // If the parent has ended before this line, the socket says so.
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -65,6 +82,7 @@ void become_child(const std::string& file) {
   }
   // A plugin's own lines must not be lost when the child is killed.
   std::setvbuf(stdout, nullptr, _IONBF, 0);
+  report_lack_of_memory();
 }
 
 bool is_parents_library(const std::string& file) {
@@ -120,6 +138,7 @@ int answer_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clo
     from.number(task);
     from.number(kind);
     if (kind >= kinds.size()) return 1;
+    errno = 0;  // for on_crash()
     if (task == ChildTask::describe) {
       const auto facts = describe_for_parent(kinds[kind], from, inputs);
       if (!facts) return 1;

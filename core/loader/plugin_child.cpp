@@ -13,7 +13,10 @@
 #include <functional>
 #include <poll.h>
 #include <spawn.h>
+#include <sstream>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <system_error>
 #include <unistd.h>
@@ -51,28 +54,52 @@ std::size_t digest_of(int file) {
   }
 }
 
-ProcessSample sample_of(pid_t process) {
-  const int file = ::open(fmt::format("/proc/{}/stat", process).c_str(), O_RDONLY | O_CLOEXEC);
+/// Returns an empty text if the file cannot be read.
+std::string proc_text(pid_t process, std::string_view name) {
+  const int file = ::open(fmt::format("/proc/{}/{}", process, name).c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return {};
   std::array<char, 1024> text{};
   const auto got = ::read(file, text.data(), text.size());
   ::close(file);
-  if (got <= 0) return {};
-  return parse_process_stat({text.data(), static_cast<std::size_t>(got)}, ::sysconf(_SC_CLK_TCK));
+  return {text.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0))};
 }
 
-std::string ending_text(int status) {
+ProcessSample sample_of(pid_t process) {
+  return parse_process_stat(proc_text(process, "stat"), ::sysconf(_SC_CLK_TCK));
+}
+
+/// Returns the bytes of data and stack, or 0.
+std::size_t memory_of(pid_t process) {
+  constexpr int data_field = 6;  // see proc(5)
+  std::istringstream fields(proc_text(process, "statm"));
+  std::size_t pages = 0;
+  for (int i = 0; i < data_field; ++i) fields >> pages;
+  return fields ? pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) : 0;
+}
+
+/// qemu-user ignores this limit. A child that has grown is still replaced there.
+void limit_memory(pid_t process, std::size_t bytes) {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_DATA, &limit) != 0) return;
+  limit.rlim_cur = std::min<rlim_t>(limit.rlim_cur, bytes);
+  ::prlimit(process, RLIMIT_DATA, &limit, nullptr);
+}
+
+std::string ending_text(int status, const std::optional<MemoryBudget>& memory) {
+  if (WIFEXITED(status) && WEXITSTATUS(status) == child_out_of_memory)
+    return "ran out of memory" + (memory ? fmt::format(" (its limit is {} MiB)", memory->limit() / mebibyte) : "");
   if (WIFEXITED(status)) return fmt::format("ended its process with exit code {}", WEXITSTATUS(status));
   const char* const name = ::sigdescr_np(WTERMSIG(status));
   return fmt::format("crashed ({})", name != nullptr ? name : "unknown signal");
 }
 
 /// Returns 0 or an errno. It does not fork, because the host has threads and may have much memory.
-int spawn_self(pid_t& child, std::string file, int socket, int library) {
+int spawn_self(pid_t& child, std::string file, int socket, int library, bool is_muted) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
   ::posix_spawn_file_actions_adddup2(&files, socket, child_socket);
   ::posix_spawn_file_actions_adddup2(&files, library, child_library);
+  if (is_muted) ::posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
   ::posix_spawn_file_actions_adddup2(&files, STDERR_FILENO, STDOUT_FILENO);
   ::posix_spawn_file_actions_addclose(&files, STDIN_FILENO);
   ::posix_spawn_file_actions_addclosefrom_np(&files, child_library + 1);
@@ -95,14 +122,24 @@ int spawn_self(pid_t& child, std::string file, int socket, int library) {
 
 }  // namespace
 
-PluginChild::PluginChild(std::string file)
+PluginChild::PluginChild(std::string file, Compare compare)
     : file_(std::move(file)),
       library_(out_of_the_way(::open(file_.c_str(), O_RDONLY | O_CLOEXEC))),
-      library_digest_(digest_of(library_)) {}
+      compare_(compare),
+      fingerprint_(fingerprint()) {}
 
 PluginChild::~PluginChild() {
-  if (pid_ > 0) end();
+  // `kondctl run` collects all children that end. Another process may have the number since.
+  if (check_alive()) end();
   if (library_ >= 0) ::close(library_);
+}
+
+std::size_t PluginChild::fingerprint() const {
+  if (compare_ == Compare::content) return digest_of(library_);
+  struct stat found{};
+  if (::fstat(library_, &found) != 0) return 0;
+  return static_cast<std::size_t>(found.st_mtim.tv_sec) * 1'000'000'000 +
+         static_cast<std::size_t>(found.st_mtim.tv_nsec);
 }
 
 void PluginChild::forget() {
@@ -124,12 +161,19 @@ std::string PluginChild::end() {
     }
     forget();
   }
-  return ended > 0 ? ending_text(status) : "ended its process";
+  return ended > 0 ? ending_text(status, memory_) : "ended its process";
 }
 
-Result<void> PluginChild::spawn() {
+std::optional<std::size_t> PluginChild::end_if_grown() {
+  const std::size_t size = memory_of(pid_);
+  if (!memory_ || !memory_->is_outgrown_by(size)) return std::nullopt;
+  end();
+  return size;
+}
+
+Result<void> PluginChild::spawn(bool is_muted) {
   if (library_ < 0) return cannot_start(file_ + " could not be opened");
-  if (digest_of(library_) != library_digest_)
+  if (fingerprint() != fingerprint_)
     return cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted");
   // If our parent made us ignore SIGCHLD, the kernel does not say how a child has ended.
   struct sigaction on_child{};
@@ -138,25 +182,27 @@ Result<void> PluginChild::spawn() {
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno_text(errno));
   socket_ = ends[0];
   const int theirs = out_of_the_way(ends[1]);
-  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_);
+  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_, is_muted);
   if (theirs >= 0) ::close(theirs);
   if (failure == 0) return {};
   forget();
   return cannot_start(errno_text(failure));
 }
 
-Result<void> PluginChild::start() {
+Result<void> PluginChild::start(bool is_muted) {
   std::erase_if(unreaped_, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
-  if (auto spawned = spawn(); !spawned) return spawned;
+  if (auto spawned = spawn(is_muted); !spawned) return spawned;
   Patience patience;
   const auto greeting = receive(patience);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);
+  memory_ = MemoryBudget::for_child(memory_of(pid_));
   if (greeting->empty()) return {};
   end();
   return cannot_start(kube::one_line(*greeting, 500));
 }
 
 Result<std::string_view> PluginChild::ask(std::string_view question) {
+  if (memory_ && memory_->note_input(question.size())) limit_memory(pid_, memory_->limit());
   Patience patience;
   if (const auto sent = send(question, patience); !sent) return sent.error();
   return receive(patience);

@@ -1,6 +1,7 @@
 #include "core/loader/plugin_library.hpp"
 
 #include "core/loader/elf_note.hpp"
+#include "core/loader/foreign_code.hpp"
 #include "core/loader/growing.hpp"
 #include "core/loader/path_walk.hpp"
 #include "core/loader/plugin_file.hpp"
@@ -101,6 +102,7 @@ void keep_open(boost::dll::shared_library library) {
 }
 
 Result<const konductor_plugin*> open(const fs::path& file) {
+  const ForeignCode constructors;
   try {
     std::error_code failed;
     boost::dll::shared_library library;

@@ -3,21 +3,34 @@
 #include "core/loader/abi_adapter.hpp"
 #include "core/loader/plugin_registry.hpp"
 
+#include <functional>
 #include <optional>
+#include <string>
 
 namespace konductor::core {
 
+struct ChildSettings {
+  /// Hears of each child that was replaced, and of a kind's first failure of each sort. Sentences name the plugin.
+  std::function<void(const std::string& sentence)> warn;
+  /// A monotonic clock. With it, each child is started only a few times a second.
+  MonoClock elapsed = {};
+  /// A client has no quarantine. So a call that has crashed is not repeated until its object changes. And a client runs
+  /// anywhere: if no child can be started, it calls the plugin in its own process.
+  bool is_client = false;
+  /// Drops what children print. Otherwise it goes to standard error.
+  bool is_muted = false;
+};
+
 /// Replaces the `decide` of each kind by one that asks a child process. Each plugin has one child, which starts at the
 /// plugin's first decision and ends with the last copy of its kinds. Beside the errors of adapt_decide():
-///  - a crash or exit() is Errc::plugin_incompatible, and the next decision starts a new child;
+///  - a crash, exit() or lack of memory is Errc::plugin_incompatible, and the next decision starts a new child;
 ///  - a decision that uses more than decide_limit of processor time, or sleeps for 4 s, is Errc::timeout. All later
 ///    decisions of this kind return the same error at once;
 ///  - Errc::unavailable means that no child can be asked now. It says nothing about the plugin.
 /// The same child serves `describe`. Its failures do not stop decisions.
 /// Call this before the kinds are copied. Decide only on the main thread: a child ends with the thread that started it.
 /// The program's main() must begin with serve_if_child().
-/// With `elapsed`, a monotonic clock, each child is started only a few times a second.
-void decide_in_children(PluginRegistry& registry, const MonoClock& elapsed = {});
+void decide_in_children(PluginRegistry& registry, const ChildSettings& settings);
 
 /// Returns nothing at once, unless decide_in_children() has started this process. Then it serves decisions until the
 /// parent ends, and returns the exit code. `clock` is the processor time of this thread.

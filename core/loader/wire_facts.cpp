@@ -1,30 +1,90 @@
 #include "core/loader/wire_facts.hpp"
 
-#include <nlohmann/json.hpp>
+#include "core/loader/wire.hpp"
+
+#include <algorithm>
 
 namespace konductor::core {
+namespace {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Usage, is_stated, limit, used, summary)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Availability, answer, message, since)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Blockers, claim, behind, is_cut, until)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Dependency, progress, group, type, ns, name, label_selector, owner, title, message,
-                                   needs_no_run)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, usage, availability, blocked, dependencies, changes_at)
+enum class FactsAnswer : std::uint8_t { stated, not_understood, breach };
 
-std::string write_facts(const Result<Facts>& facts) {
-  using nlohmann::json;
-  const json answer =
-      facts ? json(*facts) : json{{"error", facts.error().detail}, {"is_invalid", facts.error().code == Errc::invalid}};
-  return answer.dump(-1, ' ', false, json::error_handler_t::replace);
+struct FactsWriter : WireWriter {
+  void string(const std::string& value) { text({value.data(), value.size()}); }
+  void count(const auto& list) { number(list.size()); }
+};
+
+struct FactsReader : WireReader {
+  using WireReader::WireReader;
+  void string(std::string& value) {
+    konductor_str found{};
+    text(found);
+    if (found.data != nullptr) value.assign(found.data, found.size);
+  }
+  void count(auto& list) { list.resize(take_count(1)); }
+};
+
+/// Writes or reads all members.
+void transfer_facts(auto& wire, auto& facts) {
+  wire.number(facts.usage.is_stated);
+  wire.number(facts.usage.limit);
+  wire.number(facts.usage.used);
+  wire.string(facts.usage.summary);
+  wire.number(facts.availability.answer);
+  wire.string(facts.availability.message);
+  wire.string(facts.availability.since);
+  wire.number(facts.changes_at);
+  wire.count(facts.blocked);
+  for (auto& one : facts.blocked) {
+    wire.number(one.claim);
+    wire.number(one.is_cut);
+    wire.number(one.until);
+    wire.count(one.behind);
+    for (auto& index : one.behind) wire.number(index);
+  }
+  wire.count(facts.dependencies);
+  for (auto& one : facts.dependencies) {
+    wire.number(one.progress);
+    wire.number(one.needs_no_run);
+    for (auto* text :
+         {&one.group, &one.type, &one.ns, &one.name, &one.label_selector, &one.owner, &one.title, &one.message})
+      wire.string(*text);
+  }
 }
 
-Result<Facts> read_facts(std::string_view bytes) try {
-  const auto answer = nlohmann::json::parse(bytes);
-  if (!answer.contains("error")) return answer.get<Facts>();
-  return Error{answer.at("is_invalid").get<bool>() ? Errc::invalid : Errc::plugin_incompatible,
-               answer.at("error").get<std::string>()};
-} catch (const nlohmann::json::exception&) {
-  return Error{Errc::plugin_incompatible, "has damaged the memory of its process"};
+}  // namespace
+
+std::string write_facts(const Result<Facts>& facts) {
+  FactsWriter to;
+  if (facts) {
+    to.number(FactsAnswer::stated);
+    transfer_facts(to, *facts);
+  } else {
+    to.number(facts.error().code == Errc::invalid ? FactsAnswer::not_understood : FactsAnswer::breach);
+    to.string(facts.error().detail);
+  }
+  return std::string(to.bytes());
+}
+
+Result<Facts> read_facts(std::string_view bytes, std::size_t claim_count) {
+  FactsReader from(bytes);
+  FactsAnswer answer{};
+  Facts facts;
+  std::string why;
+  from.number(answer);
+  if (answer == FactsAnswer::stated) {
+    transfer_facts(from, facts);
+  } else {
+    from.string(why);
+  }
+  const auto is_claim = [claim_count](std::size_t index) { return index < claim_count; };
+  const auto names_claims = [&](const Blockers& one) {
+    return is_claim(one.claim) && std::ranges::all_of(one.behind, is_claim);
+  };
+  if (from.failed() || from.left() > 0 || !std::ranges::all_of(facts.blocked, names_claims))
+    return Error{Errc::plugin_incompatible, "has damaged the memory of its process"};
+  if (answer == FactsAnswer::stated) return facts;
+  return Error{answer == FactsAnswer::not_understood ? Errc::invalid : Errc::plugin_incompatible, std::move(why)};
 }
 
 }  // namespace konductor::core

@@ -14,7 +14,7 @@ enum class ChildTask : std::uint8_t { decide, describe };
 
 /// A child answers with the result of collect_facts().
 std::string write_facts(const Result<Facts>& facts);
-/// Returns Errc::plugin_incompatible also if write_facts() cannot have written these bytes.
-Result<Facts> read_facts(std::string_view bytes);
+/// Returns Errc::plugin_incompatible also if write_facts() cannot have written these bytes for so many claims.
+Result<Facts> read_facts(std::string_view bytes, std::size_t claim_count);
 
 }  // namespace konductor::core

@@ -326,16 +326,6 @@ std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
   return words;
 }
 
-// Returns all values of an option that can be repeated.
-std::vector<std::string> given_to(const std::string& option, std::span<const std::string> args) {
-  std::vector<std::string> values;
-  for (std::size_t i = 0; i < args.size() && args[i] != "--"; ++i) {
-    if (args[i] == option && i + 1 < args.size()) values.push_back(args[++i]);
-    if (args[i].starts_with(option + "=")) values.push_back(args[i].substr(option.size() + 1));
-  }
-  return values;
-}
-
 }  // namespace
 
 FirstLook first_look(std::span<const std::string> args) {

@@ -81,6 +81,15 @@ Words leading_words(std::span<const std::string> args, std::size_t count) {
   return words;
 }
 
+std::vector<std::string> given_to(const std::string& option, std::span<const std::string> args) {
+  std::vector<std::string> values;
+  for (std::size_t i = 0; i < args.size() && args[i] != "--"; ++i) {
+    if (args[i] == option && i + 1 < args.size()) values.push_back(args[++i]);
+    if (args[i].starts_with(option + "=")) values.push_back(args[i].substr(option.size() + 1));
+  }
+  return values;
+}
+
 bool asks_for_version(std::span<const std::string> args) {
   const auto end = std::ranges::find(args, "--");
   return leading_places(args, 1).empty() && std::find(args.begin(), end, version_flag) != end;

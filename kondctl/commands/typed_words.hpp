@@ -13,6 +13,9 @@ namespace konductor::kondctl {
 [[nodiscard]] std::vector<std::size_t> leading_places(std::span<const std::string> args, std::size_t count);
 [[nodiscard]] std::vector<std::string> leading_words(std::span<const std::string> args, std::size_t count);
 
+/// Returns all values of an option that can be repeated.
+[[nodiscard]] std::vector<std::string> given_to(const std::string& option, std::span<const std::string> args);
+
 /// Returns whether this is `kondctl --version`. A command may have a flag of that name, so it counts only without a
 /// command.
 [[nodiscard]] bool asks_for_version(std::span<const std::string> args);

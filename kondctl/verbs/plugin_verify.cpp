@@ -26,16 +26,18 @@ constexpr std::size_t longest_verified_spec = std::size_t{1} << 20U;
 struct Verification {
   std::vector<std::string> passed;
   std::vector<std::string> faults;
+  std::vector<std::string> notes;
 };
 
-Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<const std::string> trusted) {
+Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<const std::string> trusted,
+                                           const core::ChildSettings& settings) {
   const std::size_t slash = file.rfind('/');
   const std::vector<std::string> directory{slash == std::string::npos ? "." : file.substr(0, slash + 1)};
   auto plugin = core::load_plugin(file, core::plugin_folders(directory, trusted, {}, {}).front(), kube::thread_now);
   if (!plugin) return plugin.error();
   core::PluginRegistry registry;
   registry.loaded.push_back(std::move(*plugin));
-  core::decide_in_children(registry);
+  core::decide_in_children(registry, settings);
   return registry;
 }
 
@@ -52,6 +54,8 @@ void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport
   }
   for (const std::string& fault : faults) result.faults.push_back(kind.full_name() + ": " + fault);
   if (!faults.empty()) return;
+  if (kind.mode == core::Mode::granted && !report.has_usage)
+    result.notes.push_back(kind.full_name() + " states no usage in its facts, so its limit was not checked");
   result.passed.push_back(
       fmt::format("{}: {} decisions in {} worlds", kind.full_name(), report.decisions, report.worlds));
 }
@@ -84,8 +88,11 @@ ExitCode verify_plugin(const Invocation& invocation, std::span<const std::string
     if (!spec) return report(console, {Errc::bad_config, "--spec " + spec.error().detail, 0});
   }
   Verification result;
-  if (const auto plugins = load_in_child(invocation.topic, trusted)) {
+  std::string warning;  // of a leak, or of a crash that a new process does not repeat
+  const core::ChildSettings settings{[&warning](const std::string& sentence) { warning = sentence; }};
+  if (const auto plugins = load_in_child(invocation.topic, trusted, settings)) {
     result = verify_kinds(plugins->kinds(), static_cast<std::uint64_t>(*seed), invocation.spec);
+    if (result.faults.empty() && !warning.empty()) result = {{}, {warning}, {}};
   } else {
     result.faults.push_back(plugins.error().detail);
   }
@@ -97,6 +104,7 @@ ExitCode verify_plugin(const Invocation& invocation, std::span<const std::string
     for (const std::string& line : result.passed) console.print(fmt::format("passed: {}, seed {}\n", line, *seed));
     for (const std::string& line : result.faults) console.print("failed: " + kube::visible(line) + "\n");
   }
+  for (const std::string& note : result.notes) console.note(note);
   if (result.faults.empty()) return ExitCode::done;
   console.error(fmt::format("{} has failed the verification with --seed {}", invocation.topic, *seed));
   return ExitCode::failed;

@@ -2,6 +2,7 @@
 
 #include "core/manifests/rbac.hpp"
 #include "jobs/workloads/workload_table.hpp"
+#include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/os/environment.hpp"
@@ -35,10 +36,12 @@ Leadership read_leadership(Session& session, const kube::NamespacedName& lease) 
 }  // namespace
 
 ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration> kinds,
+                        const std::vector<std::string>& plugin_warnings,
                         ExitCode (*command)(Session&, const Catalogue&)) {
   if (kinds.empty()) return overview(session, kinds);  // it says that no plugin is loaded
   const auto types = workload_types(session.invocation.view.type_files);
-  return types ? command(session, {kinds, *types}) : report(session.console, types.error());
+  if (!types) return report(session.console, types.error());
+  return command(session, {kinds, *types, &plugin_warnings, find_missing_kinds(session, kinds)});
 }
 
 Inventory inventory_for(const Session& session, const Catalogue& catalogue) {
@@ -56,6 +59,10 @@ ExitCode survey_once(Session& session, Inventory inventory, const std::function<
 ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, std::span<const core::KindDeclaration>),
                                std::span<const core::KindDeclaration> kinds) {
   if (session.invocation.global.quiet) return status(session, kinds);
+  if (session.invocation.purpose == Invocation::Purpose::overview && !kinds.empty()) {
+    for (const std::string& lack : find_missing_kinds(session, kinds).sentences())
+      session.console.note("the list may be incomplete: " + lack);
+  }
   const kube::NamespacedName lease{operator_namespace(), core::lock_name};
   if (!session.invocation.watch) {
     const ExitCode code = status(session, kinds);

@@ -17,6 +17,7 @@ ExitCode dashboard(Session& session, const Catalogue& catalogue);
 
 /// Runs one of them with all built-in types of workloads, and those of --workload-types.
 ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration> kinds,
+                        const std::vector<std::string>& plugin_warnings,
                         ExitCode (*command)(Session&, const Catalogue&));
 
 /// Returns an inventory of the namespace of the command line, or of all with -A.
@@ -26,6 +27,7 @@ ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration>
 ExitCode survey_once(Session& session, Inventory inventory, const std::function<ExitCode(const Inventory&)>& show);
 
 /// Runs a form of `status`, and says on stderr if no operator leads. With --watch it says so at each change.
+/// The list of all kinds also says which kinds it lacks.
 ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, std::span<const core::KindDeclaration>),
                                std::span<const core::KindDeclaration> kinds);
 

@@ -145,6 +145,20 @@ class Trial {
     return fail(world, "decide never comes to rest: each decision changes the state or the needs again");
   }
 
+  // Like come_to_rest(). A limit may fall below what is in use, but no grant may then add to the usage.
+  bool rest_within_limit(World& world) {
+    if (kind_.mode != core::Mode::granted) return come_to_rest(world);
+    const auto before = world.usage();
+    const std::int64_t grants = world.grants();
+    if (!come_to_rest(world)) return false;
+    const auto after = world.usage();
+    if (!after) return fail(world, after.error().detail);
+    report_.has_usage = report_.has_usage || after->is_stated;
+    if (!after->is_over_limit() || world.grants() == grants || (before && after->used <= before->used)) return true;
+    return fail(world, fmt::format("decide grants beyond its limit: its facts say that {} of {} are in use",
+                                   after->used, after->limit));
+  }
+
   // The operator decides again after each write, a moment later. That must not lead to another write for ever.
   bool stay_at_rest(World& world) {
     for (int i = 0; i < idle_decisions; ++i) {
@@ -175,7 +189,7 @@ class Trial {
     for (int i = 0; i < steps_of_world; ++i) {
       world.end_some(dice_);
       world.add_claims(dice_.below(5), claim_schema_, dice_);
-      if (!come_to_rest(world) || !stay_at_rest(world) || !check_facts(world)) return false;
+      if (!rest_within_limit(world) || !stay_at_rest(world) || !check_facts(world)) return false;
       world.pass(pauses[dice_.below(pauses.size())]);
     }
     return true;

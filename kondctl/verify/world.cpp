@@ -1,5 +1,6 @@
 #include "kondctl/verify/world.hpp"
 
+#include "core/decision/description.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -121,6 +122,17 @@ Result<core::Facts> World::describe_primitive(bool with_claims, std::string_view
   std::ranges::stable_partition(claims, [](const auto& claim) { return claim.state != ClaimState::waiting; });
   return kind_.facts.describe(
       {observation(claims), with_claims, status_.empty() ? "{}" : std::string_view(status_), value});
+}
+
+Result<core::Usage> World::usage() const {
+  if (kind_.facts.describe) {
+    const auto facts = describe_primitive(true, {});
+    return facts ? Result<core::Usage>(facts->usage) : facts.error();
+  }
+  core::Primitive primitive;
+  primitive.object = std::make_shared<const json>(
+      json{{"spec", json::parse(spec_, nullptr, false)}, {"status", json::parse(status_, nullptr, false)}});
+  return core::derive_facts(kind_, primitive).usage;
 }
 
 core::Observation World::observation(std::span<const core::ClaimFacts> claims) const {

@@ -41,7 +41,10 @@ class World {
   Change apply(const core::Plan& plan);
   /// Asks a kind that states facts.
   [[nodiscard]] Result<core::Facts> describe_primitive(bool with_claims, std::string_view value) const;
+  /// Returns the usage that views would show: the stated one, or else the one that the host derives.
+  [[nodiscard]] Result<core::Usage> usage() const;
 
+  [[nodiscard]] std::int64_t grants() const { return last_token_; }
   [[nodiscard]] const std::string& spec() const { return spec_; }
   [[nodiscard]] const std::string& state() const { return state_; }
   [[nodiscard]] std::uint32_t max_grants() const { return max_grants_; }

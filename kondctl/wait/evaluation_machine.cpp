@@ -23,6 +23,7 @@ using nlohmann::json;
 
 constexpr int most_decisions = 8;  // after one event
 constexpr Duration shortest_look = std::chrono::milliseconds{5};
+constexpr Duration plugin_retry = std::chrono::seconds{1};  // if its process cannot run now
 constexpr Duration longest_look = std::chrono::hours{24};
 constexpr Duration longest_namespace_check = std::chrono::seconds{5};  // after the wait is over
 
@@ -219,6 +220,10 @@ void EvaluationMachine::Impl::decide() {
     decide_at_.reset();
     const std::vector<core::ObservedObject> observed = view_.shown_to(primitive_.name(), state_.now.server);
     const auto plan = primitive_.decide(observed, state_.now.server);
+    if (!plan && plan.error().code == Errc::unavailable) {
+      decide_at_ = state_.now.mono + plugin_retry;
+      return;
+    }
     if (!plan) {
       return finish(plan.error().code == Errc::invalid ? ExitCode::usage : ExitCode::failed, plan.error().detail);
     }

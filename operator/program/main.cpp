@@ -1,3 +1,4 @@
+#include "core/loader/foreign_code.hpp"
 #include "core/loader/plugin_process.hpp"
 #include "kube/os/clock.hpp"
 #include "operator/program/app.hpp"
@@ -17,7 +18,9 @@ int main(int argc, char** argv) {
     }
     if (options->task == Task::help) return print_result(options->help);
     if (options->task == Task::version) return print_result("konductor " KONDUCTOR_VERSION "\n");
-    return run(*options);
+    const int code = run(*options);
+    konductor::core::divert_output();
+    return code;
   } catch (const std::exception& error) {
     std::fprintf(stderr, "konductor: %s\n", error.what());
     return 1;

@@ -1,4 +1,5 @@
 #include "core/loader/sink.hpp"
+#include "core/loader/wire_facts.hpp"
 #include "core/loader/wire_input.hpp"
 #include "core/loader/wire_output.hpp"
 #include "fuzz/fuzz.hpp"
@@ -25,6 +26,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     core::write_input(second, *same);
     expect(first.bytes() == second.bytes(), "an input stays the same");
   }
+
+  if (const auto facts = core::read_facts(bytes, 3))
+    expect(core::read_facts(core::write_facts(facts), 3).value() == *facts, "facts stay the same");
 
   const std::vector<core::ClaimFacts> claims(3);
   core::Observation observation;

@@ -45,6 +45,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   graph.operator_leader = inventory.leadership(core::lock_name);
   graph.jobs_leader = inventory.leadership(core::jobs_lock_name);
   graph.hidden = inventory.gaps();
+  for (std::string& lack : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(lack));
   for (const auto& [source, listing] : inventory.listings())
     if (source.of == Source::Of::election) graph.operator_ns = source.ns;
   inventory.each<PrimitiveFacts>(Source::Of::primitives, [&](const Source& source, const auto& name, const auto&) {
@@ -69,6 +70,8 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
       find_deadlocks(graph, [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); });
   for (const auto& deadlock : graph.deadlocks)
     for (const NodeId id : deadlock) graph.nodes[id].is_deadlocked = true;
+  if (const auto* warnings = inventory.catalogue().plugin_warnings)
+    graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());
   return graph;
 }
 

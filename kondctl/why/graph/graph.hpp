@@ -123,7 +123,7 @@ struct Graph {
   std::unordered_map<std::string, NodeId> ids;
   std::vector<IdleClaim> idle_claims;
   std::vector<std::vector<NodeId>> deadlocks;
-  std::vector<std::string> hidden;  // sentences about the lists that the viewer may not read
+  std::vector<std::string> hidden;  // sentences about lists that cannot be read, and plugins that fail or are missing
   Leadership operator_leader;
   Leadership jobs_leader;
   std::string operator_ns;

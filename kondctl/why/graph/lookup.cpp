@@ -39,6 +39,8 @@ void read_type(const std::string& word, const Catalogue& catalogue, Question& qu
 }
 
 Error no_such_type(const std::string& word, const Catalogue& catalogue) {
+  if (const std::string lack = catalogue.missing.sentence_about(word); !lack.empty())
+    return {Errc::bad_config, lack + ". " + missing_plugin_advice};
   std::vector<std::string> words = {pod_type, "deployment", "statefulset", "cronjob", holder_type};
   for (const auto& type : catalogue.types) words.push_back(type.singular);
   for (const auto& kind : catalogue.kinds) words.insert(words.end(), {kind.word(), kind.claim.singular});
@@ -166,8 +168,8 @@ Result<Subject> look_up(Graph& graph, const Question& question, const Inventory&
   const Inventory::Listing* listing = ref.type.empty() ? nullptr : listing_for(question, inventory);
   if (listing != nullptr && listing->refusal && listing->refusal->code != Errc::not_installed) return *listing->refusal;
   const bool is_owner = listing == nullptr && !ref.type.empty() && ref.type != holder_type;
-  if (listing == nullptr && !graph.hidden.empty())
-    return Error{Errc::forbidden, graph.label(ref) + " was not found, but " + graph.hidden.back()};
+  if (const auto gaps = inventory.gaps(); listing == nullptr && !gaps.empty())
+    return Error{Errc::forbidden, graph.label(ref) + " was not found, but " + gaps.back()};
   return not_there(graph, ref, is_owner);
 }
 

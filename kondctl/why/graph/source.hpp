@@ -2,6 +2,7 @@
 
 #include "core/model/kind.hpp"
 #include "jobs/workloads/workload_type.hpp"
+#include "kondctl/commands/missing_kinds.hpp"
 #include "kube/client/watch_machine.hpp"
 #include "kube/values/resource.hpp"
 
@@ -12,10 +13,12 @@
 
 namespace konductor::kondctl {
 
-/// The types of objects that kondctl knows. Both lists must outlive all that is made from them.
+/// The types of objects that kondctl knows. The lists must outlive all that is made from them.
 struct Catalogue {
   std::span<const core::KindDeclaration> kinds;
   std::span<const jobs::WorkloadType> types;
+  const std::vector<std::string>* plugin_warnings = nullptr;  // grows while `kinds` are called
+  MissingKinds missing = {};
 };
 
 /// One list of objects that the graph is built from.

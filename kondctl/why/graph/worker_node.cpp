@@ -1,9 +1,41 @@
 #include "kondctl/why/graph/worker_node.hpp"
 
+#include "jobs/workloads/typed_text.hpp"
+#include "kondctl/commands/command_tree.hpp"
+
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
 namespace {
+
+/// Returns a sentence about the plugin without which kondctl takes this workload for wrong, or an empty text.
+std::string plugin_missing_for(const jobs::Job& job, const Catalogue& catalogue) {
+  if (catalogue.missing.empty()) return {};
+  std::vector<std::string> words;
+  for (const auto& [key, value] : job.labels)
+    if (key.starts_with(jobs::prefix)) words.push_back(key.substr(key.find('/') + 1));
+  for (const std::string& item : jobs::split_list(job.annotation(jobs::for_annotation)))
+    words.push_back(item.substr(0, item.find('/')));
+  for (const std::string& word : words)
+    if (auto lack = catalogue.missing.sentence_about(word);
+        !lack.empty() && kind_named(catalogue.kinds, word) == nullptr)
+      return lack;
+  // A plugin can also bring an annotation of its own, which `konductor jobs` has understood.
+  const bool is_accepted = job.annotation(jobs::waiting_annotation).starts_with(jobs::waiting_reason);
+  return is_accepted ? jobs::joined(catalogue.missing.sentences(), "; ") : std::string{};
+}
+
+std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::string& subject,
+                                      const Catalogue& catalogue) {
+  const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_queued();
+  const std::string lack = seems_wrong ? plugin_missing_for(facts.job, catalogue) : "";
+  if (lack.empty()) return std::nullopt;
+  const std::string said = after_colon(facts.job.annotation(jobs::waiting_annotation));
+  return Cause{"PluginMissing",
+               fmt::format("{} cannot be explained, because {}{}", subject, lack,
+                           said.empty() ? "" : ". `konductor jobs` says" + said),
+               missing_plugin_advice};
+}
 
 /// Returns why a suspended workload asks for nothing. `subject` names it.
 Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
@@ -28,7 +60,7 @@ const char* state_of(const PodFacts& pod) {
   return pod.phase == "Pending" ? "is pending" : "is running";
 }
 
-Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts) {
+Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
   const jobs::Job& job = facts.job;
   node.presence = Node::Presence::exists;
   node.is_done = job.succeeded;
@@ -56,6 +88,7 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   }
   node.cause = why_suspended(facts, node.ref, label);
   if (node.cause->reason == jobs::invalid_request) node.since = waiting_since(job);
+  if (auto lack = why_not_followed(facts, label, catalogue)) node.cause = std::move(lack);
   return node;
 }
 
@@ -89,7 +122,7 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who)
     node.presence = Node::Presence::missing;
     node.state = who.uid.empty() ? "does not exist" : is_former ? "has ended, and a new one has its name" : "has ended";
   } else if (workload != nullptr) {
-    node = workload_node(std::move(node), graph.label(who.ref), *workload);
+    node = workload_node(std::move(node), graph.label(who.ref), *workload, cluster.inventory.catalogue());
   } else if (pod != nullptr) {
     node = pod_node(std::move(node), graph.label(who.ref), *pod, cluster.now);
   }

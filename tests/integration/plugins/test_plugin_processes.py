@@ -8,21 +8,17 @@ import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 from harness.checks import ready
 from harness.credentials import operator_user, until_access
 from harness.kinds import permit, phase, semaphore
-from harness.plugin_dirs import folder, lamp, lamps, put
+from harness.plugin_dirs import children_of, folder, lamp, lamps, put
 from harness.world import BUILD, Operator, World, wait_for
 
 
 def children(operator: Operator) -> dict[str, int]:
-    """Process IDs by the file name of the plugin."""
-    pid = operator.process.pid
-    found = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-    return {Path(f"/proc/{child}/comm").read_text().strip(): int(child) for child in found}
+    return children_of(operator.process.pid)
 
 
 def has_ended(pid: int) -> bool:
@@ -68,15 +64,9 @@ def quarantine_of(world: World, ns: str, name: str) -> str:
                     lambda: (said := ready(world.api.get(ns, "lamps", name)))["reason"] == "PluginQuarantined" and said["message"], 60)
 
 
-def status_of_lamp(world: World, plugins: Path, ns: str) -> Any:
-    return world.run(str(BUILD / "bin/kondctl"), "--plugin-dir", str(plugins), "--kubeconfig", str(world.kubeconfig),
-                     "status", "lamp", "l0", "-n", ns, check=False)
-
-
-@pytest.mark.parametrize(("bad", "words", "exit_code", "in_kondctl"), [
-    ("null-pointer", "crashed (Segmentation fault)", -signal.SIGSEGV, "crashed (Segmentation fault)"),
-    ("quits", "ended its process with exit code 0", 1, "called exit()")], ids=["null-pointer", "quits"])
-def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, words: str, exit_code: int, in_kondctl: str) -> None:
+@pytest.mark.parametrize(("bad", "words"), [("null-pointer", "crashed (Segmentation fault)"), ("quits", "ended its process with exit code 0"),
+                                            ("greedy", "ran out of memory")], ids=["null-pointer", "quits", "greedy"])
+def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, words: str) -> None:
     """There are more of them than the operator starts processes at once."""
     plugins = folder(world, f"with-{bad}", bad)
     names = [f"l{i}" for i in range(7)]
@@ -89,9 +79,6 @@ def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, 
             wait_for("another lamp is served", lambda: "ledger" in (good := world.api.get(ns, "lamps", "good"))["status"]
                      and ready(good)["reason"] not in ("PluginUnavailable", "PluginQuarantined"), 30)
         assert max(took) < 30 and operator.probe("/readyz")[0] == 200
-        world.api.create(ns, "switches", {"apiVersion": "sync.konductor.io/v1", "kind": "Switch", "metadata": {"name": "s"}, "spec": {"lamp": "l0"}})
-        done = status_of_lamp(world, plugins, ns)
-        assert done.returncode == exit_code and f"/{bad}.so {in_kondctl} while it decided on Lamp {ns}/l0" in done.stderr, done
         assert operator.kill(signal.SIGTERM) == 0
 
 

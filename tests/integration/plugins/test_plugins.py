@@ -2,12 +2,11 @@
 import json
 import os
 import shutil
-import signal
 
 import pytest
 from harness.checks import ready
 from harness.kinds import permit, phase, semaphore
-from harness.plugin_dirs import LAMPS, folder, lamp, lamps
+from harness.plugin_dirs import LAMPS, folder, lamp, lamps, switch
 from harness.world import BUILD, Operator, wait_for
 
 pytestmark = pytest.mark.main
@@ -73,10 +72,6 @@ def add_bad_files(path):
 def good_ones(world):
     """The names of those that the build made, and of the toys."""
     return sorted(file.stem for file in world.plugins.glob("*.so"))
-
-
-def switch(name):
-    return {"apiVersion": "sync.konductor.io/v1", "kind": "Switch", "metadata": {"name": name}, "spec": {"lamp": name, "holder": name}}
 
 
 def test_each_bad_plugin_is_named_with_its_reason_and_the_good_ones_serve(world):
@@ -187,7 +182,7 @@ def quarantined(world, bad, words, whole_kind=False):
         world.api.create(ns, "lamps", lamp("l"))
         world.api.create(ns, "permits", permit("meanwhile", "q"))
         for name in ("before", "meanwhile"):
-            wait_for("the semaphore goes on", lambda: phase(world.api.get(ns, "permits", name)) == "Granted")
+            wait_for("the semaphore goes on", lambda name=name: phase(world.api.get(ns, "permits", name)) == "Granted")
         shown = wait_for("it is quarantined", lambda: ready(c := world.api.get(ns, "lamps", "l"))["reason"] == "PluginQuarantined" and c)
         condition = ready(shown)
         assert condition["status"] == "False" and bad in condition["message"] and words in condition["message"], condition
@@ -216,30 +211,7 @@ def test_a_plugin_that_keeps_garbage_is_quarantined(world):
 
 @pytest.mark.alone
 def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
-    """The plugin uses 1.5 s of processor time, and kondctl waits 5 s for a decision: it needs a third of a core."""
     quarantined(world, "slow", "more than 1", whole_kind=True)
-
-
-def undecidable(world, bad):
-    """Runs `kondctl status` for a Lamp on which the plugin cannot decide. The message must name both."""
-    path = folder(world, f"with-{bad}", bad)
-    with lamps(world, path), world.namespace() as ns:
-        world.api.create(ns, "switches", switch("l"))
-        world.api.create(ns, "lamps", lamp("l"))
-        done = kondctl(world, "status", "lamp", "l", "-n", ns, plugin_dir=path)
-    words = "kondctl: the plugin ", f"/{bad}.so ", f" on Lamp {ns}/l", f"(kubectl -n {ns} delete lamps.sync.konductor.io l)", "docs/troubleshooting.md"
-    assert all(word in done.stderr for word in words), done
-    return done
-
-
-def test_kondctl_names_a_plugin_that_never_answers(world):
-    done = undecidable(world, "endless")
-    assert done.returncode == 1 and " for 5 s" in done.stderr, done
-
-
-def test_kondctl_names_a_plugin_that_overflows_its_stack(world):
-    done = undecidable(world, "overflow")
-    assert done.returncode == -signal.SIGSEGV and " crashed (Segmentation fault) " in done.stderr, done
 
 
 def test_a_bad_plugin_does_not_hide_that_another_has_no_crds(world):

@@ -30,7 +30,14 @@ konductor_bad_plugin(quits BREAK DECIDE=decide_to_exit)
 konductor_bad_plugin(overflow BREAK DECIDE=decide_too_deeply)
 konductor_bad_plugin(out-of-range BREAK DECIDE=decide_out_of_range)
 konductor_bad_plugin(garbage BREAK DECIDE=decide_garbage)
-konductor_bad_plugin(facts-crash BREAK FACTS_CRASH NOTE_MINOR=4 SYMBOL_MINOR=4)
+konductor_bad_plugin(leaks BREAK DECIDE=decide_and_leak)
+konductor_bad_plugin(greedy BREAK DECIDE=decide_greedily)
+set(minor_4 NOTE_MINOR=4 SYMBOL_MINOR=4)
+konductor_bad_plugin(facts-crash BREAK DESCRIBE=decide_through_null ${minor_4})
+konductor_bad_plugin(facts-quit BREAK DESCRIBE=decide_to_exit ${minor_4})
+konductor_bad_plugin(facts-spin BREAK DESCRIBE=decide_busily ${minor_4})
+konductor_bad_plugin(generous BREAK DECIDE=decide_for_three DESCRIBE=decide_nothing ${minor_4})
+konductor_bad_plugin(prints BREAK DECIDE=decide_aloud DESCRIBE=decide_aloud CONSTRUCTOR_PRINTS ${minor_4} ALSO constructor.cpp)
 konductor_bad_plugin(lamp) # not bad: named for its kind, which the others bring too
 konductor_bad_plugin(foreign-lamp BREAK GROUP="lamps.example.com" NOTE_MINOR=3 SYMBOL_MINOR=3) # not bad: the same kind in another group
 
@@ -47,3 +54,6 @@ set_target_properties(aborting PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${KONDUCTOR_B
 konductor_bad_plugin(needs-aborting)
 target_link_libraries(needs-aborting PRIVATE aborting)
 target_link_options(needs-aborting PRIVATE LINKER:--no-as-needed)
+
+konductor_add_plugin(dawn SOURCES dawn.cpp LINK konductor_warnings OUTPUT_DIRECTORY ${KONDUCTOR_BAD_PLUGINS}/for-jobs)
+add_dependencies(bad_plugins dawn)

@@ -2,9 +2,10 @@
  *
  * BAD_NAME: the plugin's name. NOTE_MAJOR, NOTE_MINOR, NOTE_NAME, SYMBOL_MINOR, SYMBOL_NAME: facts to lie about.
  * WITHOUT_NOTE and WITHOUT_SYMBOL leave them out. DECIDE: the decision to break. GROUP: the kind's API group.
- * FACTS_CRASH: it crashes when it states its facts. */
+ * DESCRIBE: a decision that it also makes when it states its facts. */
 #include <konductor/plugin.h>
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -37,6 +38,10 @@ int32_t decide_to_exit(const konductor_input* input, const konductor_sink* sink)
 int32_t decide_too_deeply(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_out_of_range(const konductor_input* input, const konductor_sink* sink);
 int32_t decide_garbage(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_for_three(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_aloud(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_and_leak(const konductor_input* input, const konductor_sink* sink);
+int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink);
 
 int32_t decide_nothing(const konductor_input* input, const konductor_sink* sink) {
   (void)input;
@@ -113,13 +118,62 @@ int32_t decide_garbage(const konductor_input* input, const konductor_sink* sink)
   return 0;
 }
 
-#ifdef FACTS_CRASH
-static int32_t describe_through_null(const konductor_question* question, const konductor_facts_sink* sink) {
-  (void)sink;
-  return decide_through_null(question->input, NULL);
+static int64_t holders_in(const konductor_input* input) {
+  int64_t holders = 0;
+  for (size_t i = 0; i < input->claim_count; ++i) holders += input->claims[i]->state == KONDUCTOR_GRANTED;
+  return holders;
 }
 
-static const konductor_facts facts = {.struct_size = sizeof(konductor_facts), .describe = describe_through_null};
+static int32_t grant_up_to(int64_t limit, const konductor_input* input, const konductor_sink* sink) {
+  const konductor_verdict verdict = {.struct_size = sizeof(verdict), .kind = KONDUCTOR_GRANT};
+  int64_t left = limit - holders_in(input);
+  if (left > input->max_grants) left = input->max_grants;
+  for (size_t i = 0; i < input->claim_count; ++i) {
+    if (input->claims[i]->state == KONDUCTOR_WAITING && left-- > 0) sink->verdict(sink->context, i, &verdict);
+  }
+  return 0;
+}
+
+int32_t decide_for_three(const konductor_input* input, const konductor_sink* sink) {
+  return grant_up_to(3, input, sink);
+}
+
+int32_t decide_aloud(const konductor_input* input, const konductor_sink* sink) {
+  puts("noise of a call");
+  return sink == NULL ? 0 : grant_up_to(1, input, sink);
+}
+
+static void lose_mebibytes(size_t count) {
+  static char* volatile lost;
+  lost = malloc(count << 20U);
+  *(volatile char*)lost = 1;
+}
+
+int32_t decide_and_leak(const konductor_input* input, const konductor_sink* sink) {
+  lose_mebibytes(2);
+  return grant_up_to(1, input, sink);
+}
+
+int32_t decide_greedily(const konductor_input* input, const konductor_sink* sink) {
+  (void)sink;
+  lose_mebibytes(is_good(input) ? 1 : 700);
+  return 0;
+}
+
+#ifdef DESCRIBE
+static int32_t describe(const konductor_question* question, const konductor_facts_sink* sink) {
+  const konductor_str none = {NULL, 0};
+  sink->usage(sink->context, 1, holders_in(question->input), none);
+  sink->availability(sink->context, KONDUCTOR_AVAILABLE, none, none);
+  return DESCRIBE(question->input, NULL);
+}
+
+static const konductor_command run = {.struct_size = sizeof(konductor_command),
+                                      .action = KONDUCTOR_RUN,
+                                      .verb = KONDUCTOR_STR("run"),
+                                      .summary = KONDUCTOR_STR("Run a command by its light")};
+static const konductor_command* const commands[] = {&run};
+static const konductor_facts facts = {.struct_size = sizeof(konductor_facts), .describe = describe};
 static const konductor_extension extensions[] = {{KONDUCTOR_STR("example.com/of-a-later-host"), "ignored"},
                                                  {KONDUCTOR_STR(KONDUCTOR_FACTS), &facts}};
 #endif
@@ -135,7 +189,9 @@ static const konductor_kind lamp = {
     .claim = {KONDUCTOR_STR("Switch"), KONDUCTOR_STR("switches"), KONDUCTOR_STR("switch"), {NULL, 0}},
     .primitive_field = KONDUCTOR_STR("lamp"),
     .decide = DECIDE,
-#ifdef FACTS_CRASH
+#ifdef DESCRIBE
+    .commands = commands,
+    .command_count = 1,
     .extensions = extensions,
     .extension_count = 2,
 #endif

@@ -1,5 +1,7 @@
 // Added to bad.c: code that runs inside dlopen, and what it does wrong.
+#include <cstdio>
 #include <cstdlib>
+#include <iostream>
 #include <stdexcept>
 
 namespace {
@@ -12,6 +14,9 @@ struct Constructor {
     std::exit(0);
 #elif defined(CONSTRUCTOR_CRASHES)
     std::abort();
+#elif defined(CONSTRUCTOR_PRINTS)
+    std::cout << "noise of a constructor\n";
+    std::atexit([] { std::puts("noise at the end"); });
 #endif
   }
 };

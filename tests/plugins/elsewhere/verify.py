@@ -8,7 +8,7 @@ from pathlib import Path
 
 BUILD = Path(sys.argv[1])
 BAD = BUILD / "tests/bad-plugins"
-NOT_BAD = {"lamp", "foreign-lamp"}
+NOT_BAD = {"lamp", "foreign-lamp", "prints"}
 SENTENCES = {
     "wrong-major": "has plugin ABI 7, expected 1",
     "other-draft": "has plugin ABI draft 0",
@@ -30,6 +30,11 @@ SENTENCES = {
     "quits": "ended its process with exit code 0",
     "out-of-range": "gives a verdict on claim 1000000000",
     "facts-crash": "describe crashed",
+    "facts-quit": "describe ended its process",
+    "facts-spin": "describe hangs",
+    "generous": "decide grants beyond its limit",
+    "leaks": "may leak memory",
+    "greedy": "ran out of memory",
     "garbage": "breaks the contract: state",
 }
 
@@ -47,11 +52,14 @@ def main() -> int:
     product = sorted((BUILD / "lib/konductor/1").glob("*.so"))
     bad = [file for file in sorted(BAD.glob("*.so")) if file.stem not in NOT_BAD]
     assert product and {file.stem for file in bad} == set(SENTENCES), {file.stem for file in bad} ^ set(SENTENCES)
+    if "-fsanitize=" in (BUILD / "CMakeCache.txt").read_text():  # a child has no limit of memory there
+        bad = [file for file in bad if file.stem not in ("leaks", "greedy")]
     minimal = BUILD / "tests/plugins/minimal/minimal.so"
     cases = [
         *(((1, SENTENCES[file.stem]), file) for file in bad),
         *(((0, "passed: "), file) for file in [*product, *(BAD / f"{name}.so" for name in NOT_BAD)]),
         ((0, '"seed": 7'), minimal, "--seed=7", "--spec", json.dumps({"pegs": 2}), "-o", "json"),
+        ((0, "its limit was not checked"), BAD / "lamp.so"),
         ((1, "does not understand the spec of --spec"), minimal, "--spec={}"),
         ((2, "--spec "), minimal, "--spec=[]"),
         ((2, "--seed must be a whole number"), minimal, "--seed=x"),

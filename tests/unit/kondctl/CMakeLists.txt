@@ -55,6 +55,7 @@ konductor_test(NAME unit_kondctl
 konductor_test(NAME unit_kondctl_plugins
   SOURCES
     kind_groups_test.cpp
+    missing_kinds_test.cpp
     verify_test.cpp
   LINK konductor::kondctl nlohmann_json::nlohmann_json)
 

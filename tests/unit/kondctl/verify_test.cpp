@@ -118,6 +118,39 @@ TEST(VerifySchema, generated_values_fit_their_schema) {
   }
 }
 
+TEST(VerifyDecisions, finds_grants_beyond_the_limit_that_the_facts_state) {
+  struct Case {
+    std::int64_t limit;  // a bench has three seats
+    bool counts_holders;
+    bool is_fault;
+  };
+  for (const Case test : {Case{1, true, true}, Case{0, true, true}, Case{2, true, true}, Case{3, true, false},
+                          Case{core::Usage::no_limit, true, false}, Case{1, false, false}}) {
+    KindDeclaration kind = bench();
+    kind.facts.describe = [test](const core::FactsQuestion& asked) -> Result<core::Facts> {
+      const auto holders = std::ranges::count(asked.primitive.claims, ClaimState::granted, &core::ClaimFacts::state);
+      core::Facts facts;
+      facts.usage = {true, test.limit, test.counts_holders ? holders : 5};
+      return facts;
+    };
+    const std::string fault = check_decisions(kind, 1, R"({"seats": 3})").fault;
+    EXPECT_EQ(fault.substr(0, fault.find(':')), test.is_fault ? "decide grants beyond its limit" : "") << test.limit;
+  }
+}
+
+TEST(VerifyDecisions, finds_grants_beyond_the_scale_of_a_kind_without_facts) {
+  KindDeclaration kind = bench();
+  kind.scale = {"spec.limit", "status.inUse"};
+  kind.status_schema = R"({"properties": {"inUse": {"type": "integer"}}})";
+  kind.decide = [](const Observation& seen) {
+    auto plan = seat(seen);
+    if (plan) plan->status = json({{"inUse", json::parse(*plan->status)["used"]}}).dump();
+    return plan;
+  };
+  EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 3, "limit": 2})").fault, HasSubstr("3 of 2 are in use"));
+  EXPECT_EQ(check_decisions(kind, 1, R"({"seats": 3, "limit": 3})").fault, "");
+}
+
 DecisionReport report_with(const std::function<void(const Observation&, Plan&)>& spoil) {
   KindDeclaration kind = bench();
   kind.decide = [spoil](const Observation& seen) {

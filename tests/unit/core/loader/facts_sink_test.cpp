@@ -33,7 +33,8 @@ Result<Facts> stating(const Statement& statement) {
     current(plugin::Facts(*sink));
     return 0;
   };
-  return read_facts(write_facts(collect_facts(describe, {sizeof(konductor_question), 1, &input, {}, {}})));
+  return read_facts(write_facts(collect_facts(describe, {sizeof(konductor_question), 1, &input, {}, {}})),
+                    claims.size());
 }
 
 TEST(StatedFacts, that_break_a_rule_are_refused_with_their_cause) {
@@ -79,7 +80,16 @@ TEST(StatedFacts, are_bounded_and_stay_text) {
 }
 
 TEST(StatedFacts, of_a_damaged_child_are_an_error) {
-  for (const char* bytes : {"", "{}", "[1]", R"({"error": 1})"}) EXPECT_FALSE(read_facts(bytes)) << bytes;
+  const Facts facts{{true, Usage::no_limit, 2, "a"},
+                    {Availability::Answer::never, "b", "c"},
+                    {{1, {0, 2}, true, 7}},
+                    {{Dependency::Progress::met, "d", "e", "f", "g", "h", "i", "j", "k", true}},
+                    9};
+  const std::string bytes = write_facts(facts);
+  EXPECT_EQ(read_facts(bytes, 3).value(), facts);
+  EXPECT_FALSE(read_facts(bytes, 2));
+  EXPECT_FALSE(read_facts(bytes + "x", 3));
+  for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(read_facts(bytes.substr(0, size), 3)) << size;
 }
 
 }  // namespace

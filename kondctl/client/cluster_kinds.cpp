@@ -1,0 +1,49 @@
+#include "kondctl/client/cluster_kinds.hpp"
+
+#include "core/manifests/rbac.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/commands/typed_words.hpp"
+#include "kube/client/election_record.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/api_catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <sstream>
+
+namespace konductor::kondctl {
+
+MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded) {
+  const auto groups = ask_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
+  if (!groups) {
+    session.console.detail(groups.error().detail);
+    return {};
+  }
+  MissingKinds missing(*groups, loaded);
+  if (missing.empty()) return missing;
+  // Ordinary users may read the operator's Lease, but no CRD.
+  if (const auto lock = read_election(session, {operator_namespace(), core::lock_name}))
+    missing.name_plugins(core::parse_published(kube::leader_plugins(*lock)).value_or(core::PluginOrigins{}));
+  if (const auto crds = ask_once(session, core::list_our_crds(), "list customresourcedefinitions"))
+    missing.name_plugins(core::origins_in(*crds));
+  return missing;
+}
+
+std::string missing_kind_in(std::span<const std::string> args, std::span<const core::KindDeclaration> loaded) {
+  const std::vector<std::string> words = unknown_kind_words(args, loaded);
+  if (words.empty() || loaded.empty()) return {};  // without any plugin, the usual error has the better advice
+  Invocation invocation;
+  for (const std::string& file : given_to("--kubeconfig", args)) invocation.global.kubeconfig = file;
+  for (const std::string& context : given_to("--context", args)) invocation.global.context = context;
+  std::ostringstream unheard;
+  Console silent(unheard, unheard, invocation.global);
+  const auto session = Session::open(invocation, silent, kube::mono_now(), Session::Asks::nothing);
+  if (!session) return {};
+  const MissingKinds missing = find_missing_kinds(**session, loaded);
+  for (const std::string& word : words)
+    if (const std::string lack = missing.sentence_about(word); !lack.empty())
+      return lack + ". " + missing_plugin_advice;
+  return {};
+}
+
+}  // namespace konductor::kondctl

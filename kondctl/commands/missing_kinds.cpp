@@ -1,0 +1,105 @@
+#include "kondctl/commands/missing_kinds.hpp"
+
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/commands/suggestion.hpp"
+#include "kondctl/commands/typed_words.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <map>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using kube::text_at;
+using nlohmann::json;
+
+std::span<const json> elements_at(const json& object, std::string_view key) {
+  const json* list = kube::member(object, key);
+  if (list == nullptr || !list->is_array()) return {};
+  return list->get_ref<const json::array_t&>();
+}
+
+std::string plugin_title(const std::optional<core::PluginOrigin>& origin) {
+  return origin && !origin->name.empty() ? origin->name + " " + origin->version : std::string{};
+}
+
+std::string lack_in_words(const std::string& kinds, const std::string& group, const std::string& plugin) {
+  constexpr std::size_t longest = 1000;
+  return kube::one_line(
+      fmt::format("this kondctl lacks the plugin {}for the cluster's {} ({}){}", plugin.empty() ? "" : plugin + " ",
+                  kinds, group, plugin.empty() ? "; ask the cluster's administrator for its name" : ""),
+      longest);
+}
+
+}  // namespace
+
+MissingKinds::MissingKinds(const json& groups, std::span<const core::KindDeclaration> loaded) {
+  for (const json& group : elements_at(groups, "items")) {
+    for (const json& version : elements_at(group, "versions")) {
+      for (const json& resource : elements_at(version, "resources")) {
+        const auto is_ours = [](const json& category) { return text_at(category, "") == "konductor"; };
+        if (std::ranges::none_of(elements_at(resource, "categories"), is_ours)) continue;
+        const std::string& plural = text_at(resource, "resource");
+        Type type{text_at(group, "metadata.name"),
+                  text_at(resource, "responseKind.kind"),
+                  {plural, text_at(resource, "singularResource")}};
+        for (const json& name : elements_at(resource, "shortNames")) type.names.push_back(text_at(name, ""));
+        const auto has_it = [&](const core::KindDeclaration& kind) {
+          return kind.group == type.group && (kind.names.plural == plural || kind.claim.plural == plural);
+        };
+        if (std::ranges::none_of(loaded, has_it)) types_.push_back(std::move(type));
+      }
+    }
+  }
+}
+
+void MissingKinds::name_plugins(const core::PluginOrigins& origins) {
+  for (Type& type : types_) {
+    const auto found = origins.find(type.names.front() + "." + type.group);
+    if (found != origins.end() && plugin_title(type.origin).empty()) type.origin = found->second;
+  }
+}
+
+std::vector<std::string> MissingKinds::sentences() const {
+  std::map<std::pair<std::string, std::string>, std::vector<std::string>> kinds;  // by group and plugin
+  for (const Type& type : types_) {
+    // Origins are only known of primitives. So a type without one beside them is taken for their claims.
+    const auto is_primitive_beside = [&type](const Type& other) { return other.group == type.group && other.origin; };
+    if (type.origin || std::ranges::none_of(types_, is_primitive_beside))
+      kinds[{type.group, plugin_title(type.origin)}].push_back(type.kind);
+  }
+  std::vector<std::string> all;
+  all.reserve(kinds.size());
+  for (const auto& [of, names] : kinds) all.push_back(lack_in_words(joined(names), of.first, of.second));
+  return all;
+}
+
+std::string MissingKinds::sentence_about(std::string_view word) const {
+  const std::string typed = kube::in_lower_case(word);
+  for (const Type& type : types_) {
+    const auto is_typed = [&](const std::string& name) { return typed == name || typed == name + "." + type.group; };
+    if (std::ranges::any_of(type.names, is_typed))
+      return lack_in_words(type.kind, type.group, plugin_title(type.origin));
+  }
+  return {};
+}
+
+std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
+                                            std::span<const core::KindDeclaration> kinds) {
+  std::vector<std::string> words = given_to("--with", args);
+  const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
+  if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);
+  if (first.size() == 2 && first[0] == "explain") words.push_back(first[1].substr(0, first[1].find('.')));
+  if (!first.empty() && !is_reserved_word(first[0]) && !is_view_word(first[0], kinds)) words.push_back(first[0]);
+  for (std::string& word : words) word = kube::in_lower_case(kube::trimmed(word.substr(0, word.find('/'))));
+  std::erase_if(words, [kinds](const std::string& word) { return kind_named(kinds, word) != nullptr; });
+  return words;
+}
+
+}  // namespace konductor::kondctl
