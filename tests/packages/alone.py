@@ -32,7 +32,7 @@ def released(root: Root, kind: str, ending: str) -> Path:
 def files_in(package: Path) -> list[str]:
     if package.suffix == ".rpm":
         return output_of("rpm", "--query", "--package", "--list", package).split()
-    return [line.split()[-1] for line in output_of("dpkg-deb", "--contents", package).splitlines()]
+    return [line.split()[-1] for line in output_of("dpkg-deb", "--contents", package).splitlines() if not line.endswith("/")]
 
 
 def each_plugin_builds_alone(root: Root) -> None:
