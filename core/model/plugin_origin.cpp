@@ -30,13 +30,17 @@ PluginOrigins origins_of(std::span<const KindDeclaration> kinds) {
   return origins;
 }
 
+kube::Resource crd_resource() {
+  return {"apiextensions.k8s.io", "v1", "customresourcedefinitions"};
+}
+
 kube::Request list_our_crds() {
   kube::ListOptions options;
-  options.label_selector = "app.kubernetes.io/part-of=konductor";
+  options.label_selector = our_crds;
   options.limit = 0;
   options.resource_version = "0";  // from the API server's cache, because the CRDs of a cluster are large
   options.metadata_only = true;
-  return kube::list({"apiextensions.k8s.io", "v1", "customresourcedefinitions"}, "", options);
+  return kube::list(crd_resource(), "", options);
 }
 
 PluginOrigins origins_in(const nlohmann::json& crds) {

@@ -33,6 +33,9 @@ using PluginOrigins = std::map<std::string, PluginOrigin>;
 [[nodiscard]] PluginOrigin origin_of(const nlohmann::json& crd);
 [[nodiscard]] PluginOrigins origins_of(std::span<const KindDeclaration> kinds);
 
+[[nodiscard]] kube::Resource crd_resource();
+/// The label selector for the CRDs of all plugins.
+inline constexpr const char* our_crds = "app.kubernetes.io/part-of=konductor";
 /// Lists the metadata of the CRDs of all plugins.
 [[nodiscard]] kube::Request list_our_crds();
 /// Reads the answer to list_our_crds(). Claims are left out if their CRD says that it is of claims.

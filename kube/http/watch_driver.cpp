@@ -56,6 +56,11 @@ asio::awaitable<void> WatchDriver::run() {
   co_await asio::this_coro::throw_if_cancelled(false);
   Machine::Action action = resume(Machine::Started());
   while (!stopped_) {
+    if (mono_now() < paused_until_) {
+      timer_.expires_at(paused_until_);
+      co_await timer_.async_wait(asio::as_tuple(asio::use_awaitable));
+      continue;
+    }
     relist_ = false;
     const Machine::Action current = std::move(action);
     if (const auto* to_list = std::get_if<Machine::SendList>(&current)) {
@@ -121,7 +126,8 @@ asio::awaitable<Machine::Action> WatchDriver::wait(Duration duration) {
   co_return resume(Machine::WaitOver());
 }
 
-void WatchDriver::relist() {
+void WatchDriver::relist(Duration delay) {
+  paused_until_ = mono_now() + delay;
   machine_.relist();
   relist_ = true;
   stream_.stop();

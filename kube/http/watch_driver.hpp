@@ -25,8 +25,8 @@ class WatchDriver {
   /// Lists and watches until stop(), or until the client is closed, which it sees at the next request. Call this once.
   /// The driver must live until it returns.
   boost::asio::awaitable<void> run();
-  /// Asks for a new list as soon as possible.
-  void relist();
+  /// Ends the present stream, and asks for a new list after `delay`.
+  void relist(Duration delay = {});
   /// Ends the watch. The consumer gets no event after this call.
   void stop();
 
@@ -45,6 +45,7 @@ class WatchDriver {
   boost::asio::cancellation_signal cancel_list_;
   std::mt19937_64 random_;
   std::size_t listed_bytes_ = 0;  // of the pages of the list in progress
+  MonoTime paused_until_{};       // see relist()
   bool stopped_ = false;
   bool relist_ = false;  // our own relist() ended the stream or the wait
 };

@@ -52,7 +52,9 @@ void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
   auto& known = entry(parsed->name);
   const auto& former = known.primitive;
   if (parsed->uid == known.gone_uid) return;
-  if (former && former->rv != 0 && former->rv >= parsed->rv) return;
+  // Another CRD shows other fields of the same stored object.
+  const bool has_other_fields = listing_ && former && former->rv == parsed->rv && former->spec != parsed->spec;
+  if (former && former->rv != 0 && former->rv >= parsed->rv && !has_other_fields) return;
   const bool is_new = !former || former->uid != parsed->uid;
   if (is_new || former->ttl != parsed->ttl || former->lifetime != parsed->lifetime ||
       former->allowed != parsed->allowed)

@@ -2,6 +2,7 @@
 
 #include "core/manifests/crd.hpp"
 #include "core/model/apply_manifests.hpp"
+#include "kube/values/json_fields.hpp"
 #include "kube/values/response.hpp"
 
 #include <nlohmann/json.hpp>
@@ -17,15 +18,32 @@ constexpr auto crd_deadline = std::chrono::seconds{10};
 
 }  // namespace
 
+kube::WatchSettings crd_watch() {
+  kube::WatchSettings settings;
+  settings.resource = core::crd_resource();
+  settings.label_selector = core::our_crds;
+  settings.metadata_only = true;
+  return settings;
+}
+
+bool CrdCheck::note_change(const kube::ViewEvent& event) {
+  if (event.kind != kube::ViewEvent::Kind::apply) return false;
+  const auto& name = kube::text_at(*event.object, "metadata.name");
+  if (name != core::crd_name(kind_.names, kind_.group) && name != core::crd_name(kind_.claim, kind_.group))
+    return false;
+  const auto& version = kube::text_at(*event.object, "metadata.resourceVersion");
+  const auto before = std::exchange(versions_[name], version);
+  return !before.empty() && before != version;
+}
+
 boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
-  const kube::Resource crds{"apiextensions.k8s.io", "v1", "customresourcedefinitions"};
   std::string problem;
   std::string newer;
   core::KindSchemas schemas;
   for (const auto place : {core::Place::primitive, core::Place::claim}) {
     if (place == core::Place::claim && kind_.mode == core::Mode::observed) continue;
     const auto name = core::crd_name(place == core::Place::primitive ? kind_.names : kind_.claim, kind_.group);
-    const auto request = kube::get(crds, kube::NamespacedName{"", name});
+    const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
     const auto answer = co_await client_.send(request, crd_deadline);
     const auto crd = kube::read_answer(answer, "get the CRD " + name);
     if (!crd) {

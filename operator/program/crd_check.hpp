@@ -2,14 +2,19 @@
 
 #include "core/model/kind.hpp"
 #include "core/model/unknown_field.hpp"
+#include "kube/client/watch_machine.hpp"
 #include "kube/http/kube_client.hpp"
 
 #include <boost/asio/awaitable.hpp>
 
+#include <map>
 #include <optional>
 #include <string>
 
 namespace konductor::engine {
+
+/// The watch whose events CrdCheck::note_change() takes.
+[[nodiscard]] kube::WatchSettings crd_watch();
 
 /// Finds out whether the API server serves the CRDs of a kind, with all fields that the operator stores.
 class CrdCheck {
@@ -20,6 +25,8 @@ class CrdCheck {
   /// Reads the CRDs, and returns nothing if they have a problem. Logs a problem once, however often it is found. Also
   /// logs whether the CRDs are newer than this program.
   boost::asio::awaitable<std::optional<core::KindSchemas>> run();
+  /// Returns true if the event shows a change of one of the kind's CRDs.
+  bool note_change(const kube::ViewEvent& event);
   /// Returns why the kind cannot be served. Empty from the first run() that found no problem.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -28,6 +35,7 @@ class CrdCheck {
   const core::KindDeclaration& kind_;
   std::string problem_ = "not started";
   std::string logged_;
+  std::map<std::string, std::string> versions_;  // the last resourceVersion of each CRD
 };
 
 }  // namespace konductor::engine

@@ -109,6 +109,16 @@ void KindRunner::on_namespace(const kube::ViewEvent& event) {
   schedule();
 }
 
+/// After a change of a CRD, the API server serves open watches by the former schema for a second or more. Their events
+/// lack the new fields, and no later event corrects them.
+void KindRunner::on_crd(const kube::ViewEvent& event) {
+  constexpr auto schema_is_served = std::chrono::milliseconds{500};
+  if (!crds_.note_change(event) || !crds_.problem().empty()) return;
+  primitives_.watch.relist(schema_is_served);
+  claims_.watch.relist(schema_is_served);
+  kube::run_in_background(executor_, read_crds());
+}
+
 void KindRunner::stop() {
   stopped_ = true;
   primitives_.watch.stop();

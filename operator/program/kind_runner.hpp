@@ -33,6 +33,7 @@ class KindRunner {
   boost::asio::awaitable<void> run();
   void on_pod(const kube::ViewEvent& event);
   void on_namespace(const kube::ViewEvent& event);
+  void on_crd(const kube::ViewEvent& event);
   /// Call this when may_lead() may have changed its answer.
   void nudge() { schedule(); }
   void stop();
