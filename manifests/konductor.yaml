@@ -7455,6 +7455,7 @@ rules:
   - customresourcedefinitions
   verbs:
   - list
+  - watch
 - apiGroups:
   - rbac.authorization.k8s.io
   resourceNames:

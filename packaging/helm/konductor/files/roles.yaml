@@ -1358,6 +1358,7 @@ rules:
   - customresourcedefinitions
   verbs:
   - list
+  - watch
 - apiGroups:
   - rbac.authorization.k8s.io
   resourceNames:
