@@ -4,9 +4,11 @@ konductor_library(core_decision
     claim_view.cpp
     decision.cpp
     description.cpp
+    future_state.cpp
     holder_lines.cpp
     holder_reach.cpp
     reserving.cpp
+    running_pods.cpp
     turns.cpp
   HEADERS
     claim_index.hpp
@@ -14,9 +16,11 @@ konductor_library(core_decision
     claim_view.hpp
     decision.hpp
     description.hpp
+    future_state.hpp
     holder_lines.hpp
     holder_reach.hpp
     reserving.hpp
+    running_pods.hpp
     turns.hpp
   LINK konductor::core_model
   LINK_PRIVATE nlohmann_json::nlohmann_json

@@ -5,7 +5,6 @@ konductor_library(core_model
     claim_lifetime.cpp
     claim_writes.cpp
     event_write.cpp
-    future_state.cpp
     identity.cpp
     intent.cpp
     ledger.cpp
@@ -16,7 +15,6 @@ konductor_library(core_model
     primitive_status.cpp
     readiness.cpp
     reservation.cpp
-    running_pods.cpp
     unknown_field.cpp
     upkeep.cpp
     wait_verdict.cpp
@@ -30,7 +28,6 @@ konductor_library(core_model
     command.hpp
     event_write.hpp
     facts.hpp
-    future_state.hpp
     identity.hpp
     intent.hpp
     kind.hpp
@@ -45,7 +42,6 @@ konductor_library(core_model
     reasons.hpp
     reservation.hpp
     reserved_words.hpp
-    running_pods.hpp
     unknown_field.hpp
     upkeep.hpp
     user_annotation.hpp

@@ -1,6 +1,6 @@
 #include "jobs/controller/pod_lists.hpp"
 
-#include "core/model/running_pods.hpp"
+#include "core/decision/running_pods.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "kube/values/json_fields.hpp"
 

@@ -1,6 +1,6 @@
 #include "jobs/controller/termination_check.hpp"
 
-#include "core/model/running_pods.hpp"
+#include "core/decision/running_pods.hpp"
 #include "jobs/controller/job_calls.hpp"
 
 #include <nlohmann/json.hpp>

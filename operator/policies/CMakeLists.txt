@@ -4,6 +4,7 @@ konductor_library(operator_policies
     binding.cpp
     counted_policy.cpp
     granted_policy.cpp
+    granted_policy_undecided.cpp
     namespace_keeper.cpp
     participant_finder.cpp
   HEADERS

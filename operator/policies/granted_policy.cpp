@@ -14,8 +14,7 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto blocked_time = std::chrono::milliseconds{100};     // if the view lags longer, the claims are listed
-constexpr auto explained_after = std::chrono::milliseconds{250};  // a waiting claim shows the reason after this time
+constexpr auto blocked_time = std::chrono::milliseconds{100};  // if the view lags longer, the claims are listed
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
 bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive) {
@@ -94,37 +93,6 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
 
 bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Claim& claim) const {
   return belongs_to(claim, primitive.uid, primitive.created) && use_.terms.lets_in(claim, &primitive);
-}
-
-/// Answers the claims that cannot be granted because of a field that the plugin lacks. They keep their places, because
-/// an upgrade may be under way. Returns whether the plugin may decide on the others.
-bool GrantedPolicy::answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now) {
-  using Role = UnknownFields::Role;
-  const auto role_of = [&](const core::Claim& claim) {
-    if (core::holds(claim.status.phase)) return claim.is_used_up() ? Role::none : Role::counts;
-    if (std::ranges::count(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid) > 0) return Role::counts;
-    return claim.status.phase == core::Phase::pending && may_serve(*entry.primitive, claim) ? Role::waits : Role::none;
-  };
-  const auto answer = [&](core::KnownClaim& known, const std::string& message) {
-    if (known.is_ending()) return;
-    use_.claims.open(known);
-    if (known.claim.spec.wait)
-      return explain_wait(entry, known, {core::Phase::pending, core::unknown_field, message}, entry.primitive->uid,
-                          now);
-    const core::Ending denial{core::Phase::denied, core::unknown_field, message};
-    entry.postpone(known, use_.writer.deny(entry, known, denial, Urgency::end, now));
-  };
-  const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);
-  for (const auto& [known, message] : findings.waiting) answer(*known, message);
-  if (!findings.stop || findings.stop->empty()) return !findings.stop;
-  entry.rest(use_.claims.of(entry.name).size(), now.mono);
-  // Other namespaces must not learn the names of holders.
-  const std::string elsewhere =
-      "it grants nothing, because the operator does not know a field that is in use; ask its owner";
-  for (auto* known : use_.claims.of(entry.name))
-    if (role_of(known->claim) == Role::waits)
-      answer(*known, known->claim.crosses_namespaces() ? elsewhere : *findings.stop);
-  return false;
 }
 
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
@@ -213,37 +181,6 @@ bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kub
     has_sent = has_sent || attempt.sent();
   }
   return has_sent;
-}
-
-/// Says on waiting claims that their primitive does not exist. They go on waiting. Claims that do not wait are denied.
-/// The view of the primitives may lag, or the operator may not be allowed to read them. So only a GET that was sent
-/// after the operator saw the claim proves that the primitive does not exist.
-void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
-  if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
-  entry.rest(use_.claims.of(entry.name).size(), now.mono);
-  const auto& names = use_.kind.names;
-  const core::Ending waits{core::Phase::pending, names.kind + core::not_found_suffix,
-                           "there is no " + names.singular + " " + kube::to_string(entry.name)};
-  for (auto* known : use_.claims.of(entry.name)) {
-    const core::Claim& claim = known->claim;
-    if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim, now))
-      finish(entry, *known, "the outcome is not recorded, because " + waits.message, now);
-    const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
-    if (claim.status.phase != core::Phase::pending || claim.metadata.deleting || is_explained ||
-        claim.crosses_namespaces())
-      continue;
-    const auto first_seen = known->notes.first_seen;
-    if (now.mono < first_seen + explained_after) {
-      entry.wake_by(first_seen + explained_after);
-    } else if (!use_.reader.confirm_absence(entry, first_seen, now)) {
-      return;
-    } else if (claim.spec.wait) {
-      explain_wait(entry, *known, waits, {}, now);
-    } else {
-      const core::Ending denial{core::Phase::denied, waits.reason, waits.message};
-      entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
-    }
-  }
 }
 
 Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,

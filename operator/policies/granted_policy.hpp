@@ -53,7 +53,6 @@ class GrantedPolicy final : public ServingPolicy {
   [[nodiscard]] std::optional<core::PlanCondition> why_not_ready(const Entry& entry) const;
   void show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const;
   [[nodiscard]] bool may_serve(const core::Primitive& primitive, const core::Claim& claim) const;
-  bool answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
   void answer(Entry& entry, const core::Decision& decision, kube::Now now);
   void publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   [[nodiscard]] bool is_reservation_in_flight(const Entry& entry) const;
@@ -61,10 +60,14 @@ class GrantedPolicy final : public ServingPolicy {
   void conclude(Entry& entry, const core::Decision& decision, kube::Now now);
   bool is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now);
   void finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now);
-  void answer_orphans(Entry& entry, kube::Now now);
   void explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits, const std::string& primitive_uid,
                     kube::Now now);
   void ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
+  // In granted_policy_undecided.cpp.
+  void answer_orphans(Entry& entry, kube::Now now);
+  bool answer_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
+
+  static constexpr auto explained_after = std::chrono::milliseconds{250};  // then a waiting claim shows the reason
 
   Uses use_;
   Binder binder_;

@@ -1,8 +1,8 @@
 #include "operator/policies/namespace_keeper.hpp"
 
+#include "core/decision/running_pods.hpp"
 #include "core/model/apply_manifests.hpp"
 #include "core/model/readiness.hpp"
-#include "core/model/running_pods.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "operator/primitives/decider.hpp"
 
+#include "core/decision/future_state.hpp"
 #include "core/decision/turns.hpp"
-#include "core/model/future_state.hpp"
 #include "core/model/readiness.hpp"
 
 #include <algorithm>

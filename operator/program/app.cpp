@@ -1,5 +1,6 @@
 #include "operator/program/app.hpp"
 
+#include "core/decision/running_pods.hpp"
 #include "core/drivers/changed_files.hpp"
 #include "core/drivers/controller_process.hpp"
 #include "core/drivers/log.hpp"
@@ -8,7 +9,6 @@
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "core/manifests/rbac.hpp"
-#include "core/model/running_pods.hpp"
 #include "jobs/program/jobs_app.hpp"
 #include "jobs/program/workloads.hpp"
 #include "kube/http/watch_driver.hpp"

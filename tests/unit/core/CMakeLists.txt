@@ -7,12 +7,10 @@ konductor_test(NAME unit_model
     model/ledger_test.cpp
     model/namespace_view_test.cpp
     model/participant_test.cpp
-    model/running_pods_test.cpp
     model/unknown_field_test.cpp
     model/upkeep_test.cpp
   APART
     model/event_write_test.cpp
-    model/future_state_test.cpp
     model/identity_test.cpp
     model/primitive_status_test.cpp
     model/readiness_test.cpp
@@ -26,9 +24,11 @@ konductor_test(NAME unit_core
     decision/claim_view_test.cpp
     decision/decision_test.cpp
     decision/reserving_test.cpp
+    decision/running_pods_test.cpp
     observe/observed_view_test.cpp
     observe/pending_needs_test.cpp
   APART
+    decision/future_state_test.cpp
     observe/observed_view_property_test.cpp
   LINK konductor::core_decision konductor::core_observe nlohmann_json::nlohmann_json)
 

@@ -1,4 +1,4 @@
-#include "core/model/running_pods.hpp"
+#include "core/decision/running_pods.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>

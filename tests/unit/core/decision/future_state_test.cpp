@@ -1,4 +1,4 @@
-#include "core/model/future_state.hpp"
+#include "core/decision/future_state.hpp"
 
 #include "tests/support/objects.hpp"
 

@@ -1,4 +1,4 @@
-#include "core/model/future_state.hpp"
+#include "core/decision/future_state.hpp"
 
 #include "core/model/readiness.hpp"
 #include "kube/values/time.hpp"
