@@ -163,7 +163,8 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
   const auto* kind = kind_called(path.substr(0, slash), kinds);
   if (slash == std::string_view::npos || kind == nullptr) {
     return reading.refuse(
-        where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds));
+        where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds) +
+        (slash == std::string_view::npos ? "" : ". For another kind, give its plugin to `konductor jobs`"));
   }
   Need need{.kind = kind, .primitive = {}, .units = 1};
   if (const auto why = read_path(path.substr(slash + 1), job, need); !why.empty())

@@ -38,7 +38,7 @@ void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& ses
   }
 }
 
-/// Without its plugin a primitive is judged as any object is, so it may count as available too early.
+/// Only the host can name the plugin that a wait lacks.
 void warn_of_missing_kinds(Session& session, const nlohmann::json& spec, std::span<const core::KindDeclaration> kinds) {
   const PendingSignals signals(session.io.get_executor(), ending_signals);  // the wait knows how to end
   std::set<std::string> words;

@@ -123,9 +123,8 @@ class App final : public core::ControllerProcess {
     std::vector<std::string> files;
     files.reserve(registry_.loaded.size());
     for (const auto& plugin : registry_.loaded) files.push_back(plugin.file);
-    kube::run_in_background(
-        executor(),
-        core::warn_of_changes(std::move(files), "the operator uses the former plugin until you restart it"));
+    kube::run_in_background(executor(),
+                            core::warn_of_changes(std::move(files), "restart the operator to load the new plugin"));
   }
 
   void stop() override {

@@ -85,6 +85,12 @@ Finding judge_opening(const Condition& wanted, const Object& object, const plugi
   return finding;
 }
 
+/// Returns whether the object is a primitive whose plugin the host has not loaded. In other groups its ledger tells.
+bool lacks_plugin(const Object& object) {
+  return object.seen().availability == KONDUCTOR_NOT_ASKED && object.number("status.observedGeneration") &&
+         (object.group() == own_group || object.number(ledger_path));
+}
+
 }  // namespace
 
 Finding judge_job(std::string_view wanted, const Object& job) {
@@ -110,6 +116,9 @@ Finding judge_job(std::string_view wanted, const Object& job) {
 Finding judge_primitive(const Condition& wanted, const Object& object, const plugin::Input& input) {
   if (object.is_deleting()) return being_deleted();
   if (object.is_stale()) return of_a_former_spec(object);
+  // The numbers in its status are those of the last decision.
+  if (const auto stalled = object.condition("Stalled"); stalled.is_true() && object.is(own_group, "Semaphore Lease"))
+    return {Standing::unmet, ": it is not ready: " + stalled.reason};
   if (object.kind() == "Semaphore") return judge_semaphore(wanted.check.value, object);
   if (object.kind() == "Lease") return judge_lease(wanted.check.value, object);
   return judge_opening(wanted, object, input);
@@ -138,13 +147,14 @@ std::optional<Finding> judge_by_kind(const Check& check, const Object& object) {
 }
 
 void doubt_without_kind(const Check& check, const Object& object, Finding& finding) {
-  const konductor_availability answer = object.seen().availability;
-  const bool lacks_plugin = answer == KONDUCTOR_NOT_ASKED && object.group() == own_group;
-  if (!check.asks_kind || (answer != KONDUCTOR_NOT_STATED && !lacks_plugin)) return;
+  const bool is_missing = check.asks_kind && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
+  if (!check.asks_kind || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_missing)) return;
   const std::string cause =
-      lacks_plugin ? "its plugin is not installed here" : "its plugin does not say when a wait ends";
+      is_missing ? "its plugin is not installed here" : "its plugin does not say when a wait ends";
   if (check.of == Check::Of::phase) {
     if (finding.standing == Standing::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
+  } else if (is_missing) {
+    finding = {Standing::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, "PluginMissing"};
   } else if (finding.standing == Standing::met) {
     finding.why = " counts as available only because it is ready: " + cause + ". Name a phase or a field";
     finding.is_guess = true;

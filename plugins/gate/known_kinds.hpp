@@ -9,6 +9,9 @@
 /// Judges the states of Jobs and of Konductor's kinds. The `why` of a finding follows the name of the object.
 namespace konductor::gate {
 
+/// Each primitive that grants claims has this field.
+inline constexpr std::string_view ledger_path = "status.ledger.lastToken";
+
 /// `wanted` is Complete, Failed, Finished or Exists. A final result has the UID of the Job.
 Finding judge_job(std::string_view wanted, const Object& job);
 
@@ -19,7 +22,7 @@ Finding judge_primitive(const Condition& wanted, const Object& object, const plu
 /// phases.
 std::optional<Finding> judge_by_kind(const Check& check, const Object& object);
 
-/// Makes a guess of the finding for a primitive whose kind was asked in vain.
+/// Makes a guess of the finding for a primitive whose kind states no facts. If its plugin is missing, the wait goes on.
 void doubt_without_kind(const Check& check, const Object& object, Finding& finding);
 
 }  // namespace konductor::gate

@@ -2,6 +2,7 @@
 
 #include "gate/elements.hpp"
 #include "gate/endpoints.hpp"
+#include "gate/known_kinds.hpp"
 #include "gate/object.hpp"
 #include "gate/readiness.hpp"
 #include "gate/runs.hpp"
@@ -92,6 +93,7 @@ void ask_for(const Condition& condition, const std::string& id, const plugin::In
   (condition.of_cron_job ? need.owner : need.object_name) = str(condition.of_cron_job ? owner : condition.name);
   need.label_selector = str(condition.selector);
   if (condition.check.asks_kind) {
+    fields.add({ledger_path});
     need.asks_availability = 1;
     need.value = str(condition.check.value);
   }

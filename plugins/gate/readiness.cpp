@@ -167,6 +167,9 @@ std::optional<Finding> judge_in_general(const Object& object) {
     if (!one.is_true()) continue;
     if (one.type == "Reconciling") return Finding{Standing::unmet, " is being reconciled" + object.because(one)};
     if (one.type != "Stalled") continue;
+    // These pass with the upgrade or the return of a plugin.
+    if (one.reason == "UnknownField" || one.reason == "NoPlugin")
+      return Finding{Standing::unmet, " is stalled" + object.because(one)};
     return one.is_stale ? of_a_former_spec(object) : Finding{Standing::never, " is stalled" + object.because(one)};
   }
   return std::nullopt;

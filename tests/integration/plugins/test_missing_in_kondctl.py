@@ -58,6 +58,20 @@ def test_lists_and_commands_name_the_plugin(scene, world):
     assert "lacks" not in scene.kondctl("semaphore", "list").stderr
 
 
+def test_a_wait_does_not_end_because_a_plugin_is_missing(world, ns, plugins):
+    fewer = folder(world, "without-once")
+    (fewer / "once.so").unlink()
+    with world.operator(plugin_dir=plugins):
+        world.kondctl("once", "create", "schema", "-n", ns, check=True)
+        world.api.request("POST", f"/apis/finance.example.com/v1/namespaces/{ns}/budgets",
+                          {"apiVersion": "finance.example.com/v1", "kind": "Budget", "metadata": {"name": "b"}, "spec": {"total": 1}})
+        world.kubectl("wait", "--for=jsonpath={.status.observedGeneration}=1", "once/schema", "budget/b", "-n", ns)
+    for awaited in ("once/schema", "budget/b"):
+        done = world.run(str(BUILD / "bin/kondctl"), "--plugin-dir", str(fewer), "--kubeconfig", str(world.kubeconfig), "-n", ns,
+                         "gate", "wait", "--for", awaited, "--timeout=2s", check=False)
+        assert done.returncode != 0 and "its plugin is not installed here. Install it" in done.stderr, done
+
+
 def test_a_user_who_may_read_no_crd_gets_the_name_from_the_operator(scene, world, plugins):
     name = f"ann-{scene.ns}"
     allow(world, scene.ns, name, {"verb": "get", "resource": "leases.coordination.k8s.io"})

@@ -2,7 +2,7 @@
 import contextlib
 
 import pytest
-from harness.kinds import BARRIER, POOL, arrival, barrier
+from harness.kinds import BARRIER, POOL, SEMAPHORE, arrival, barrier
 from harness.primitive import Primitive
 from harness.world import wait_for
 
@@ -90,3 +90,13 @@ def test_a_counted_claim_with_a_newer_field_opens_nothing(world, ns, operator):
         meeting.release("new")
         meeting.ask("plain")
         meeting.shows(phase="Open")
+
+
+def test_a_gate_does_not_trust_the_numbers_of_a_stopped_semaphore(world, ns, operator):
+    with newer(world, ns, "semaphores", SEMAPHORE.primitive("sample")):
+        quota = Primitive(world, ns, SEMAPHORE).create()
+        quota.shows(available=1)
+        quota.edit(reserved="all")
+        quota.shows(notReady="UnknownField")
+        done = world.kondctl("gate", "wait", "--for", "semaphore/q", "--timeout=2s", "-n", ns)
+        assert done.returncode == 124 and "UnknownField" in done.stderr, done
