@@ -14,6 +14,7 @@ set(headers
   include/konductor/commands.hpp
   include/konductor/decide.hpp
   include/konductor/declare.hpp
+  include/konductor/digest.hpp
   include/konductor/duration.hpp
   include/konductor/facts.hpp
   include/konductor/json.hpp

@@ -98,6 +98,7 @@ void ClaimIndex::set_default_priority(std::int64_t priority) {
 }
 
 void ClaimIndex::open(KnownClaim& known) {
+  if (known.partition != nullptr) known.partition->is_parked = false;
   if (!std::exchange(known.open, true)) open_.insert(&known);
 }
 
@@ -109,8 +110,45 @@ void ClaimIndex::open_waiting() {
   for (auto* known : waiting_) open(*known);
 }
 
+void ClaimIndex::park(const Ordered& claims) {
+  std::unordered_map<Partition*, std::size_t> counts;
+  for (const auto* known : claims) {
+    if (known->open || known->partition == nullptr) continue;
+    if (++counts[known->partition] == known->partition->waiting) known->partition->is_parked = true;
+  }
+}
+
+void ClaimIndex::enter_partition(KnownClaim& known) {
+  const Claim& claim = known.claim;
+  const auto& fields = claim.spec.fields;
+  if (fields.empty() || fields.front().text.empty() || is_terminal(claim.status.phase)) return;
+  auto& [value, partition] = *partitions_.try_emplace(fields.front().text).first;
+  known.partition = &partition;
+  partition.value = value;
+  partition.is_parked = false;
+  if (holds(claim.status.phase)) {
+    partition.holders.insert(&known);
+    partition.held_units += units_of(claim);
+  } else {
+    ++partition.waiting;
+  }
+}
+
+void ClaimIndex::leave_partition(KnownClaim& known) {
+  Partition* const partition = std::exchange(known.partition, nullptr);
+  if (partition == nullptr) return;
+  partition->is_parked = false;
+  if (partition->holders.erase(&known) > 0) {
+    partition->held_units -= units_of(known.claim);
+  } else {
+    --partition->waiting;
+  }
+  if (partition->holders.empty() && partition->waiting == 0) partitions_.erase(known.claim.spec.fields.front().text);
+}
+
 void ClaimIndex::enter(KnownClaim& known) {
   const Claim& claim = known.claim;
+  enter_partition(known);
   if (claim.status.phase == Phase::pending) open(known);
   if (!holds(claim.status.phase)) return;
   ++holding_;
@@ -130,6 +168,7 @@ void ClaimIndex::add_elsewhere(const Claim& claim, std::int64_t units) {
 void ClaimIndex::leave(KnownClaim& known) {
   const Claim& claim = known.claim;
   close(known);
+  leave_partition(known);
   if (!holds(claim.status.phase)) return;
   --holding_;
   held_units_ -= units_of(claim);

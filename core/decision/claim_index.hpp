@@ -7,9 +7,20 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace konductor::core {
+
+/// The waiting and holding claims of one primitive that have one value in their kind's first claim field.
+struct Partition {
+  std::string_view value;
+  std::set<KnownClaim*> holders;
+  std::int64_t held_units = 0;
+  std::size_t waiting = 0;
+  bool is_parked = false;  // decisions need not see it: see ClaimIndex::park()
+};
 
 /// The claims of one primitive in the order in which they are served, with the sums and sets that decisions need. So a
 /// decision does not have to go through all claims. Each change costs about as much as one search.
@@ -47,6 +58,9 @@ class ClaimIndex {
   void close(KnownClaim& known);
   /// Call this if decisions may now answer waiting claims in another way than before.
   void open_waiting();
+  /// Parks each partition whose waiting claims are all in `claims`, and not open. It stays parked until one of its
+  /// claims comes, changes, goes or is opened.
+  static void park(const Ordered& claims);
 
   [[nodiscard]] const Ordered& all() const noexcept { return all_; }
   /// Returns the claims whose phase is Pending.
@@ -60,10 +74,13 @@ class ClaimIndex {
   [[nodiscard]] std::int64_t held_units() const noexcept { return held_units_; }
   /// Returns the units that Pods of other namespaces hold, by namespace.
   [[nodiscard]] const std::map<std::string, std::int64_t>& held_elsewhere() const noexcept { return held_elsewhere_; }
+  [[nodiscard]] const std::unordered_map<std::string, Partition>& partitions() const noexcept { return partitions_; }
 
  private:
   void enter(KnownClaim& known);  // updates everything except the two vectors
   void leave(KnownClaim& known);
+  void enter_partition(KnownClaim& known);
+  void leave_partition(KnownClaim& known);
   void add_elsewhere(const Claim& claim, std::int64_t units);
 
   Ordered all_;
@@ -74,6 +91,7 @@ class ClaimIndex {
   std::size_t holding_ = 0;
   std::int64_t held_units_ = 0;
   std::map<std::string, std::int64_t> held_elsewhere_;
+  std::unordered_map<std::string, Partition> partitions_;  // the addresses of elements are stable
   std::int64_t default_priority_ = 0;
 };
 

@@ -55,11 +55,14 @@ struct ClaimNotes {
       shut_out_since;  // since when no primitive of another namespace serves the waiting claim
 };
 
+struct Partition;
+
 /// A claim in the operator's view, with its notes. Both stay as long as the object with this UID exists.
 struct KnownClaim {
   Claim claim;
   ClaimNotes notes;
-  bool open = false;  // the next decision has to see this claim; only ClaimIndex changes this
+  bool open = false;               // the next decision has to see this claim; only ClaimIndex changes this
+  Partition* partition = nullptr;  // null: it has ended, or lacks that field; only ClaimIndex changes this
 
   /// Returns whether the claim is over, or will be when the write in flight is stored.
   [[nodiscard]] bool is_ending() const { return claim.metadata.deleting || notes.ending || notes.over; }

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <unordered_set>
 #include <utility>
 
 namespace konductor::core {
@@ -78,12 +79,42 @@ class Builder {
       add(**one);
       --hidden;
     }
-    for (const auto& [uid, entry] : pending_) {
-      const auto* known = view.known(entry->claim, entry->uid);
-      if (known != nullptr && known->claim.status.phase == Phase::pending) --hidden;
+    leave_out_waiting(hidden, view);
+  }
+
+  /// Shows what KONDUCTOR_SHOW_PARTITIONS promises.
+  void add_partitions(const ClaimIndex& claims, const ClaimView& view) {
+    ClaimIndex::Ordered shown;
+    std::unordered_set<const Partition*> partitions;
+    for (auto* known : claims.waiting()) {
+      if (known->partition != nullptr && known->partition->is_parked) continue;
+      shown.push_back(known);
+      if (known->partition != nullptr) partitions.insert(known->partition);
     }
-    decision_.waiting += hidden;
-    left_out_.waiting = static_cast<std::int64_t>(hidden);
+    const auto waiting = shown.size();
+    if (claims.partitions().size() <= few_in_partitions)
+      for (const auto& [value, partition] : claims.partitions()) partitions.insert(&partition);
+    left_out_.held_units = claims.held_units();
+    for (const auto* partition : partitions) {
+      if (partition->holders.size() > few_in_partitions) {
+        sums_.push_back({partition->value, partition->held_units});
+      } else {
+        shown.insert(shown.end(), partition->holders.begin(), partition->holders.end());
+        left_out_.held_units -= partition->held_units;
+      }
+    }
+    const auto holders = shown.begin() + static_cast<std::ptrdiff_t>(waiting);
+    std::ranges::sort(holders, shown.end(), ClaimIndex::ServedFirst{});
+    std::ranges::inplace_merge(shown, holders, ClaimIndex::ServedFirst{});
+    std::ranges::sort(sums_, {}, &PartitionSum::value);
+
+    facts_.reserve(shown.size());
+    for (auto* known : shown) add(*known);
+    decision_.holding += claims.holding() - (shown.size() - waiting);
+    left_out_.from = facts_.size();
+    left_out_.is_partitioned = true;
+    left_out_.partitions = sums_;
+    leave_out_waiting(claims.waiting().size() - waiting, view);
   }
 
   Result<Decision> finish() {
@@ -124,6 +155,17 @@ class Builder {
   }
 
  private:
+  /// `hidden` claims have the phase Pending and are not shown. Those with a recorded grant do not wait.
+  void leave_out_waiting(std::size_t hidden, const ClaimView& view) {
+    if (hidden == 0) return;
+    for (const auto& [uid, entry] : pending_) {
+      const auto* known = view.known(entry->claim, entry->uid);
+      if (known != nullptr && known->claim.status.phase == Phase::pending) --hidden;
+    }
+    decision_.waiting += hidden;
+    left_out_.waiting = static_cast<std::int64_t>(hidden);
+  }
+
   const PendingGrant* take_pending(const std::string& uid) {
     const auto found = pending_.empty() ? pending_.end() : pending_.find(uid);
     if (found == pending_.end()) return nullptr;
@@ -158,9 +200,16 @@ class Builder {
   std::map<std::string_view, const PendingGrant*> pending_;
   std::vector<ClaimFacts> facts_;
   std::size_t spent_ = 0;  // claims that are discarded or have ended
+  std::vector<PartitionSum> sums_;
   LeftOut left_out_;
   Decision decision_;
 };
+
+Result<Decision> decide_on_partitions(const DecisionInput& input, const ClaimIndex& claims, const ClaimView& view) {
+  Builder builder(input, 0);
+  builder.add_partitions(claims, view);
+  return builder.finish();
+}
 
 }  // namespace
 
@@ -227,8 +276,21 @@ Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& vi
     Builder builder(input, std::min(most, waiting));
     builder.add_first(claims, most, view);
     auto decision = builder.finish();
+    if (decision && decision->plan.asks_for_partitions) decision = decide_on_partitions(input, claims, view);
     if (decision && decision->plan.asks_for_all) return decide(input);
     if (!decision || !decision->plan.asks_for_more || most >= waiting) return decision;
+  }
+}
+
+void park_partitions(const Decision& decision) {
+  ClaimIndex::Ordered parked;
+  for (const auto& [known, verdict] : decision.unserved)
+    if (verdict != nullptr && verdict->parks) parked.push_back(known);
+  ClaimIndex::park(parked);
+  // A revocation is repeated until it is written.
+  for (const auto& verdict : decision.plan.verdicts) {
+    const auto* known = verdict.kind == VerdictKind::revoke ? decision.claims[verdict.claim] : nullptr;
+    if (known != nullptr && known->partition != nullptr) known->partition->is_parked = false;
   }
 }
 

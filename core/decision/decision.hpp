@@ -70,6 +70,8 @@ Result<Decision> decide(const DecisionInput& input);
 /// Shows the plugin the claims at the head of the queue, the open ones, and sums of all others. So the cost does not
 /// grow with the number of claims. Only for kinds with `sees_first`. `view` must have the claims of `input`.
 Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& view);
+/// Lets later decisions leave out the partitions that this one has parked. Call it after its claims were answered.
+void park_partitions(const Decision& decision);
 
 /// Returns the ledger with the grants of this decision. `claims` are all claims of the primitive. The first grant of a
 /// primitive also raises `seen` to the newest claim that holds. Such a holder was granted by an earlier primitive of

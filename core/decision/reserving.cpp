@@ -22,7 +22,8 @@ Result<Plan> decide_on_chosen(const KindDeclaration& kind, Observation all, cons
     indexes.push_back(i);
   }
   all.claims = claims;
-  all.left_out = {.held_units = all.left_out.held_units};
+  all.left_out.waiting = 0;
+  all.left_out.from = 0;
   auto plan = kind.decide(all);
   if (!plan) return plan;
   for (Verdict& verdict : plan->verdicts) verdict.claim = indexes[verdict.claim];
@@ -40,7 +41,7 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   trial.max_grants = static_cast<std::uint32_t>(
       std::min<std::int64_t>(observation.max_grants + reserving, std::numeric_limits<std::uint32_t>::max()));
   auto plan = kind.decide(trial);
-  if (!plan || plan->asks_for_more || plan->asks_for_all) return plan;
+  if (!plan || plan->asks_for_claims()) return plan;
   std::vector<bool> chosen(observation.claims.size());
   bool has_reserved = false;
   for (Verdict& verdict : plan->verdicts) {
@@ -57,7 +58,7 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   if (!has_reserved && std::ranges::count(chosen, true) <= observation.max_grants) return plan;
 
   auto stored = decide_on_chosen(kind, observation, chosen);
-  if (!stored || stored->asks_for_all) return stored;
+  if (!stored || stored->asks_for_claims()) return stored;
   std::erase_if(plan->verdicts, is_grant);
   std::erase_if(stored->verdicts, [&chosen](const Verdict& verdict) { return !chosen[verdict.claim]; });
   plan->verdicts.insert(plan->verdicts.begin(), stored->verdicts.begin(), stored->verdicts.end());

@@ -10,6 +10,8 @@
 namespace konductor::core {
 namespace {
 
+static_assert(few_in_partitions == KONDUCTOR_FEW);
+
 konductor_str borrow(std::string_view text) {
   return {text.data(), text.size()};
 }
@@ -102,6 +104,8 @@ class CInput {
   konductor_input fill(const Observation& observation) {
     fill_claims(observation);
     fill_observed(observation);
+    partitions_.clear();
+    for (const auto& [value, units] : observation.left_out.partitions) partitions_.push_back({borrow(value), units});
     return {.struct_size = sizeof(konductor_input),
             .max_grants = observation.max_grants,
             .namespace_name = borrow(observation.ns),
@@ -118,7 +122,11 @@ class CInput {
             .created = observation.created,
             .left_out_units = observation.left_out.held_units,
             .left_out_waiting = observation.left_out.waiting,
-            .left_out_from = observation.left_out.from};
+            .left_out_from = observation.left_out.from,
+            .is_partitioned = observation.left_out.is_partitioned ? 1 : 0,
+            .padding = 0,
+            .partitions = partitions_.data(),
+            .partition_count = partitions_.size()};
   }
 
  private:
@@ -182,6 +190,7 @@ class CInput {
   std::vector<konductor_value> values_;
   std::vector<konductor_observed> observed_;
   std::vector<const konductor_observed*> observed_pointers_;
+  std::vector<konductor_partition> partitions_;
 };
 
 std::string seconds(kube::Duration duration) {
@@ -205,9 +214,11 @@ class Decider {
       return Error{Errc::plugin_incompatible, decision_name(who_, input) + " breaks the contract: " + sink_.breach()};
     const auto& left_out = observation.left_out;
     Plan none;
-    none.asks_for_more = returned == KONDUCTOR_SHOW_MORE && left_out.waiting > 0;
-    none.asks_for_all = returned == KONDUCTOR_SHOW_ALL && (left_out.waiting > 0 || left_out.held_units > 0);
-    if (none.asks_for_more || none.asks_for_all) return none;
+    const bool lacks_claims = left_out.waiting > 0 || left_out.held_units > 0;
+    none.asks_for_more = returned == KONDUCTOR_SHOW_MORE && left_out.waiting > 0 && !left_out.is_partitioned;
+    none.asks_for_all = returned == KONDUCTOR_SHOW_ALL && lacks_claims;
+    none.asks_for_partitions = returned == KONDUCTOR_SHOW_PARTITIONS && lacks_claims && !left_out.is_partitioned;
+    if (none.asks_for_claims()) return none;
     if (returned != 0) {
       if (auto words = sink_.last_words(); !words.empty()) return Error{Errc::invalid, std::move(words)};
       return Error{Errc::invalid, who_ + " cannot understand the spec or the state of " + std::string(observation.ns) +

@@ -60,6 +60,10 @@ class FactsSink {
     if (if_ahead(time) != 0 && (facts_.changes_at == 0 || time < facts_.changes_at)) facts_.changes_at = time;
   }
 
+  void remark(konductor_str text) {
+    if (facts_.remarks.size() < KONDUCTOR_MOST_REMARKS) facts_.remarks.push_back(take_text(text));
+  }
+
   Result<Facts> take() {
     if (breach_.empty()) return std::move(facts_);
     return Error{Errc::plugin_incompatible, "breaks the contract: it states " + breach_};
@@ -118,7 +122,8 @@ Result<Facts> collect_facts(konductor_describe describe, const konductor_questio
                                   .availability = to_facts_sink<&FactsSink::availability>,
                                   .blocked = to_facts_sink<&FactsSink::blocked>,
                                   .dependency = to_facts_sink<&FactsSink::dependency>,
-                                  .changes_at = to_facts_sink<&FactsSink::changes_at>};
+                                  .changes_at = to_facts_sink<&FactsSink::changes_at>,
+                                  .remark = to_facts_sink<&FactsSink::remark>};
   if (describe(&question, &sink) != 0) return Error{Errc::invalid, "cannot understand the spec or the state"};
   return collected.take();
 }

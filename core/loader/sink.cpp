@@ -23,7 +23,8 @@ constexpr std::int64_t max_delay = 366LL * 24 * 3600 * 1'000'000;  // microsecon
 
 std::optional<VerdictKind> verdict_kind(konductor_verdict_kind kind) {
   switch (kind) {
-    case KONDUCTOR_WAIT: return VerdictKind::wait;
+    case KONDUCTOR_WAIT:
+    case KONDUCTOR_PARK: return VerdictKind::wait;
     case KONDUCTOR_GRANT: return VerdictKind::grant;
     case KONDUCTOR_GRANT_CONSUME: return VerdictKind::grant_consume;
     case KONDUCTOR_DENY: return VerdictKind::deny;
@@ -222,7 +223,7 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   if (plan_.verdicts.empty()) plan_.verdicts.reserve(judged_.size());
   plan_.verdicts.push_back({index, *kind, take_reason_word(copy.reason, false, "the reason of a verdict"),
                             take_sentence(copy.message, "the message of a verdict"), copy.grace,
-                            take_given(copy.given, *kind)});
+                            take_given(copy.given, *kind), copy.kind == KONDUCTOR_PARK});
 }
 
 void Sink::state(konductor_str json) {

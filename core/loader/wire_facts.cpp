@@ -50,6 +50,8 @@ void transfer_facts(auto& wire, auto& facts) {
          {&one.group, &one.type, &one.ns, &one.name, &one.label_selector, &one.owner, &one.title, &one.message})
       wire.string(*text);
   }
+  wire.count(facts.remarks);
+  for (auto& remark : facts.remarks) wire.string(remark);
 }
 
 }  // namespace

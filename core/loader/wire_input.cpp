@@ -7,7 +7,7 @@ namespace konductor::core {
 namespace {
 
 // Each of these lists serves both directions. A member that the ABI gains must be added to its list.
-static_assert(offsetof(konductor_input, left_out_from) + sizeof(std::size_t) == sizeof(konductor_input));
+static_assert(offsetof(konductor_input, partition_count) + sizeof(std::size_t) == sizeof(konductor_input));
 static_assert(offsetof(konductor_claim, is_overtaken) + sizeof(std::int32_t) == sizeof(konductor_claim));
 static_assert(offsetof(konductor_observed, changes_at) + sizeof(std::int64_t) == sizeof(konductor_observed));
 
@@ -25,6 +25,13 @@ void carry_primitive(Wire& wire, Struct& input) {
   wire.number(input.left_out_units);
   wire.number(input.left_out_waiting);
   wire.number(input.left_out_from);
+  wire.number(input.is_partitioned);
+}
+
+template <class Wire, class Struct>
+void carry_partition(Wire& wire, Struct& partition) {
+  wire.text(partition.value);
+  wire.number(partition.units);
 }
 
 template <class Wire, class Struct>
@@ -87,6 +94,7 @@ void carry_observed(Wire& wire, Struct& object) {
 constexpr std::size_t least_claim = 20;
 constexpr std::size_t least_value = 4;
 constexpr std::size_t least_observed = 10;
+constexpr std::size_t least_partition = 2;
 
 }  // namespace
 
@@ -100,6 +108,8 @@ void write_input(WireWriter& to, const konductor_input& input) {
   }
   to.number(input.observed_count);
   for (const auto* object : std::span(input.observed, input.observed_count)) carry_observed(to, *object);
+  to.number(input.partition_count);
+  for (const auto& partition : std::span(input.partitions, input.partition_count)) carry_partition(to, partition);
 }
 
 const konductor_input* InputReader::read(WireReader& from) {
@@ -107,6 +117,10 @@ const konductor_input* InputReader::read(WireReader& from) {
   carry_primitive(from, input_);
   read_claims(from);
   read_observed(from);
+  partitions_.resize(from.take_count(least_partition));
+  for (auto& partition : partitions_) carry_partition(from, partition);
+  input_.partitions = partitions_.data();
+  input_.partition_count = partitions_.size();
   return from.failed() || from.left() != 0 ? nullptr : &input_;
 }
 

@@ -28,6 +28,7 @@ class InputReader {
   std::vector<konductor_value> values_;
   std::vector<konductor_observed> observed_;
   std::vector<const konductor_observed*> observed_pointers_;
+  std::vector<konductor_partition> partitions_;
 };
 
 }  // namespace konductor::core

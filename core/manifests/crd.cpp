@@ -33,7 +33,9 @@ json part(const std::string& description, json properties, const std::string& fr
 json plugin_rules(const KindDeclaration& kind, Place place) {
   json rules = json::array();
   for (const auto& rule : kind.rules) {
-    if (rule.place == place) rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
+    if (rule.place != place) continue;
+    rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
+    if (rule.rule.find("oldSelf.hasValue()") != std::string::npos) rules.back()["optionalOldSelf"] = true;
   }
   return rules;
 }

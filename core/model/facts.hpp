@@ -61,7 +61,8 @@ struct Facts {
   Availability availability{Availability::Answer::not_stated};
   std::vector<Blockers> blocked;  // any other claim waits behind all holders
   std::vector<Dependency> dependencies;
-  std::int64_t changes_at = 0;  // when time alone changes a fact; 0: never
+  std::int64_t changes_at = 0;            // when time alone changes a fact; 0: never
+  std::vector<std::string> remarks = {};  // for the person who has just written the spec
   bool operator==(const Facts&) const = default;
 };
 

@@ -81,11 +81,22 @@ struct ObservedObject {
   std::int64_t changes_at = 0;
 };
 
+/// A decision sees so many holders of a partition one by one, and so many partitions in which no claim waits.
+inline constexpr std::size_t few_in_partitions = 16;
+
+/// The holders of one partition, as a sum.
+struct PartitionSum {
+  std::string_view value;
+  std::int64_t units = 0;
+};
+
 /// Sums of the claims that a decision does not see one by one. Only for kinds with `sees_first`.
 struct LeftOut {
   std::int64_t held_units = 0;  // units that the left out holders have
   std::int64_t waiting = 0;     // number of left out claims that wait
   std::size_t from = 0;         // if `waiting` is not 0: number of claims before the first one that is left out
+  bool is_partitioned = false;  // KONDUCTOR_SHOW_PARTITIONS says which claims are left out
+  std::span<const PartitionSum> partitions = {};
 };
 
 /// The input of one decision.
@@ -121,6 +132,7 @@ struct Verdict {
   std::string message;
   std::int64_t grace = 0;  // only for revoke
   std::string given = {};  // only for grants
+  bool parks = false;      // only for wait: it stays until the spec or a claim of its partition changes
 };
 
 enum class ConditionStatus { false_, true_, unknown };
@@ -163,8 +175,11 @@ struct Plan {
   std::vector<Need> needs;
   std::optional<std::int64_t> look_again_at;
   std::vector<PlanEvent> events;
-  bool asks_for_more = false;  // the decision needs more claims than it saw, so this is no plan
-  bool asks_for_all = false;   // the same, and it needs the holders too
+  bool asks_for_more = false;        // the decision needs more claims than it saw, so this is no plan
+  bool asks_for_all = false;         // the same, and it needs the holders too
+  bool asks_for_partitions = false;  // the same, but only for the partitions that matter
+
+  [[nodiscard]] bool asks_for_claims() const { return asks_for_more || asks_for_all || asks_for_partitions; }
 };
 
 }  // namespace konductor::core

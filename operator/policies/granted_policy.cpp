@@ -262,6 +262,7 @@ void GrantedPolicy::answer(Entry& entry, const core::Decision& decision, kube::N
     }
   }
   ask_holders_back(entry, decision, now);
+  core::park_partitions(decision);
 }
 
 void GrantedPolicy::publish_reservation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict,

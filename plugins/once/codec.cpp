@@ -1,9 +1,13 @@
 #include "once/codec.hpp"
 
+#include <konductor/digest.hpp>
 #include <konductor/json.hpp>
 #include <konductor/text.hpp>
 
+#include <algorithm>
 #include <cstdint>
+#include <ctime>
+#include <limits>
 #include <utility>
 
 namespace konductor::once {
@@ -16,6 +20,34 @@ std::optional<std::string> since_of(const JsonObject& object) {
   return object.raw("since").empty() ? std::string() : object.string("since");
 }
 
+constexpr std::size_t digest_digits = 24;
+constexpr std::size_t time_digits = 8;
+
+/// An absent list is empty.
+template <class Value>
+bool read_list(const JsonObject& object, std::string_view name,
+               std::optional<std::vector<Value>> (JsonObject::*read)(std::string_view) const, std::vector<Value>& to) {
+  if (object.raw(name).empty()) return true;
+  auto values = (object.*read)(name);
+  if (values) to = std::move(*values);
+  return values.has_value();
+}
+
+/// One text has the digest and the time of each, all hexadecimal.
+bool read_older(const JsonObject& object, std::vector<OlderSuccess>& older) {
+  if (object.raw("older").empty()) return true;
+  constexpr std::size_t size = digest_digits + time_digits;
+  const auto text = object.string("older");
+  if (!text || text->size() % size != 0) return false;
+  for (std::size_t begin = 0; begin < text->size(); begin += size) {
+    const auto at =
+        plugin::parse_hex<std::uint32_t>(std::string_view(*text).substr(begin + digest_digits, time_digits));
+    if (!at) return false;
+    older.push_back({text->substr(begin, digest_digits), *at});
+  }
+  return true;
+}
+
 }  // namespace
 
 std::string digest_of(std::string_view key) {
@@ -23,11 +55,22 @@ std::string digest_of(std::string_view key) {
   constexpr Wide prime = (Wide{1} << 88U) + 0x13BU;
   Wide hash = (Wide{0x6C62272E07BB0142U} << 64U) + 0x62B821756295C58DU;
   for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * prime;
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text(32, '0');
-  for (auto digit = text.rbegin(); digit != text.rend(); ++digit, hash >>= 4U)
-    *digit = digits[static_cast<std::size_t>(hash & 0xFU)];
+  std::string text;
+  plugin::append_hex(text, hash, 32);
   return text;
+}
+
+std::string_view short_digest(std::string_view digest) {
+  return digest.substr(digest.size() - std::min(digest.size(), digest_digits));
+}
+
+OlderSuccess without_key(const Success& success) {
+  std::tm utc{};
+  const bool is_time = strptime(success.at.c_str(), "%Y-%m-%dT%H:%M:%SZ", &utc) != nullptr;
+  const auto at = std::clamp<std::int64_t>(is_time ? timegm(&utc) : 0, 0, std::numeric_limits<std::uint32_t>::max());
+  OlderSuccess older{std::string(short_digest(success.digest)), static_cast<std::uint32_t>(at)};
+  older.digest.resize(digest_digits, '0');
+  return older;
 }
 
 std::string shown_key(std::string_view key) {
@@ -35,9 +78,22 @@ std::string shown_key(std::string_view key) {
   return plugin::one_line(std::string(key), most_bytes);
 }
 
-std::optional<std::string> parse_since(std::string_view spec) {
-  const auto object = JsonObject::parse(spec);
-  return object ? since_of(*object) : std::nullopt;
+std::optional<Spec> parse_spec(std::string_view json) {
+  const auto object = JsonObject::parse(json);
+  if (!object) return std::nullopt;
+  const auto since = since_of(*object);
+  const std::int64_t parallel = object->raw("parallel").empty() ? 1 : object->integer("parallel").value_or(0);
+  std::vector<JsonObject> resets;
+  if (!since || parallel < 1 || parallel > most_parallel) return std::nullopt;
+  if (!read_list(*object, "resets", &JsonObject::objects, resets) || resets.size() > most_resets) return std::nullopt;
+  Spec spec{*since, parallel, {}};
+  for (const JsonObject& reset : resets) {
+    auto key = reset.string("key");
+    auto time = reset.string("since");
+    if (!key || !time) return std::nullopt;
+    spec.resets.push_back({std::move(*key), std::move(*time)});
+  }
+  return spec;
 }
 
 std::optional<State> parse_state(std::string_view json) {
@@ -47,10 +103,12 @@ std::optional<State> parse_state(std::string_view json) {
   const std::int64_t token = object->raw("token").empty() ? 0 : object->integer("token").value_or(-1);
   if (!since || token < 0) return std::nullopt;
   State state{*since, {}, token};
-  if (object->raw("successes").empty()) return state;
-  const auto entries = object->objects("successes");
-  if (!entries) return std::nullopt;
-  for (const JsonObject& entry : *entries) {
+  std::vector<JsonObject> entries;
+  if (!read_list(*object, "successes", &JsonObject::objects, entries) || !read_older(*object, state.older) ||
+      !read_list(*object, "running", &JsonObject::integers, state.running) ||
+      !read_list(*object, "resets", &JsonObject::strings, state.resets))
+    return std::nullopt;
+  for (const JsonObject& entry : entries) {
     auto digest = entry.string("digest");
     auto at = entry.string("at");
     if (!digest || !at) return std::nullopt;
@@ -64,11 +122,20 @@ std::string to_json(const State& state) {
   entries.reserve(state.successes.size());
   for (const Success& one : state.successes)
     entries.push_back(JsonWriter().string("at", one.at).string("digest", one.digest).string("key", one.key).text());
-  return JsonWriter()
-      .string("since", state.since)
-      .json("successes", JsonWriter::list(entries))
-      .integer("token", state.token)
-      .text();
+  std::string older;
+  for (const OlderSuccess& one : state.older) plugin::append_hex(older += one.digest, one.at, time_digits);
+  std::vector<std::string> resets(state.resets.size());
+  std::transform(state.resets.begin(), state.resets.end(), resets.begin(), JsonWriter::quoted);
+  std::vector<std::string> running(state.running.size());
+  std::transform(state.running.begin(), state.running.end(), running.begin(),
+                 [](std::int64_t token) { return std::to_string(token); });
+
+  JsonWriter json;
+  if (!older.empty()) json.string("older", older);
+  if (!resets.empty()) json.json("resets", JsonWriter::list(resets));
+  if (!running.empty()) json.json("running", JsonWriter::list(running));
+  json.string("since", state.since).json("successes", JsonWriter::list(entries));
+  return json.integer("token", state.token).text();
 }
 
 }  // namespace konductor::once

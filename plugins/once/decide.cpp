@@ -1,14 +1,16 @@
 #include "once/decide.hpp"
 
-#include "once/codec.hpp"
+#include "once/memory.hpp"
 
 #include <konductor/json.hpp>
-#include <konductor/time.hpp>
 
 #include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
 
 namespace konductor::once {
 namespace {
@@ -21,91 +23,88 @@ std::string_view key_of(const Claim& claim) {
   return claim.string(key_field).value_or(std::string_view());
 }
 
-const Success* success_of(const State& state, std::string_view key) {
-  const std::string digest = digest_of(key);
-  for (const Success& success : state.successes) {
-    if (success.digest == digest) return &success;
-  }
-  return nullptr;
-}
-
 std::string run_of(std::string_view key) {
   return key.empty() ? "the run" : "the run for the key " + plugin::JsonWriter::quoted(shown_key(key));
 }
 
-/// Returns whether successes were forgotten. A spec that loses its `since`, as by `kubectl replace`, is no reset.
-bool reset(State& state, const std::string& since) {
-  if (since.empty() || since == state.since) return false;
-  const bool forgets = !state.successes.empty();
-  state = {since, {}, state.token};
-  return forgets;
-}
-
-void forget_oldest(State& state, const Sink& sink) {
-  const Success& oldest = state.successes.front();
-  sink.event(
-      KONDUCTOR_EVENT_WARNING, "KeyForgotten",
-      "the Once remembers at most " + std::to_string(most_successes) + " keys, and has forgotten that " +
-          run_of(oldest.key) + " succeeded at " + oldest.at +
-          "; it runs again if a claim asks for it. If such keys are still in use, spread them over several Onces");
-  state.successes.erase(state.successes.begin());
-}
-
-/// Returns whether the success is new. Decisions see the same report until its holder has ended, and a view that lags
-/// shows it even after that. The token tells, because the key may have been forgotten by a reset meanwhile.
-bool record(State& state, const Claim& holder, std::int64_t now, const Sink& sink) {
-  if (holder.raw().token <= state.token) return false;
-  state.token = holder.raw().token;
-  const std::string_view key = key_of(holder);
-  if (success_of(state, key) != nullptr) return true;
-  constexpr std::int64_t second = 1'000'000;
-  constexpr std::int64_t last_second = 253'402'300'799;  // of the year 9999
-  const std::int64_t at = std::clamp<std::int64_t>(now / second, 0, last_second) * second;
-  state.successes.push_back({digest_of(key), shown_key(key), plugin::time_text(at)});
-  if (state.successes.size() > most_successes) forget_oldest(state, sink);
-  return true;
+std::int64_t count_successes(const State& state) {
+  return static_cast<std::int64_t>(state.successes.size() + state.older.size());
 }
 
 /// Ends the holders that have reported. Returns whether the state has changed.
 bool finish_holders(const Input& input, State& state, const Sink& sink) {
+  std::vector<std::int64_t> tokens;
+  for (const Claim claim : input) {
+    if (claim.holds()) tokens.push_back(claim.raw().token);
+  }
   bool has_changed = false;
-  bool has_warned = false;
+  std::optional<Claim> failed;
+  std::optional<std::string> forgotten;
   for (const Claim claim : input) {
     if (!claim.holds() || claim.outcome().empty()) continue;
     sink.finish(claim.index());
-    if (claim.outcome() == "Succeeded") {
-      if (record(state, claim, input.now(), sink)) has_changed = true;
-    } else if (!has_warned) {
-      has_warned = true;
-      sink.event(KONDUCTOR_EVENT_WARNING, "RunFailed",
-                 run_of(key_of(claim)) + " has failed in " + std::string(claim.key()) + "; the next claim tries again");
+    if (claim.outcome() != "Succeeded") {
+      if (!failed) failed = claim;
+    } else if (is_new_report(state, claim.raw().token)) {
+      note_report(state, claim.raw().token, tokens);
+      if (auto time = remember(state, key_of(claim), input.now())) forgotten = std::move(time);
+      has_changed = true;
     }
+  }
+  if (failed) {
+    sink.event(
+        KONDUCTOR_EVENT_WARNING, "RunFailed",
+        run_of(key_of(*failed)) + " has failed in " + std::string(failed->key()) + "; the next claim tries again");
+  }
+  if (forgotten) {
+    sink.event(KONDUCTOR_EVENT_WARNING, "KeyForgotten",
+               "the Once remembers at most " + std::to_string(most_successes + most_older) +
+                   " keys, and has forgotten the one that succeeded at " + *forgotten +
+                   "; it runs again if a claim asks for it. If such keys are still in use, spread them over several "
+                   "Onces");
   }
   return has_changed;
 }
 
 struct Served {
-  std::optional<Claim> holder;  // also one that has reported: its success may not be stored yet
+  bool runs = false;  // a holder has not reported yet
   std::int64_t waiting = 0;
 };
 
-Served serve(const Input& input, const State& state, const Sink& sink) {
+/// A holder that has reported keeps its place and its key, because its success may not be stored yet.
+Served serve(const Input& input, const Spec& spec, const State& state, const Sink& sink) {
   Served served;
+  std::int64_t free = spec.parallel;
+  std::unordered_set<std::string_view> taken;  // keys of holders, and of earlier claims that wait
+  bool has_unknown = false;                    // a holder that may have any key
   for (const Claim claim : input) {
-    if (claim.holds()) served.holder = claim;
+    if (!claim.holds()) continue;
+    --free;
+    served.runs = served.runs || claim.outcome().empty();
+    has_unknown = has_unknown || !claim.is_known();
+    if (claim.is_known()) taken.insert(key_of(claim));
   }
+  std::size_t grants = 0;
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
-    if (const Success* success = success_of(state, key_of(claim))) {
-      sink.satisfied(claim.index(), run_of(key_of(claim)) + " succeeded at " + success->at);
-    } else if (served.holder) {
-      sink.wait(claim.index(), "Waiting", "another run comes first, and only one runs at a time");
-      ++served.waiting;
-    } else if (input.max_grants() == 0) {
-      ++served.waiting;
-    } else {
+    if (const auto time = time_of_success(state, key_of(claim))) {
+      sink.satisfied(claim.index(), run_of(key_of(claim)) + " succeeded at " + *time);
+      continue;
+    }
+    const bool is_first = taken.insert(key_of(claim)).second;
+    if (is_first && free > 0 && !has_unknown && grants < input.max_grants()) {
       sink.grant(claim.index());
-      served.holder = claim;
+      ++grants;
+      --free;
+      served.runs = true;
+      continue;
+    }
+    ++served.waiting;
+    if (free > 0 && !has_unknown && grants == input.max_grants()) continue;  // the next decision may grant it
+    if (is_first || spec.parallel == 1) {
+      sink.wait(claim.index(), "Waiting", "another run comes first");
+    } else {
+      sink.wait(claim.index(), "KeyBusy", "another run of its key comes first");
     }
   }
   return served;
@@ -115,18 +114,20 @@ std::string text_or_null(const std::string& text) {
   return text.empty() ? "null" : plugin::JsonWriter::quoted(text);
 }
 
-void show(const State& state, const Served& served, const Sink& sink) {
-  const bool runs = served.holder && served.holder->outcome().empty();
-  const Success last = state.successes.empty() ? Success() : state.successes.back();
-  const char* at_rest = state.successes.empty() ? "Idle" : "Done";
+void show(const Spec& spec, const State& state, const Served& served, const Sink& sink) {
+  const auto last = last_success(state);
+  const char* at_rest = last ? "Done" : "Idle";
   sink.status(plugin::JsonWriter()
-                  .string("phase", runs ? "Running" : at_rest)
+                  .string("phase", served.runs ? "Running" : at_rest)
                   .integer("waiting", served.waiting)
-                  .integer("successes", static_cast<std::int64_t>(state.successes.size()))
-                  .json("lastKey", text_or_null(last.key))
-                  .json("lastSuccess", text_or_null(last.at))
+                  .integer("successes", count_successes(state))
+                  .json("lastKey", text_or_null(last ? last->key : ""))
+                  .json("lastSuccess", text_or_null(last ? last->at : ""))
                   .text());
-  sink.condition("Ready", KONDUCTOR_TRUE, "Serving", "runs one claim at a time, until its key has succeeded");
+  sink.condition("Ready", KONDUCTOR_TRUE, "Serving",
+                 spec.parallel == 1
+                     ? "runs one claim at a time, until its key has succeeded"
+                     : "runs up to " + std::to_string(spec.parallel) + " keys at a time, each until it has succeeded");
 }
 
 std::string why_not_done(const State& state, std::string_view key) {
@@ -137,34 +138,56 @@ std::string why_not_done(const State& state, std::string_view key) {
   return "only runs with a key have succeeded (for the last one, write =" + last + ")";
 }
 
+/// A claim waits behind the first claim of its key, if that is another one.
+void state_key_blockers(const Input& input, const plugin::Facts& facts) {
+  std::unordered_map<std::string_view, std::size_t> firsts;
+  for (const Claim claim : input) {
+    const auto [first, is_new] = firsts.try_emplace(key_of(claim), claim.index());
+    if (!is_new && claim.waits()) facts.behind(claim.index(), {first->second});
+  }
+}
+
+/// Without claims only the lines of the first holders tell how many run.
+std::int64_t count_running(const plugin::Question& question) {
+  if (question.status().string("phase") != "Running") return question.held_units(0);
+  const auto lines = question.status().list("holders").value_or(std::vector<std::string_view>());
+  return question.held_units(std::max<std::int64_t>(static_cast<std::int64_t>(lines.size()), 1));
+}
+
 }  // namespace
 
 plugin::Answer decide(const Input& input, const Sink& sink) {
-  const auto since = parse_since(input.spec());
+  const auto spec = parse_spec(input.spec());
   auto state = parse_state(input.state());
-  if (!since || !state) return plugin::Answer::not_understood;
+  if (!spec || !state) return plugin::Answer::not_understood;
 
-  const bool has_forgotten = reset(*state, *since);
+  const Resets resets = apply_resets(*state, *spec);
+  if (!resets.in_vain.empty()) {
+    sink.event(KONDUCTOR_EVENT_WARNING, "NothingToReset",
+               "spec.resets names " + run_of(resets.in_vain.front()) + ", which has not succeeded");
+  }
   const bool has_recorded = finish_holders(input, *state, sink);
-  if (has_forgotten || has_recorded) sink.state(to_json(*state));
-  show(*state, serve(input, *state, sink), sink);
+  if (resets.has_forgotten || !resets.in_vain.empty() || has_recorded) sink.state(to_json(*state));
+  show(*spec, *state, serve(input, *spec, *state, sink), sink);
   return plugin::Answer::decided;
 }
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
-  const auto since = parse_since(question.input().spec());
+  const auto spec = parse_spec(question.input().spec());
   auto state = parse_state(question.input().state());
-  if (!since || !state) return plugin::Answer::not_understood;
-  reset(*state, *since);
-  const std::int64_t running = question.held_units(question.status().string("phase") == "Running" ? 1 : 0);
-  const char* at_rest = state->successes.empty() ? "no run has succeeded" : "free";
-  facts.usage(1, running, running > 0 ? "in use" : at_rest);
-  if (const Success* success = success_of(*state, question.value())) {
-    facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", success->at);
+  if (!spec || !state) return plugin::Answer::not_understood;
+  apply_resets(*state, *spec);
+  const std::int64_t running = count_running(question);
+  const char* at_rest = last_success(*state) ? "free" : "no run has succeeded";
+  const char* in_use = spec->parallel == 1 ? "in use" : "";
+  facts.usage(spec->parallel, running, running > 0 ? in_use : at_rest);
+  if (const auto time = time_of_success(*state, question.value())) {
+    facts.availability(KONDUCTOR_AVAILABLE, run_of(question.value()) + " has succeeded", *time);
   } else {
     facts.availability(KONDUCTOR_NOT_YET, why_not_done(*state, question.value()) +
                                               (running > 0 ? "; a run is under way" : "; nothing is running"));
   }
+  if (spec->parallel > 1) state_key_blockers(question.input(), facts);
   return plugin::Answer::decided;
 }
 

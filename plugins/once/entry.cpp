@@ -1,3 +1,4 @@
+#include "once/codec.hpp"
 #include "once/decide.hpp"
 
 #include <konductor/facts.hpp>
@@ -17,6 +18,7 @@ constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
     column(KONDUCTOR_OF_PRIMITIVE, "SUCCESSES", "integer", ".status.successes", "Keys that are remembered", 1),
     column(KONDUCTOR_OF_PRIMITIVE, "HELD-BY", "string", ".status.holders[0].holder", "Name of the holder", 1),
+    column(KONDUCTOR_OF_PRIMITIVE, "PARALLEL", "integer", ".spec.parallel", "Keys that may run at a time", 1),
     column(KONDUCTOR_OF_CLAIM, "ONCE", "string", ".spec.once", "Name of the Once"),
     column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The work that it asks to do"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
@@ -29,15 +31,23 @@ constexpr konductor_flag claim_flags[] = {
     string_flag("key", "KEY", "Name of the work, such as a release; each key is done once (default: no key)",
                 "spec.key"),
 };
+constexpr konductor_flag reset_flags[] = {
+    string_flag("key", "KEY", "Forget only the success of this key", "spec.resets[].key"),
+};
+constexpr konductor_flag spec_flags[] = {
+    integer_flag("parallel", "N", "Number of different keys that may run at a time (default 1)", "spec.parallel", 1,
+                 most_parallel),
+};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_RUN, "run", "Run a command, unless it has succeeded already; always waits", claim_flags),
-    command(KONDUCTOR_RESET, "reset", "Forget all successes, so that each key runs again"),
+    command(KONDUCTOR_RESET, "reset", "Forget all successes or that of one key, so that the work runs again",
+            reset_flags),
     command(KONDUCTOR_RELEASE, "release", "Delete a claim without recording a success", claim_flags),
     command(KONDUCTOR_SHOW, "status", "Show a once, its last success, its holder and its waiting claims"),
     command(KONDUCTOR_LIST, "list", "List onces"),
-    command(KONDUCTOR_CREATE, "create", "Create a once"),
-    command(KONDUCTOR_SET, "set", "Change a once, such as its TTL"),
+    command(KONDUCTOR_CREATE, "create", "Create a once", spec_flags),
+    command(KONDUCTOR_SET, "set", "Change a once, such as its TTL", spec_flags),
     command(KONDUCTOR_DELETE, "delete", "Delete a once, and the successes that it remembers"),
 };
 constexpr auto command_list = pointers(commands);
@@ -45,12 +55,21 @@ constexpr auto command_list = pointers(commands);
 constexpr std::string_view spec_schema = R"({
   "properties": {
     "since": {"type": "string", "format": "date-time", "maxLength": 40,
-      "description": "since is the time of the last reset. If you set it to another time, the Once forgets all successes. kondctl once reset sets it."}}})";
+      "description": "since is the time of the last reset. If you set it to another time, the Once forgets all successes. kondctl once reset sets it."},
+    "parallel": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 100,
+      "description": "parallel is how many different keys may run at a time. One key never runs twice at a time. Default: 1."},
+    "resets": {"type": "array", "maxItems": 100,
+      "description": "resets lists keys that are to run again. The Once forgets the success of a key once, when it first sees the element. kondctl once reset --key adds an element.",
+      "items": {"type": "object", "required": ["key", "since"], "description": "One reset of one key.",
+        "properties": {
+          "key": {"type": "string", "minLength": 1, "maxLength": 253, "description": "key is the key whose success is forgotten."},
+          "since": {"type": "string", "format": "date-time", "maxLength": 40,
+            "description": "since is the time of this reset. If you set it to another time, the key is forgotten again."}}}}}})";
 
 constexpr std::string_view status_schema = R"({
   "properties": {
     "phase": {"type": "string", "description": "phase is Running while a holder works. Otherwise it is Done if a success is remembered, and Idle if none is."},
-    "successes": {"type": "integer", "format": "int64", "description": "successes is how many keys are remembered as done, at most 100. state lists them."},
+    "successes": {"type": "integer", "format": "int64", "description": "successes is how many keys are remembered as done, at most 1100. state lists the last 100."},
     "lastKey": {"type": "string", "description": "lastKey is the key of the last success, on one line and cut at 80 bytes."},
     "lastSuccess": {"type": "string", "format": "date-time", "description": "lastSuccess is when the last success was recorded."},
     "waiting": {"type": "integer", "format": "int64", "description": "waiting is how many OnceClaims wait."}}})";
@@ -89,4 +108,4 @@ constexpr konductor_kind once =
 }  // namespace
 }  // namespace konductor::once
 
-KONDUCTOR_PLUGIN("once", "0.4.0", 4, &konductor::once::once);
+KONDUCTOR_PLUGIN("once", "0.5.0", 4, &konductor::once::once);

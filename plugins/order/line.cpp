@@ -1,9 +1,9 @@
 #include "order/line.hpp"
 
 #include <algorithm>
-#include <map>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 
 namespace konductor::order {
 namespace {
@@ -55,29 +55,36 @@ struct Place {
   std::int64_t level = 0;
   std::int64_t created = 0;
   std::size_t index = 0;
-  // Only if namespaces take turns:
-  std::size_t round = 0;         // number of turns that the namespace has before this one
-  std::int64_t last_served = 0;  // of the namespace
-  std::size_t first = 0;         // the place by age of the namespace's first claim
+  // Only while take_turns() works:
+  std::size_t round = 0;         // number of turns that its queue has before this one
+  std::int64_t last_served = 0;  // of its queue
+  std::size_t first = 0;         // the former place of its queue's first claim
 };
 
-/// Changes the order within each level: one claim of each namespace in turn. The namespace that was served the longest
-/// ago comes first, or else the one whose first claim is the oldest. `places` are ordered by level and age.
-void take_turns(std::vector<Place>& places, std::span<const Claim> claims, std::int64_t most_units) {
+/// The members of a claim that name its queue, and say when that was served.
+struct TurnsBy {
+  std::string_view Claim::* name;
+  std::int64_t Claim::* last_served;
+};
+
+/// Changes the order within each level: one claim of each queue in turn. The queue that was served the longest ago
+/// comes first, or else the one whose first claim came first. `places` are ordered by level.
+void take_turns(std::vector<Place>& places, std::span<const Claim> claims, TurnsBy by, std::int64_t most_units) {
   struct Queue {
     std::size_t first = 0;
     std::size_t turns = 0;
   };
-  std::map<std::string_view, Queue> queues;  // of one level, by namespace
+  std::unordered_map<std::string_view, Queue> queues;  // of one level
   for (std::size_t i = 0; i < places.size(); ++i) {
-    if (i > 0 && places[i].level != places[i - 1].level) queues.clear();
+    if (i > 0 && places[i].level != places[i - 1].level) queues = decltype(queues)();  // clear() costs each bucket
     Place& place = places[i];
     const Claim& claim = claims[place.index];
-    place.last_served = claim.last_served;
+    place.round = 0;
+    place.last_served = claim.*by.last_served;
     place.first = i;
-    // Otherwise this claim would take each turn of its namespace, and the claims behind it would never be served.
-    if (units_of(claim) > most_units) continue;
-    Queue& queue = queues.try_emplace(claim.ns, Queue{i, 0}).first->second;
+    // Otherwise this claim would take each turn of its queue, and the claims behind it would never be served.
+    if (units_of(claim) > most_units || claim.misses_turn) continue;
+    Queue& queue = queues.try_emplace(claim.*by.name, Queue{i, 0}).first->second;
     place.first = queue.first;
     place.round = queue.turns++;
   }
@@ -89,8 +96,9 @@ void take_turns(std::vector<Place>& places, std::span<const Claim> claims, std::
 
 /// A claim that can come to the head of the line within one period.
 struct Candidate {
-  std::int64_t phase = 0;        // when its priority rises in each period
-  std::int64_t last_served = 0;  // of its namespace; 0 if namespaces do not take turns
+  std::int64_t phase = 0;            // when its priority rises in each period
+  std::int64_t last_served = 0;      // of its namespace; 0 if namespaces do not take turns
+  std::int64_t key_last_served = 0;  // the same of its key
   std::int64_t created = 0;
   std::size_t index = 0;
   bool highest = false;  // its base is the highest one; otherwise it is 1 less
@@ -98,7 +106,8 @@ struct Candidate {
 
   /// Compares claims of one level. With turns, this only tells which claim is the first of all.
   [[nodiscard]] bool is_before(const Candidate& other) const {
-    return std::tie(last_served, created, index) < std::tie(other.last_served, other.created, other.index);
+    return std::tie(last_served, key_last_served, created, index) <
+           std::tie(other.last_served, other.key_last_served, other.created, other.index);
   }
 };
 
@@ -122,6 +131,7 @@ std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> cla
     const Claim& claim = claims[in_line[i]];
     found.push_back({.phase = growths[i].phase,
                      .last_served = rules.takes_turns ? claim.last_served : 0,
+                     .key_last_served = rules.keys_take_turns ? claim.key_last_served : 0,
                      .created = claim.created,
                      .index = in_line[i],
                      .highest = growths[i].base == highest,
@@ -139,7 +149,8 @@ std::int64_t asked_priority(const Rules& rules, const Claim& claim) {
 }
 
 Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t most_units)
-    : as_given_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns), count_(claims.size()) {
+    : as_given_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns && !rules.keys_take_turns),
+      count_(claims.size()) {
   if (as_given_) return;
   std::vector<Place> places;
   const std::int64_t phase = phase_of(rules, now);
@@ -151,7 +162,8 @@ Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, 
   std::sort(places.begin(), places.end(), [](const Place& left, const Place& right) {
     return std::tie(right.level, left.created, left.index) < std::tie(left.level, right.created, right.index);
   });
-  if (rules.takes_turns) take_turns(places, claims, most_units);
+  if (rules.keys_take_turns) take_turns(places, claims, {&Claim::key, &Claim::key_last_served}, most_units);
+  if (rules.takes_turns) take_turns(places, claims, {&Claim::ns, &Claim::last_served}, most_units);
   order_.reserve(places.size());
   for (const Place& place : places) order_.push_back(place.index);
 }

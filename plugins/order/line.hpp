@@ -16,8 +16,8 @@ std::int64_t asked_priority(const Rules& rules, const Claim& claim);
 
 /// The claims in the order in which they are served. The highest effective priority comes first, then the oldest claim,
 /// then the host's order. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Where
-/// namespaces take turns, they do so among the claims of one effective priority. If the spec has none of these fields,
-/// the order is that of the input. Then nothing is copied or sorted.
+/// namespaces or keys take turns, they do so among the claims of one effective priority. If the spec has none of these
+/// fields, the order is that of the input. Then nothing is copied or sorted.
 class Line {
  public:
   /// A claim that asks for more than `most_units` cannot be granted, so it does not count as a turn of its namespace.

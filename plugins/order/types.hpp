@@ -15,7 +15,8 @@ inline constexpr std::int64_t longest_aging = 8760LL * 3600 * 1'000'000;
 struct Rules {
   std::int64_t priority_aging = 0;  // microseconds of waiting that raise a priority by 1; 0: waiting raises none
   std::optional<std::int32_t> max_priority = std::nullopt;  // claims with a higher priority count as having this one
-  bool takes_turns = false;  // fairness: Namespace; the claims of one level are served by namespace in turn
+  bool takes_turns = false;      // fairness: Namespace; the claims of one level are served by namespace in turn
+  bool keys_take_turns = false;  // the same by key; with `takes_turns`, within each namespace
 };
 
 /// The part of a claim that decides when it is granted.
@@ -27,6 +28,10 @@ struct Claim {
   std::int64_t created = 0;      // when the claim asked, in microseconds since the Unix epoch
   std::string_view ns = {};      // the claim's namespace
   std::int64_t last_served = 0;  // if namespaces take turns: the newest token of this one; the lowest one is next
+  // Only if keys take turns:
+  std::string_view key = {};
+  std::int64_t key_last_served = 0;  // higher: the key was served more recently
+  bool misses_turn = false;          // it cannot be granted, whoever is next
 };
 
 constexpr std::int64_t units_of(const Claim& claim) noexcept {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 namespace konductor::pool {
@@ -21,14 +22,36 @@ bool is_item(const std::string& item) {
   return !item.empty() && item.size() <= longest_item && std::all_of(item.begin(), item.end(), is_allowed);
 }
 
+struct Spec {
+  std::vector<std::string> items;
+  bool rotates = false;
+};
+
 /// Returns nothing if the JSON is not a valid spec.
-std::optional<std::vector<std::string>> parse_items(std::string_view json) {
+std::optional<Spec> parse_spec(std::string_view json) {
   const auto spec = plugin::JsonObject::parse(json);
   if (!spec) return std::nullopt;
   auto items = spec->strings("items");
   if (!items || items->size() > most_items || !std::all_of(items->begin(), items->end(), is_item)) return std::nullopt;
   if (std::unordered_set<std::string_view>(items->begin(), items->end()).size() != items->size()) return std::nullopt;
+  const auto order = spec->string("order");
+  if (!spec->raw("order").empty() && order != "First" && order != "Rotate") return std::nullopt;
+  return Spec{std::move(*items), order == "Rotate"};
+}
+
+/// Returns the items in the order in which they are given: the one that was granted last comes last. If that one was
+/// removed, the item that followed it comes first. A state that names neither costs only a turn, so it is no error.
+std::vector<std::string> rotated(std::vector<std::string> items, std::string_view state) {
+  const auto stored = plugin::JsonObject::parse(state).value_or(plugin::JsonObject());
+  const auto last = std::find(items.begin(), items.end(), stored.string("last"));
+  const auto next = last != items.end() ? last + 1 : std::find(items.begin(), items.end(), stored.string("next"));
+  std::rotate(items.begin(), next, items.end());
   return items;
+}
+
+std::string state_after(const std::vector<std::string>& items, std::string_view last) {
+  const auto next = std::find(items.begin(), items.end(), last) + 1;
+  return plugin::JsonWriter().string("last", last).string("next", next == items.end() ? items.front() : *next).text();
 }
 
 /// The items of a Pool, as its holders leave them.
@@ -37,6 +60,7 @@ struct Stock {
   std::vector<std::string_view> free;  // the next one to give is the last
   std::int64_t in_use = 0;             // also items that were removed from the spec
   bool has_removed = false;            // a holder has an item that was removed
+  std::string_view last_given;         // by this decision
   std::optional<Claim> unknown;        // a holder that may have any item
 
   [[nodiscard]] std::int64_t available() const { return unknown ? 0 : static_cast<std::int64_t>(free.size()); }
@@ -62,7 +86,8 @@ Stock stock_of(const std::vector<std::string>& items, const Input& input) {
 std::string take(Stock& stock, std::int64_t count) {
   std::string given;
   for (std::int64_t i = 0; i < count; ++i) {
-    given.append(i == 0 ? "" : ",").append(stock.free.back());
+    stock.last_given = stock.free.back();
+    given.append(i == 0 ? "" : ",").append(stock.last_given);
     stock.free.pop_back();
   }
   stock.in_use += count;
@@ -145,18 +170,20 @@ void show(const Stock& stock, std::int64_t waiting, const Sink& sink) {
 }  // namespace
 
 plugin::Answer decide(const Input& input, const Sink& sink) {
-  const auto items = parse_items(input.spec());
-  if (!items) return plugin::Answer::not_understood;
-  Stock stock = stock_of(*items, input);
+  auto spec = parse_spec(input.spec());
+  if (!spec) return plugin::Answer::not_understood;
+  if (spec->rotates) spec->items = rotated(std::move(spec->items), input.state());
+  Stock stock = stock_of(spec->items, input);
   const std::int64_t waiting = serve(input, stock, sink);
+  if (spec->rotates && !stock.last_given.empty()) sink.state(state_after(spec->items, stock.last_given));
   show(stock, waiting, sink);
   return plugin::Answer::decided;
 }
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
-  const auto items = parse_items(question.input().spec());
-  if (!items) return plugin::Answer::not_understood;
-  const Stock stock = stock_of(*items, question.input());
+  const auto spec = parse_spec(question.input().spec());
+  if (!spec) return plugin::Answer::not_understood;
+  const Stock stock = stock_of(spec->items, question.input());
   const std::int64_t used = question.has_claims() ? stock.in_use : question.count("inUse");
   const std::int64_t free = question.has_claims() ? stock.available() : question.count("available");
   facts.usage(stock.size == 0 ? 0 : std::max(stock.size, used + free), used);

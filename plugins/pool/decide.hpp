@@ -14,7 +14,8 @@ inline constexpr std::int64_t most_count = 16;    // items of one claim
 static_assert(static_cast<std::size_t>(most_count) * (longest_item + 1) - 1 <= KONDUCTOR_LONGEST_GIVEN);
 
 /// Gives the first free items to claims, strictly in their order. A grant carries its items, joined by commas. So the
-/// holders tell which items are in use, and a Pool needs no state: it may be edited, or deleted and made again.
+/// holders tell which items are in use, and a Pool may be edited, or deleted and made again. Its state only says where
+/// `order: Rotate` goes on.
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink);
 
 /// A Pool is available when enough items are free. A removed item counts for as long as it is held.

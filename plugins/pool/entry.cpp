@@ -28,11 +28,16 @@ constexpr konductor_column columns[] = {
 constexpr konductor_flag claim_flags[] = {
     integer_flag("count", "N", "Number of items to take, at most 16 (default 1)", "spec.count", 1, most_count),
 };
+constexpr konductor_flag order_flag =
+    string_flag("order", "ORDER",
+                "First (default): give the first free item. Rotate: the next one after the last granted", "spec.order");
 constexpr konductor_flag create_flags[] = {
     required(string_flag("item", "ITEM", "An item, such as gpu-0", "spec.items[]")),
+    order_flag,
 };
 constexpr konductor_flag set_flags[] = {
     string_flag("item", "ITEM", "An item of the new list, which replaces all items", "spec.items[]"),
+    order_flag,
 };
 
 constexpr konductor_command commands[] = {
@@ -58,7 +63,9 @@ constexpr std::string_view spec_schema = R"json({
         "x-kubernetes-validations": [{
           "rule": "self.matches('^[!-~]+$') && !self.contains(',')",
           "message": "an item has 1 to 127 printable ASCII characters, without a comma or a space, such as gpu-0; name each item by itself"}],
-        "description": "One item: 1 to 127 printable ASCII characters, without a comma or a space. It is no place for a secret."}}}})json";
+        "description": "One item: 1 to 127 printable ASCII characters, without a comma or a space. It is no place for a secret."}},
+    "order": {"type": "string", "enum": ["First", "Rotate"],
+      "description": "order says which free item a claim gets. First: the first one of the list. Rotate: the next one after the item that was granted last, so that a retry gets another. Default: First."}}})json";
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -91,4 +98,4 @@ constexpr konductor_kind pool =
 }  // namespace
 }  // namespace konductor::pool
 
-KONDUCTOR_PLUGIN("pool", "0.4.0", 4, &konductor::pool::pool);
+KONDUCTOR_PLUGIN("pool", "0.5.0", 4, &konductor::pool::pool);

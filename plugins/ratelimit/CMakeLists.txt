@@ -5,4 +5,4 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 set(CMAKE_CXX_STANDARD 17) # as a third party's plugin
-konductor_official_plugin(ratelimit SOURCES codec.cpp decide.cpp)
+konductor_official_plugin(ratelimit SOURCES buckets.cpp codec.cpp decide.cpp describe.cpp)

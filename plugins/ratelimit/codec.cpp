@@ -1,50 +1,114 @@
 #include "ratelimit/codec.hpp"
 
+#include <konductor/digest.hpp>
 #include <konductor/duration.hpp>
 #include <konductor/json.hpp>
+#include <konductor/text.hpp>
 
 namespace konductor::ratelimit {
 namespace {
 
-constexpr std::int64_t invalid = -1;
+using plugin::JsonObject;
 
-bool is_within(std::int64_t value, std::int64_t least, std::int64_t most) {
+constexpr std::int64_t invalid = -1;
+constexpr std::size_t digest_digits = 12;
+
+bool is_within(Wide value, Wide least, Wide most) {
   return value >= least && value <= most;
+}
+
+std::int64_t integer_or(const JsonObject& object, std::string_view name, std::int64_t absent) {
+  return object.raw(name).empty() ? absent : object.integer(name).value_or(invalid);
+}
+
+std::optional<Rate> parse_rate(const JsonObject& object, std::int64_t per, std::int64_t least_limit) {
+  const Rate rate{integer_or(object, "limit", invalid), per, integer_or(object, "burst", 1)};
+  if (!is_within(rate.limit, least_limit, most_units) || !is_within(rate.burst, 1, most_units)) return std::nullopt;
+  return rate;
+}
+
+/// Each word is the digest, the used parts, and perhaps "/" and the end of a pause. All are hexadecimal.
+bool parse_keys(std::string_view text, State& state) {
+  while (!text.empty()) {
+    std::string_view word = plugin::take_until(' ', text);
+    const std::string_view head = plugin::take_until('/', word);
+    if (head.size() <= digest_digits) return false;
+    const auto digest = plugin::parse_hex<KeyDigest>(head.substr(0, digest_digits));
+    const auto used = plugin::parse_hex<Wide>(head.substr(digest_digits));
+    const auto until = word.empty() ? 0 : plugin::parse_hex<std::int64_t>(word).value_or(invalid);
+    if (!digest || !used || *used > Wide{most_units} * state.per || until < 0) return false;
+    if (!state.keys.emplace(*digest, Level{*used, until}).second) return false;
+  }
+  return true;
+}
+
+std::string keys_text(const State& state) {
+  std::string text;
+  for (const auto& [digest, level] : state.keys) {
+    if (!text.empty()) text += ' ';
+    plugin::append_hex(text, digest, digest_digits);
+    plugin::append_hex(text, level.used);
+    if (level.paused_until > 0) plugin::append_hex(text += '/', level.paused_until);
+  }
+  return text;
 }
 
 }  // namespace
 
+std::optional<KeyDigest> key_of(const plugin::Claim& claim, const Spec& spec) {
+  const auto key = claim.string(key_field);
+  if (!key || !spec.per_key) return std::nullopt;
+  return plugin::digest(*key) >> (64 - 4 * digest_digits);
+}
+
 std::optional<Spec> parse_spec(std::string_view json) {
-  const auto object = plugin::JsonObject::parse(json);
+  const auto object = JsonObject::parse(json);
   if (!object) return std::nullopt;
   Spec spec;
-  spec.limit = object->integer("limit").value_or(invalid);
-  if (!object->raw("burst").empty()) spec.burst = object->integer("burst").value_or(invalid);
   if (!object->raw("per").empty()) spec.per_text = object->string("per").value_or("");
-  spec.per = plugin::parse_duration(spec.per_text).value_or(invalid);
-  if (!is_within(spec.limit, 0, most_units) || !is_within(spec.burst, 1, most_units)) return std::nullopt;
-  if (!is_within(spec.per, second, longest_per)) return std::nullopt;
+  const std::int64_t per = plugin::parse_duration(spec.per_text).value_or(invalid);
+  const auto total = parse_rate(*object, per, 0);
+  if (!total || !is_within(per, second, longest_per)) return std::nullopt;
+  spec.total = *total;
+  if (!object->raw("perKey").empty()) {
+    spec.per_key = parse_rate(object->object("perKey").value_or(JsonObject()), per, 1);
+    if (!spec.per_key) return std::nullopt;
+  }
+  if (!object->raw("maxPause").empty()) {
+    spec.max_pause_text = object->string("maxPause").value_or("");
+    spec.max_pause = plugin::parse_duration(spec.max_pause_text).value_or(invalid);
+    if (!is_within(spec.max_pause, second, longest_pause)) return std::nullopt;
+  }
   return spec;
 }
 
 std::optional<State> parse_state(std::string_view json) {
-  const auto object = plugin::JsonObject::parse(json);
+  const auto object = JsonObject::parse(json);
   if (!object) return std::nullopt;
-  if (object->names().empty()) return State();
-  const auto member = [&object](std::string_view name) { return object->integer(name).value_or(invalid); };
-  const State state{member("at"), member("used"), member("part"), member("per")};
-  if (state.at < 0 || !is_within(state.used, 0, most_units)) return std::nullopt;
-  if (!is_within(state.per, second, longest_per) || !is_within(state.part, 0, state.per - 1)) return std::nullopt;
+  State state;
+  if (object->names().empty()) return state;
+  const auto member = [&object](std::string_view name) { return integer_or(*object, name, invalid); };
+  state.at = member("at");
+  state.per = member("per");
+  const std::int64_t used = member("used");
+  const std::int64_t part = member("part");
+  if (state.at < 0 || !is_within(used, 0, most_units)) return std::nullopt;
+  if (!is_within(state.per, second, longest_per) || !is_within(part, 0, state.per - 1)) return std::nullopt;
+  state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", 0)};
+  if (state.total.paused_until < 0) return std::nullopt;
+  if (object->raw("keys").empty()) return state;
+  const auto keys = object->string("keys");
+  if (!keys || !parse_keys(*keys, state)) return std::nullopt;
   return state;
 }
 
 std::string to_json(const State& state) {
-  return plugin::JsonWriter()
-      .integer("at", state.at)
-      .integer("part", state.part)
-      .integer("per", state.per)
-      .integer("used", state.used)
-      .text();
+  plugin::JsonWriter json;
+  json.integer("at", state.at);
+  if (!state.keys.empty()) json.string("keys", keys_text(state));
+  json.integer("part", static_cast<std::int64_t>(state.total.used % state.per));
+  if (state.total.paused_until > 0) json.integer("pausedUntil", state.total.paused_until);
+  return json.integer("per", state.per).integer("used", static_cast<std::int64_t>(state.total.used / state.per)).text();
 }
 
 }  // namespace konductor::ratelimit

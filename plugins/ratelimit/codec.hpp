@@ -1,31 +1,55 @@
 #pragma once
 
+#include "ratelimit/bucket.hpp"
+
+#include <konductor/claim.hpp>
+
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
-/// The spec and the state of a RateLimit, and their JSON. Times and durations are in microseconds.
+/// The spec, the state and the claims of a RateLimit, and their JSON. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
-inline constexpr std::int64_t second = 1'000'000;
 inline constexpr std::int64_t most_units = 1'000'000'000;  // of limit and burst
 inline constexpr std::int64_t longest_per = second * 3600 * 744;
+inline constexpr std::int64_t shortest_pause = 1000;
+inline constexpr std::int64_t longest_pause = longest_per;
+inline constexpr std::size_t most_keys = 1400;  // each takes at most 46 of the state's 65,536 bytes
 
 struct Spec {
-  std::int64_t limit = 0;
-  std::int64_t per = second;
-  std::int64_t burst = 1;
+  Rate total;
+  std::optional<Rate> per_key;
+  std::int64_t max_pause = 0;   // 0: no claim may pause it
   std::string per_text = "1s";  // as the user wrote it
+  std::string max_pause_text;
 };
 
-/// At the time `at` of the last grant, `used` + `part` / `per` units of the burst were used up.
+/// 48 bits of a key's digest. Two keys with the same ones would share a rate, and so exceed none.
+using KeyDigest = std::uint64_t;
+
+/// The buckets at the time `at` of the last grant.
 struct State {
   std::int64_t at = 0;
-  std::int64_t used = 0;
-  std::int64_t part = 0;  // less than `per`
-  std::int64_t per = second;
+  std::int64_t per = second;        // the parts of a unit in these levels
+  Level total;                      // its pause holds for each key too
+  std::map<KeyDigest, Level> keys;  // only those whose bucket is not full
 };
+
+/// The numbers of the claim fields.
+inline constexpr std::size_t key_field = 0;
+inline constexpr std::size_t pause_field = 1;
+
+inline std::int64_t count_of(const plugin::Claim& claim) {
+  return std::max<std::int64_t>(claim.units(), 1);
+}
+
+/// Returns nothing if the claim has no key, or if the spec has no perKey.
+std::optional<KeyDigest> key_of(const plugin::Claim& claim, const Spec& spec);
 
 /// Returns nothing if the JSON is not a valid spec.
 std::optional<Spec> parse_spec(std::string_view json);

@@ -1,12 +1,16 @@
 #include "ratelimit/decide.hpp"
 
-#include "ratelimit/codec.hpp"
+#include "ratelimit/buckets.hpp"
+#include "ratelimit/words.hpp"
 
 #include <konductor/json.hpp>
+#include <konductor/text.hpp>
+#include <konductor/time.hpp>
 
 #include <algorithm>
-#include <limits>
+#include <optional>
 #include <string>
+#include <unordered_map>
 
 namespace konductor::ratelimit {
 namespace {
@@ -15,136 +19,175 @@ using plugin::Claim;
 using plugin::Input;
 using plugin::Sink;
 
-__extension__ using Wide = __int128;  // holds the product of any two values of 64 bits
-
-Wide divided_up(Wide value, std::int64_t by) {
-  return (value + by - 1) / by;
+bool pauses(const Claim& claim) {
+  return claim.duration(pause_field).has_value();
 }
 
-/// Counts in parts: a unit has `per` parts, and each microsecond gives `limit` parts back. So no fraction is lost.
-class Bucket {
- public:
-  /// If the clock has stepped back, nothing comes back until it has passed the last grant again.
-  Bucket(const Spec& spec, const State& state, std::int64_t now) : spec_(spec), at_(std::max(now, state.at)) {
-    const Wide stored = parts(state.used) + divided_up(Wide{state.part} * spec.per, state.per);
-    const Wide returned = Wide{at_ - state.at} * spec.limit;
-    used_ = std::max<Wide>(std::min(stored, parts(spec.burst)) - returned, 0);
-  }
-
-  [[nodiscard]] bool has(std::int64_t count) const { return missing(count) <= 0; }
-  [[nodiscard]] std::int64_t left() const { return static_cast<std::int64_t>(-missing(0) / spec_.per); }
-  void take(std::int64_t count) { used_ += parts(count); }
-  /// Returns the first time at which has(count) is true. The limit must not be 0.
-  [[nodiscard]] std::int64_t time_of(std::int64_t count) const {
-    const Wide time = at_ + divided_up(missing(count), spec_.limit);
-    return static_cast<std::int64_t>(std::min<Wide>(time, std::numeric_limits<std::int64_t>::max()));
-  }
-  [[nodiscard]] State state() const {
-    return {at_, static_cast<std::int64_t>(used_ / spec_.per), static_cast<std::int64_t>(used_ % spec_.per), spec_.per};
-  }
-
- private:
-  [[nodiscard]] Wide parts(std::int64_t count) const { return Wide{count} * spec_.per; }
-  [[nodiscard]] Wide missing(std::int64_t count) const { return used_ + parts(count) - parts(spec_.burst); }
-
-  const Spec& spec_;
-  std::int64_t at_;
-  Wide used_ = 0;  // parts of the burst that have not come back at `at_`
-};
-
-std::int64_t count_of(const Claim& claim) {
-  return std::max<std::int64_t>(claim.units(), 1);
+/// A claim that waited before perKey was set or removed goes on waiting, and counts against the total only.
+bool was_accepted(const Claim& claim) {
+  return !plugin::one_of("Throttled KeyThrottled TooManyKeys Paused ExceedsLimit UnitsReserved", claim.reason())
+              .empty();
 }
 
-std::string rate_text(const Spec& spec) {
-  return std::to_string(spec.limit) + " per " + spec.per_text;
+/// Denies a claim that does not fit the spec. Returns false for any other claim.
+bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
+  const auto deny = [&](std::string_view reason, const std::string& message) {
+    sink.deny(claim.index(), reason, message);
+    return true;
+  };
+  const auto pause = claim.duration(pause_field);
+  if (pause && spec.max_pause == 0)
+    return deny("PauseNotAllowed", "no claim may pause the rate limit; to allow that, set spec.maxPause (--max-pause)");
+  if (pause > spec.max_pause)
+    return deny("PauseTooLong", "a pause may last at most " + spec.max_pause_text +
+                                    "; ask for a shorter one, or raise spec.maxPause (--max-pause)");
+  if (!pause && was_accepted(claim)) return false;
+  const bool has_key = claim.string(key_field).has_value();
+  if (has_key && !spec.per_key)
+    return deny(KONDUCTOR_KEY_UNEXPECTED,
+                "the claim has a key, but the rate limit has no perKey; set spec.perKey, or leave the key out");
+  if (!has_key && spec.per_key && !pause)
+    return deny("KeyMissing",
+                "the rate limit has perKey, so each claim needs a key; name one with --key, spec.key, or the "
+                "annotation sync.konductor.io/key of a Job");
+  return false;
 }
 
-/// Gives a verdict to a claim that the spec itself rules out. Returns false for any other claim.
+/// Gives a verdict to a claim that the spec rules out until it is edited. Returns false for any other claim.
 bool rule_out(const Claim& claim, const Spec& spec, const Sink& sink) {
-  if (count_of(claim) > spec.burst) {
-    sink.wait(
-        claim.index(), "ExceedsLimit",
-        "asks for " + std::to_string(count_of(claim)) + " at once, and the burst is " + std::to_string(spec.burst));
+  const bool is_by_key = key_of(claim, spec) && spec.per_key->burst < spec.total.burst;
+  const std::int64_t burst = is_by_key ? spec.per_key->burst : spec.total.burst;
+  if (count_of(claim) > burst) {
+    sink.wait(claim.index(), "ExceedsLimit",
+              "asks for " + std::to_string(count_of(claim)) + " at once, and the burst is " + std::to_string(burst) +
+                  (is_by_key ? " for each key" : ""));
     return true;
   }
-  if (spec.limit == 0) sink.wait(claim.index(), "Paused", "paused: its limit is 0");
-  return spec.limit == 0;
+  if (spec.total.limit == 0) sink.wait(claim.index(), "Paused", "paused: its limit is 0");
+  return spec.total.limit == 0;
 }
 
-/// The message for a claim that does not wait. It is denied now, so the message may describe the present.
-std::string denial(const Spec& spec, std::int64_t time, std::int64_t now) {
-  const auto seconds = static_cast<std::int64_t>(divided_up(Wide{time} - now, second));
-  return "the rate of " + rate_text(spec) + " is used up; try again in " + std::to_string(seconds) + "s";
+std::string too_many_keys() {
+  return std::to_string(most_keys) + " keys have used a part of their burst, and more cannot be remembered";
 }
 
-struct Served {
+/// One pass through the waiting claims, in their order.
+class Round {
+ public:
+  Round(const Input& input, const Spec& spec, Buckets& buckets, const Sink& sink)
+      : input_(input), spec_(spec), buckets_(buckets), sink_(sink) {}
+
   std::size_t grants = 0;
-  bool needs_more = false;  // the next claim in line is one that the host left out
-};
+  std::size_t denials = 0;
+  bool is_blocked = false;    // nobody overtakes a claim that waits for the total, or a large count would starve
+  bool is_cut_short = false;  // by max_grants
+  std::optional<Buckets::Leaving> leaving;  // set: a new key waits for the room of this one
 
-Served serve(const Input& input, const Spec& spec, Bucket& bucket, const Sink& sink) {
-  Served served;
-  bool is_blocked = false;  // nobody overtakes a waiting claim, or one with a large count would starve
-  for (const Claim claim : input) {
-    if (!claim.waits() || rule_out(claim, spec, sink)) continue;
+  void serve(const Claim& claim) {
+    if (is_cut_short) return;
+    if (refuse(claim, spec_, sink_)) {
+      ++denials;
+      return;
+    }
+    const auto key = key_of(claim, spec_);
+    if (const auto pause = claim.duration(pause_field)) {
+      if ((!key || has_room(claim, *key)) && grant(claim)) buckets_.pause(key, std::max(*pause, shortest_pause));
+      return;
+    }
+    if (rule_out(claim, spec_, sink_) || (key && !(has_room(claim, *key) && has_units(claim, *key)))) return;
+    if (!is_blocked && claim.index() >= input_.left_out_from()) return;
     const std::int64_t count = count_of(claim);
-    if (!is_blocked && claim.index() >= input.left_out_from()) break;
-    if (!is_blocked && bucket.has(count)) {
-      if (served.grants == input.max_grants()) return served;
-      bucket.take(count);
-      sink.grant_consume(claim.index());
-      ++served.grants;
+    const Bucket total = buckets_.total();
+    if (!is_blocked && total.has(count)) {
+      if (grant(claim)) buckets_.take(key, count);
     } else if (!is_blocked && claim.no_wait()) {
-      sink.wait(claim.index(), "Throttled", denial(spec, bucket.time_of(count), input.now()));
+      sink_.wait(claim.index(), "Throttled", denial(std::nullopt, total.time_of(count)));
     } else {
-      sink.wait(claim.index(), "Throttled", "the rate does not allow it yet");
-      if (!is_blocked) sink.look_again_at(bucket.time_of(count));
+      sink_.wait(claim.index(), "Throttled", "the rate does not allow it yet");
+      if (!is_blocked) sink_.look_again_at(total.time_of(count));
+      if (key && !claim.no_wait()) lined_up_[*key] += count;
       is_blocked = true;
     }
   }
-  served.needs_more = !is_blocked && spec.limit > 0 && input.left_out_waiting() > 0;
-  return served;
-}
 
-/// Shows nothing that changes with time alone, because each change of the status is a write.
-void show(const Spec& spec, std::int64_t waiting, const Sink& sink) {
-  const bool is_paused = spec.limit == 0;
+ private:
+  bool grant(const Claim& claim) {
+    is_cut_short = grants == input_.max_grants();
+    if (is_cut_short) return false;
+    sink_.grant_consume(claim.index());
+    ++grants;
+    return true;
+  }
+
+  /// A key that is always in use would never leave the state. So later claims of one key yield to a new key.
+  bool has_room(const Claim& claim, KeyDigest key) {
+    if (buckets_.has_room_for(key) && (!leaving || leaving->key != key || pauses(claim))) return true;
+    if (!leaving && !claim.no_wait()) {
+      leaving = buckets_.first_to_leave();
+      sink_.look_again_at(leaving->time);
+    }
+    sink_.wait(claim.index(), "TooManyKeys", too_many_keys());
+    return false;
+  }
+
+  /// Counts the earlier claims of the key too. So none overtakes them, and the reason of most claims outlasts a grant.
+  bool has_units(const Claim& claim, KeyDigest key) {
+    const Bucket bucket = buckets_.of(key);
+    std::int64_t& before = lined_up_[key];
+    const std::int64_t wanted = before + count_of(claim);
+    if (bucket.has(wanted)) return true;
+    if (claim.no_wait()) {
+      sink_.wait(claim.index(), "KeyThrottled", denial(key, bucket.time_of(wanted)));
+      return false;
+    }
+    sink_.wait(claim.index(), "KeyThrottled", "the rate of its key does not allow it yet");
+    if (before == 0) sink_.look_again_at(bucket.time_of(wanted));
+    before = wanted;
+    return false;
+  }
+
+  /// The message for a claim that does not wait. It is denied now, so the message may describe the present.
+  [[nodiscard]] std::string denial(std::optional<KeyDigest> key, std::int64_t time) const {
+    const std::string advice = "; try again in " + seconds_until(time, input_.now());
+    if (buckets_.pause_end()) return "a claim has paused it" + advice;
+    if (buckets_.pause_end(key)) return "a claim has paused its key" + advice;
+    return (key ? "its key's rate of " + rate_text(*spec_.per_key, spec_)
+                : "the rate of " + rate_text(spec_.total, spec_)) +
+           " is used up" + advice;
+  }
+
+  const Input& input_;
+  const Spec& spec_;
+  Buckets& buckets_;
+  const Sink& sink_;
+  std::unordered_map<KeyDigest, std::int64_t> lined_up_;  // the units of each key's earlier claims that still wait
+};
+
+/// Shows nothing that changes with time alone but the end of a pause, because each change of the status is a write.
+void show(const Spec& spec, const Buckets& buckets, const Round& round, std::int64_t waiting, const Sink& sink) {
+  const auto pause_end = buckets.pause_end();
+  constexpr std::int64_t last_time = 253'402'300'799 * second;  // of the year 9999
+  const std::string until = pause_end ? plugin::time_text(std::min(*pause_end, last_time)) : "";
   sink.status(plugin::JsonWriter()
-                  .string("phase", is_paused ? "Paused" : "Ready")
-                  .integer("limit", spec.limit)
+                  .string("phase", spec.total.limit == 0 || pause_end ? "Paused" : "Ready")
+                  .integer("limit", spec.total.limit)
                   .integer("waiting", waiting)
+                  .json("pausedUntil", pause_end ? plugin::JsonWriter::quoted(until) : "null")
                   .text());
-  if (is_paused) {
+  if (pause_end) sink.look_again_at(*pause_end);
+  const std::string excess = excess_of_keys(spec);
+  if (spec.total.limit == 0) {
     sink.condition("Ready", KONDUCTOR_TRUE, "Paused", "limit is 0: nothing is granted until it is raised");
+  } else if (pause_end) {
+    sink.condition("Ready", KONDUCTOR_TRUE, "Paused",
+                   "a claim has paused it until " + until + "; to end the pause now, remove spec.maxPause");
+  } else if (round.leaving) {
+    const std::string message = too_many_keys() + "; new keys wait. Spread the keys over several rate limits";
+    sink.condition("Ready", KONDUCTOR_TRUE, "TooManyKeys", message);
+    sink.event(KONDUCTOR_EVENT_WARNING, "TooManyKeys", message);
   } else {
-    sink.condition("Ready", KONDUCTOR_TRUE, "Serving",
-                   "grants " + rate_text(spec) + ", and up to " + std::to_string(spec.burst) + " at once");
+    sink.condition("Ready", KONDUCTOR_TRUE, "Serving", summary_of(spec) + (excess.empty() ? "" : "; " + excess));
   }
-}
-
-void state_usage(const plugin::Question& question, const Spec& spec, const Bucket& bucket, const plugin::Facts& facts) {
-  const std::int64_t now = question.input().now();
-  const std::int64_t left = bucket.left();
-  std::string summary = std::to_string(left) + " of " + std::to_string(spec.burst) + " left";
-  if (left < spec.burst) {
-    const std::int64_t next = bucket.time_of(left + 1);
-    summary += ", next in " + std::to_string(static_cast<std::int64_t>(divided_up(Wide{next} - now, second))) + "s";
-    // Only a view has claims, and shows the seconds. A Gate would decide again at each of these times.
-    facts.changes_at(question.has_claims() ? now + second : std::max(next, now + second));
-  }
-  facts.usage(spec.burst, spec.burst - left, summary + ", " + rate_text(spec));
-}
-
-void state_availability(const plugin::Question& question, const Spec& spec, const Bucket& bucket,
-                        const plugin::Facts& facts) {
-  const auto wanted = question.wanted_count();
-  if (!wanted || *wanted > spec.burst)
-    return facts.availability(KONDUCTOR_WRONG_VALUE,
-                              "write how many units must be left, at most the burst of " + std::to_string(spec.burst));
-  if (spec.limit == 0) return facts.available_if(false, "paused: its limit is 0");
-  facts.available_if(bucket.has(*wanted), bucket.has(*wanted) ? "enough units are left" : "too few units are left");
-  if (!bucket.has(*wanted)) facts.changes_at(bucket.time_of(*wanted));
 }
 
 }  // namespace
@@ -153,33 +196,25 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
   if (!spec || !state) return plugin::Answer::not_understood;
+  if (spec->per_key && input.left_out_waiting() > 0) return plugin::Answer::show_all;
 
-  Bucket bucket(*spec, *state, input.now());
-  const Served served = serve(input, *spec, bucket, sink);
-  if (served.needs_more) return plugin::Answer::show_more;
-  if (served.grants > 0) sink.state(to_json(bucket.state()));
-  const auto asking = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
-  show(*spec, input.left_out_waiting() + asking - static_cast<std::int64_t>(served.grants), sink);
-  return plugin::Answer::decided;
-}
-
-plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
-  const Input input = question.input();
-  const auto spec = parse_spec(input.spec());
-  const auto state = parse_state(input.state());
-  if (!spec || !state) return plugin::Answer::not_understood;
-  Bucket bucket(*spec, *state, input.now());
-  state_availability(question, *spec, bucket, facts);
-  if (spec->limit == 0) {
-    facts.usage(0, 0, "paused");
-    return plugin::Answer::decided;
+  Buckets buckets(*spec, *state, input.now());
+  Round round(input, *spec, buckets, sink);
+  for (const Claim claim : input) {  // a pause does not wait in line
+    if (!claim.waits() || !pauses(claim)) continue;
+    if (claim.index() >= input.left_out_from()) return plugin::Answer::show_all;
+    round.serve(claim);
   }
-  state_usage(question, *spec, bucket, facts);
   for (const Claim claim : input) {
-    if (!claim.waits() || claim.no_wait() || count_of(claim) > spec->burst) continue;
-    if (!bucket.has(count_of(claim))) facts.until(claim.index(), bucket.time_of(count_of(claim)));
-    bucket.take(count_of(claim));
+    if (claim.waits() && !pauses(claim)) round.serve(claim);
   }
+  if (!round.is_blocked && !round.is_cut_short && spec->total.limit > 0 && input.left_out_waiting() > 0)
+    return plugin::Answer::show_more;
+
+  if (buckets.has_changed()) sink.state(to_json(buckets.state()));
+  const auto asking = std::count_if(input.begin(), input.end(), [](const Claim& claim) { return claim.waits(); });
+  const auto answered = static_cast<std::int64_t>(round.grants + round.denials);
+  show(*spec, buckets, round, input.left_out_waiting() + asking - answered, sink);
   return plugin::Answer::decided;
 }
 

@@ -17,16 +17,25 @@ constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_PRIMITIVE, "BURST", "integer", ".spec.burst", "Units that may be granted at once"),
     column(KONDUCTOR_OF_PRIMITIVE, "WAITING", "integer", ".status.waiting", "Claims that wait"),
     column(KONDUCTOR_OF_PRIMITIVE, "PHASE", "string", ".status.phase", "Ready or Paused"),
+    column(KONDUCTOR_OF_PRIMITIVE, "PER-KEY", "integer", ".spec.perKey.limit", "The limit for each key", 1),
     column(KONDUCTOR_OF_CLAIM, "RATELIMIT", "string", ".spec.rateLimit", "Name of the RateLimit"),
     column(KONDUCTOR_OF_CLAIM, "COUNT", "integer", ".spec.count", "How many units it asks for"),
     column(KONDUCTOR_OF_CLAIM, "PHASE", "string", ".status.phase", "Pending, Granted, or how it ended"),
     column(KONDUCTOR_OF_CLAIM, "HOLDER", "string", ".spec.holder", "Name of the holder"),
     column(KONDUCTOR_OF_CLAIM, "TOKEN", "integer", ".status.token", "Fencing token", 1),
     column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
+    column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", 1),
+    column(KONDUCTOR_OF_CLAIM, "PAUSE", "string", ".spec.pause", "The pause that it asks for", 1),
 };
 
 constexpr konductor_flag claim_flags[] = {
     integer_flag("count", "N", "Number of units to take, at most the burst (default 1)", "spec.count", 1, most_units),
+    string_flag("key", "KEY", "Key of the claim, such as a customer; only for a rate limit with --per-key", "spec.key"),
+};
+constexpr konductor_flag pause_flags[] = {
+    required(duration_flag("for", "DURATION", "Length of the pause, at most the rate limit's --max-pause", "spec.pause",
+                           shortest_pause, longest_pause)),
+    string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key"),
 };
 constexpr konductor_flag limit_flag = integer_flag(
     "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, most_units);
@@ -34,12 +43,23 @@ constexpr konductor_flag per_flag =
     duration_flag("per", "DURATION", "The period, from 1s to 744h (default 1s)", "spec.per", second, longest_per);
 constexpr konductor_flag burst_flag =
     integer_flag("burst", "N", "Number of units that may be granted at once (default 1)", "spec.burst", 1, most_units);
-constexpr konductor_flag create_flags[] = {required(limit_flag), per_flag, burst_flag};
-constexpr konductor_flag set_flags[] = {limit_flag, per_flag, burst_flag};
+constexpr konductor_flag per_key_flag =
+    integer_flag("per-key", "N", "Number of units for each key in each period; every new claim then needs --key",
+                 "spec.perKey.limit", 1, most_units);
+constexpr konductor_flag key_burst_flag =
+    integer_flag("per-key-burst", "N", "Number of units that one key may be granted at once (default 1)",
+                 "spec.perKey.burst", 1, most_units);
+constexpr konductor_flag max_pause_flag =
+    duration_flag("max-pause", "DURATION", "Longest pause that a claim may ask for (default: none is allowed)",
+                  "spec.maxPause", second, longest_pause);
+constexpr konductor_flag create_flags[] = {required(limit_flag), per_flag,       burst_flag,
+                                           per_key_flag,         key_burst_flag, max_pause_flag};
+constexpr konductor_flag set_flags[] = {limit_flag, per_flag, burst_flag, per_key_flag, key_burst_flag, max_pause_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "take", "Take units of the rate; there is nothing to release", claim_flags),
     command(KONDUCTOR_RUN, "run", "Take units of the rate, and then run a command", claim_flags),
+    command(KONDUCTOR_ACQUIRE, "pause", "Grant nothing for a while, as after a 429 with Retry-After", pause_flags),
     command(KONDUCTOR_SHOW, "status", "Show a rate limit and its waiting claims"),
     command(KONDUCTOR_LIST, "list", "List rate limits"),
     command(KONDUCTOR_CREATE, "create", "Create a rate limit", create_flags),
@@ -59,11 +79,51 @@ constexpr std::string_view spec_schema = R"json({
         "message": "per is a duration from 1s to 744h, such as 1s, 1m or 1h; d is no unit, and a day is 24h"}],
       "description": "per is the period of limit, as a duration from 1s to 744h. Default: 1s."},
     "burst": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000, "default": 1,
-      "description": "burst is how many units may be granted at once after a quiet time. No claim can ask for more. Default: 1."}}})json";
+      "description": "burst is how many units may be granted at once after a quiet time. No claim can ask for more. Default: 1."},
+    "perKey": {"type": "object", "required": ["limit"],
+      "description": "perKey also limits the rate of each key. Every new claim must then have a key. At most 1400 keys can lack a part of their burst at a time; further keys wait. Default: no keys.",
+      "properties": {
+        "limit": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000,
+          "description": "limit is how many units one key is granted in the time of per, evenly spread."},
+        "burst": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000, "default": 1,
+          "description": "burst is how many units one key may be granted at once after a quiet time. Default: 1."}}},
+    "maxPause": {"type": "string", "maxLength": 32,
+      "x-kubernetes-validations": [{
+        "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('744h')",
+        "message": "maxPause is a duration from 1s to 744h, such as 5m; to allow no pause, leave it out"}],
+      "description": "maxPause is the longest pause that a claim may ask for, as a duration from 1s to 744h. If you remove it, all pauses end. Default: no claim may pause the RateLimit."}}})json";
+
+// An edit of the total alone always passes, so that people and autoscalers can lower it.
+constexpr konductor_rule rules[] = {
+    rule(KONDUCTOR_OF_PRIMITIVE,
+         "!has(self.spec.perKey) || self.spec.limit == 0 || self.spec.perKey.limit <= self.spec.limit || "
+         "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && "
+         "self.spec.perKey.limit <= oldSelf.value().spec.perKey.limit)",
+         "perKey.limit is above limit, which is the total of all keys; raise limit, or lower perKey.limit"),
+    rule(KONDUCTOR_OF_PRIMITIVE,
+         "!has(self.spec.perKey) || self.spec.perKey.burst <= self.spec.burst || "
+         "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && "
+         "self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)",
+         "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"),
+};
+
+constexpr std::string_view claim_schema = R"json({
+  "properties": {
+    "key": {"type": "string", "minLength": 1, "maxLength": 253,
+      "description": "key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed."},
+    "pause": {"type": "string", "maxLength": 32,
+      "x-kubernetes-validations": [{
+        "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('744h')",
+        "message": "pause is a duration from 1ms to 744h, such as 30s"}],
+      "description": "pause is a duration of at most the RateLimit's maxPause. A claim with it takes no units. From its grant on, the RateLimit grants nothing for so long; with key, nothing to that key. It cannot be changed."}}})json";
+
+constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING),
+                                            field("spec.pause", KONDUCTOR_DURATION)};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
-    "phase": {"type": "string", "description": "phase is Ready, or Paused if limit is 0."},
+    "phase": {"type": "string", "description": "phase is Ready, or Paused if limit is 0 or a claim has paused the RateLimit."},
+    "pausedUntil": {"type": "string", "format": "date-time", "description": "pausedUntil is when the pause ends that a claim has asked for."},
     "limit": {"type": "integer", "format": "int32", "description": "limit is the limit that the operator applies."},
     "waiting": {"type": "integer", "format": "int64", "description": "waiting is how many RateLimitClaims wait."}}})";
 
@@ -78,10 +138,14 @@ constexpr konductor_kind ratelimit =
                "A RateLimitClaim asks for units of a RateLimit. Its grant is void unless it is used within 5 seconds.")
         .primitive_field("rateLimit")
         .units_field("count")
+        .identity_field("key")
         .use_within(5 * second)
         .sees(KONDUCTOR_SEES_FIRST)
         .spec(spec_schema)
         .status(status_schema)
+        .claim_spec(claim_schema)
+        .claim_fields(claim_fields)
+        .rules(rules)
         .scale("spec.limit", "status.limit")
         .columns(columns)
         .commands(command_list)
@@ -91,4 +155,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.4.0", 4, &konductor::ratelimit::ratelimit);
+KONDUCTOR_PLUGIN("ratelimit", "0.5.0", 4, &konductor::ratelimit::ratelimit);

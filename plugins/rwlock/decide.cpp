@@ -27,6 +27,16 @@ struct Lock {
   }
 };
 
+/// A holder that is not known to read may be writing.
+Lock left_out_holders(const plugin::Input& input) {
+  Lock lock;
+  for (std::size_t i = 0; i < input.partition_count(); ++i) {
+    if (plugin::view(input.partition(i).value) == "Read") lock.readers = input.partition(i).units;
+  }
+  lock.writers = input.left_out_units() - lock.readers;
+  return lock;
+}
+
 /// The host stores the message of a waiting claim once. Only the message of a denial may describe the present.
 const char* why_not(const Claim& claim, const Lock& lock) {
   if (!claim.no_wait()) return reads(claim) ? "a writer comes first" : "its turn has not come";
@@ -38,7 +48,8 @@ const char* why_not(const Claim& claim, const Lock& lock) {
 
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
   if (!plugin::JsonObject::parse(input.spec())) return plugin::Answer::not_understood;
-  Lock lock;
+  if (!input.has_all() && !input.is_partitioned()) return plugin::Answer::show_partitions;
+  Lock lock = left_out_holders(input);
   std::int64_t waiting = 0;
   for (const Claim claim : input) {
     if (claim.holds()) lock.add(claim);

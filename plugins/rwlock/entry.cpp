@@ -73,6 +73,7 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
                                              "An RWLockClaim asks to read or to write, in the name of one workload, "
                                              "and holds the RWLock once it is granted.")
                                       .primitive_field("rwLock")
+                                      .sees(KONDUCTOR_SEES_FIRST)
                                       .status(status_schema)
                                       .claim_spec(claim_schema)
                                       .claim_fields(claim_fields)
@@ -84,4 +85,4 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
 }  // namespace
 }  // namespace konductor::rwlock
 
-KONDUCTOR_PLUGIN("rwlock", "0.4.0", 4, &konductor::rwlock::rwlock);
+KONDUCTOR_PLUGIN("rwlock", "0.5.0", 4, &konductor::rwlock::rwlock);

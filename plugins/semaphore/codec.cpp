@@ -4,21 +4,35 @@
 
 #include <konductor/json.hpp>
 
+#include <utility>
+
 namespace konductor::semaphore {
 
 namespace {
 
-std::optional<PerKey> parse_per_key(std::string_view json) {
-  const auto object = plugin::JsonObject::parse(json);
-  if (!object) return std::nullopt;
-  const std::int64_t count = object->raw("permits").empty() ? 1 : object->integer("permits").value_or(0);
-  if (count < 1 || count > most_permits) return std::nullopt;
-  const auto units = static_cast<std::int32_t>(count);
-  const auto word = object->string("whenBusy");
-  if (object->raw("whenBusy").empty() || word == "Queue") return PerKey{units, WhenBusy::queue};
-  if (word == "KeepNewest") return PerKey{units, WhenBusy::keep_newest};
-  if (word == "Replace") return PerKey{units, WhenBusy::replace};
+std::optional<WhenBusy> parse_when_busy(const plugin::JsonObject& per_key) {
+  const auto word = per_key.string("whenBusy");
+  if (per_key.raw("whenBusy").empty() || word == "Queue") return WhenBusy::queue;
+  if (word == "KeepNewest") return WhenBusy::keep_newest;
+  if (word == "Replace") return WhenBusy::replace;
   return std::nullopt;
+}
+
+std::optional<PerKey> parse_per_key(const plugin::JsonObject& object) {
+  const std::int64_t count = object.raw("permits").empty() ? 1 : object.integer("permits").value_or(0);
+  const auto when_busy = parse_when_busy(object);
+  if (count < 1 || count > most_permits || !when_busy) return std::nullopt;
+  PerKey per_key{static_cast<std::int32_t>(count), *when_busy};
+  if (object.raw("overrides").empty()) return per_key;
+  const auto overrides = object.objects("overrides");
+  if (!overrides || overrides->size() > most_overrides) return std::nullopt;
+  for (const plugin::JsonObject& one : *overrides) {
+    auto key = one.string("key");
+    const std::int64_t permits = one.integer("permits").value_or(-1);
+    if (!key || permits < 0 || permits > most_permits) return std::nullopt;
+    if (!per_key.overrides.emplace(std::move(*key), static_cast<std::int32_t>(permits)).second) return std::nullopt;
+  }
+  return per_key;
 }
 
 }  // namespace
@@ -30,9 +44,15 @@ std::optional<Spec> parse_spec(std::string_view json) {
   if (!permits || *permits < 0 || *permits > most_permits) return std::nullopt;
   const auto order = order::read_rules(*object);
   if (!order) return std::nullopt;
-  const auto per_key = parse_per_key(object->raw("perKey"));
-  if (!per_key && !object->raw("perKey").empty()) return std::nullopt;
-  return Spec{.permits = static_cast<std::int32_t>(*permits), .order = *order, .per_key = per_key};
+  Spec spec{.permits = static_cast<std::int32_t>(*permits), .order = *order};
+  if (object->raw("perKey").empty()) return spec;
+  const auto per_key = object->object("perKey");
+  if (per_key) spec.per_key = parse_per_key(*per_key);
+  if (!spec.per_key) return std::nullopt;
+  const auto key_order = per_key->string("order");
+  if (!per_key->raw("order").empty() && key_order != "Age" && key_order != "Turns") return std::nullopt;
+  spec.order.keys_take_turns = key_order == "Turns";
+  return spec;
 }
 
 std::string_view to_string(Phase phase) {

@@ -92,8 +92,12 @@ Wait wait_of(std::size_t index, const ClaimIn& claim, const Status& status, std:
 std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const Spec& spec, Keys& keys) {
   const bool has_room = keys.line_up(index);
   if (units_of(claim) > spec.permits) return std::nullopt;
-  if (keys.exceeds(index))
-    return Wait{index, exceeds_limit, exceeding_message(units_of(claim), spec.per_key->permits) + " for each key"};
+  if (keys.is_paused(index))
+    return Wait{index, key_paused, "its key is paused: perKey.overrides gives it 0 permits", true};
+  if (keys.exceeds(index)) {
+    const char* whose = spec.per_key->overrides.empty() ? " for each key" : " for its key";
+    return Wait{index, exceeds_limit, exceeding_message(units_of(claim), keys.limit_of(index)) + whose};
+  }
   if (keys.is_tied(index)) {
     return Wait{index, order_unknown,
                 "other work for its key was created in the same second, and it is not known which is newer. Neither "
@@ -101,7 +105,9 @@ std::optional<Wait> wait_for_key(std::size_t index, const ClaimIn& claim, const 
   }
   if (keys.is_announced(index)) return Wait{index, announced, "its work waits for another need first"};
   if (has_room) return std::nullopt;
-  return Wait{index, key_busy, "other claims of its key come first"};
+  // By aging, a claim that fits can overtake the larger one before it.
+  const bool parks = !keys.has_unknown_holders() && (spec.order.priority_aging <= 0 || !keys.fits(index));
+  return Wait{index, key_busy, "other claims of its key come first", parks};
 }
 
 /// Returns whether no later claim may overtake this one after the decision.
@@ -166,6 +172,8 @@ void describe(const Spec& spec, Decision& decision) {
       decision.ready_reason = "Serving";
       decision.ready_message = "serves up to " + permits(decision.status.permits) + " at a time";
       if (spec.per_key) decision.ready_message += ", and " + std::to_string(spec.per_key->permits) + " for each key";
+      if (const std::string excess = excess_of_overrides(spec); !excess.empty())
+        decision.ready_message += "; " + excess;
       return;
   }
 }
@@ -179,16 +187,26 @@ bool counts_line(std::span<const ClaimIn> claims, const LeftOut& left_out) {
 
 }  // namespace
 
+std::string excess_of_overrides(const Spec& spec) {
+  if (!spec.per_key || spec.permits == 0) return {};
+  for (const auto& [key, count] : spec.per_key->overrides) {
+    if (count > spec.permits)
+      return "the override of the key " + key + " is above the total, so it never gets that much";
+  }
+  return {};
+}
+
 Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits& limits, std::int64_t now,
                 const LeftOut& left_out, std::span<const KeyIn> keyed) {
   const std::int64_t limit = spec.permits;
   const order::Line line(spec.order, claims, now, limit > 0 ? limit : most);
-  Keys keys(spec, claims, keyed);
+  Keys keys(spec, claims, keyed, left_out.keys);
   Served served = serve(limit, claims, line, limits.max_grants, left_out, keys);
   const auto holding = std::count_if(claims.begin(), claims.end(), [](const ClaimIn& claim) { return claim.holds; });
 
   Decision decision;
-  if (left_out.waiting > 0 && (served.reached_end || !line.is_as_given() || counts_line(claims, left_out))) {
+  if (left_out.waiting > 0 && !left_out.is_by_key &&
+      (served.reached_end || !line.is_as_given() || counts_line(claims, left_out))) {
     decision.needs_more = true;
     return decision;
   }

@@ -2,11 +2,14 @@
 #include "semaphore/codec.hpp"
 #include "semaphore/decide.hpp"
 #include "semaphore/newest_commands.hpp"
+#include "semaphore/served_keys.hpp"
 
 #include <konductor/facts.hpp>
 #include <konductor/plugin.hpp>
 
 #include <algorithm>
+#include <span>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -51,10 +54,12 @@ constexpr konductor_flag when_busy_flag = string_flag(
     "when-busy", "POLICY",
     "Queue (default), KeepNewest or Replace: what a new claim does to older ones of its key; implies --per-key",
     "spec.perKey.whenBusy");
-constexpr konductor_flag create_flags[] = {required(limit_flag), per_key_flag, when_busy_flag, order::aging_flag,
-                                           order::max_priority_flag};
-constexpr konductor_flag set_flags[] = {limit_flag, per_key_flag, when_busy_flag, order::aging_flag,
-                                        order::max_priority_flag};
+constexpr konductor_flag order_flag = string_flag(
+    "order", "ORDER", "Age (default), or Turns: the keys take turns; implies --per-key", "spec.perKey.order");
+constexpr konductor_flag create_flags[] = {required(limit_flag), per_key_flag,      when_busy_flag,
+                                           order_flag,           order::aging_flag, order::max_priority_flag};
+constexpr konductor_flag set_flags[] = {limit_flag, per_key_flag,      when_busy_flag,
+                                        order_flag, order::aging_flag, order::max_priority_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "acquire", "Take permits, and keep them until they are released", claim_flags),
@@ -81,9 +86,31 @@ constexpr std::string_view spec_begin = R"json({
         "permits": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000, "default": 1,
           "description": "permits is how many permits one key may hold at once. Default: 1."},
         "whenBusy": {"type": "string", "enum": ["Queue", "KeepNewest", "Replace"],
-          "description": "whenBusy says what a new Permit does to older ones of its key and namespace. Queue: it waits behind them. KeepNewest: those that wait are denied. Replace: the holder is also asked to leave. Default: Queue."}}},)json";
+          "description": "whenBusy says what a new Permit does to older ones of its key and namespace. Queue: it waits behind them. KeepNewest: those that wait are denied. Replace: the holder is also asked to leave. Default: Queue."},
+        "order": {"type": "string", "enum": ["Age", "Turns"],
+          "description": "order says which key is next among Permits of one priority. Age: the one with the oldest Permit. Turns: the one that was served the longest ago. Default: Age."},
+        "overrides": {"type": "array", "maxItems": 1000, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["key"],
+          "description": "overrides gives at most 1000 keys another limit than permits. It lists each key once.",
+          "items": {"type": "object", "required": ["key", "permits"], "description": "The limit of one key.",
+            "properties": {
+              "key": {"type": "string", "minLength": 1, "maxLength": 253, "description": "key is the key, exactly as Permits have it."},
+              "permits": {"type": "integer", "format": "int32", "minimum": 0, "maximum": 1000000,
+                "description": "permits is how many permits this key may hold at once. 0 pauses the key; its holders keep their permits."}}}}}},)json";
 constexpr std::string_view spec_end = "}}";
 constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_members, spec_end>;
+
+// An edit that raises no override above the highest one always passes, so that people and autoscalers can lower
+// permits.
+constexpr konductor_rule rules[] = {
+    rule(
+        KONDUCTOR_OF_PRIMITIVE,
+        "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || "
+        "self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || "
+        "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && has(oldSelf.value().spec.perKey.overrides) && "
+        "[self.spec.perKey.overrides.map(o, o.permits).max()].all(most, "
+        "oldSelf.value().spec.perKey.overrides.exists(o, o.permits >= most)))",
+        "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it"),
+};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -117,7 +144,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
          .is_known = claim.is_known(),
          .is_revoking = claim.revoking(),
          .was_accepted = reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
-                         reason == announced || reason == order_unknown,
+                         reason == key_paused || reason == announced || reason == order_unknown,
          .is_announced = claim.is_announced(),
          .is_overtaken = claim.is_overtaken() || (claim.waits() && newest.overtake(claim.namespace_name(), key, work)),
          .work = work});
@@ -125,32 +152,57 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
   return keyed;
 }
 
-Answer decide_semaphore(const Input& input, const Sink& sink) {
-  const auto spec = parse_spec(input.spec());
-  if (!spec) return Answer::not_understood;
-  if (spec->per_key && !input.has_all()) return Answer::show_all;
-  const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
-  auto newest = displaces ? NewestCommands::parse(input.state()) : NewestCommands();
-  if (!newest) return Answer::not_understood;
-
+std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<const KeyIn> keyed,
+                               const ServedKeys& served) {
   std::vector<ClaimIn> claims;
   claims.reserve(input.size());
   for (const Claim claim : input) {
     claims.push_back({claim.holds(), claim.units(), claim.no_wait(), claim.priority(), claim.created(),
                       claim.namespace_name(), claim.last_served()});
+    if (!spec.per_key || !spec.order.keys_take_turns || claim.holds()) continue;
+    ClaimIn& waiter = claims.back();
+    waiter.key = keyed[claim.index()].key;
+    waiter.key_last_served = served.last_served(waiter.key);
+    waiter.misses_turn = claim.is_announced() || claim.units() > spec.per_key->limit_of(waiter.key);
   }
+  return claims;
+}
 
-  const LeftOut left_out{input.left_out_units(), input.left_out_waiting(), input.left_out_from()};
+Answer decide_semaphore(const Input& input, const Sink& sink) {
+  const auto spec = parse_spec(input.spec());
+  if (!spec) return Answer::not_understood;
+  if (spec->per_key && !input.has_all() && !input.is_partitioned()) return Answer::show_partitions;
+  const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
+  if (displaces && input.partition_count() > 0) return Answer::show_all;  // a sum does not tell whose work is older
+  const bool takes_turns = spec->order.keys_take_turns;
+  const auto state = displaces || takes_turns ? JsonObject::parse(input.state()) : JsonObject();
+  if (!state) return Answer::not_understood;
+  auto newest = displaces ? NewestCommands::parse(*state) : NewestCommands();
+  if (!newest) return Answer::not_understood;
+  ServedKeys served = takes_turns ? ServedKeys(*state) : ServedKeys();
+
+  std::vector<KeySum> sums(input.partition_count());
+  for (std::size_t i = 0; i < sums.size(); ++i) sums[i] = {view(input.partition(i).value), input.partition(i).units};
+  const LeftOut left_out{input.left_out_units(), input.left_out_waiting(), input.left_out_from(),
+                         input.is_partitioned(), sums};
   const std::vector<KeyIn> keyed = keys_of(*spec, input, *newest);
+  const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
   bool has_noted = false;
   for (const std::size_t claim : decision.grants) {
     sink.grant(claim);
     if (displaces && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work)) has_noted = true;
+    if (takes_turns) served.note(keyed[claim].key);
   }
-  if (has_noted) sink.state(newest->to_json());
-  for (const Wait& wait : decision.waits) sink.wait(wait.claim, wait.reason, wait.message);
+  if (has_noted || (takes_turns && !decision.grants.empty())) {
+    JsonWriter next;
+    newest->write(next);
+    served.write(next);
+    sink.state(next.text());
+  }
+  for (const Wait& wait : decision.waits)
+    (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t claim : decision.replaced)
     sink.revoke(claim, superseded, "a newer claim for its key replaces it", replace_grace);
@@ -162,7 +214,7 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
 
 /// A claim whose key has no room waits behind the holders of that key. If there are none, it waits behind the first
 /// claim of that key.
-void state_key_blockers(const Input& input, std::int64_t per_key, const Facts& facts) {
+void state_key_blockers(const Input& input, const PerKey& limits, const Facts& facts) {
   struct Ahead {
     std::vector<std::size_t> claims;
     std::int64_t units = 0;
@@ -171,7 +223,10 @@ void state_key_blockers(const Input& input, std::int64_t per_key, const Facts& f
   for (const Claim claim : input) {
     const auto key = claim.string(key_field);
     const auto units = std::clamp<std::int64_t>(claim.units(), 1, most_permits + 1);
-    if (!key || claim.is_announced() || (claim.waits() && units > per_key)) continue;
+    if (!key || claim.is_announced()) continue;
+    const std::int64_t per_key = limits.limit_of(*key);
+    if (claim.waits() && per_key == 0) facts.behind(claim.index(), {});
+    if (claim.waits() && units > per_key) continue;
     Ahead& ahead = keys[*key];
     ahead.units += units;
     if (claim.waits() && ahead.units > per_key) facts.behind(claim.index(), ahead.claims);
@@ -185,7 +240,8 @@ Answer describe(const Question& question, const Facts& facts) {
   const std::int64_t used = question.held_units(question.count("inUse"));
   facts.usage(spec->permits, used);
   facts.free_units(question, std::max<std::int64_t>(spec->permits - used, 0), spec->permits, "permits");
-  if (spec->per_key) state_key_blockers(question.input(), spec->per_key->permits, facts);
+  if (spec->per_key) state_key_blockers(question.input(), *spec->per_key, facts);
+  if (const std::string excess = excess_of_overrides(*spec); !excess.empty()) facts.remark(excess);
   return Answer::decided;
 }
 
@@ -209,6 +265,7 @@ constexpr konductor_kind semaphore =
         .status(status_schema)
         .claim_spec(claim_schema)
         .claim_fields(claim_fields)
+        .rules(rules)
         .scale("spec.permits", "status.permits")
         .columns(columns)
         .commands(command_list)
@@ -218,4 +275,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.4.0", 4, &konductor::semaphore::semaphore);
+KONDUCTOR_PLUGIN("semaphore", "0.5.0", 4, &konductor::semaphore::semaphore);

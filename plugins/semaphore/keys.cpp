@@ -16,11 +16,12 @@ std::int64_t bounded_units(const ClaimIn& claim) {
 
 }  // namespace
 
-Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed)
+Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed,
+           std::span<const KeySum> sums)
     : spec_(spec), claims_(claims), keyed_(keyed), places_(keyed.size()) {
   for (std::size_t i = 0; i < keyed.size(); ++i) check(i);
   if (!spec.per_key) return;
-  count_holders();
+  count_holders(sums);
   if (spec.per_key->when_busy == WhenBusy::queue) return;
   find_rivals();
   for (const Key& key : keys_) {
@@ -43,13 +44,17 @@ void Keys::check(std::size_t claim) {
   }
 }
 
-void Keys::count_holders() {
+void Keys::count_holders(std::span<const KeySum> sums) {
   std::unordered_map<std::string_view, std::size_t> numbers;
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
     if (claims_[i].holds || keyed_[i].key.empty()) continue;
     places_[i].key = numbers.try_emplace(keyed_[i].key, numbers.size()).first->second;
   }
   keys_.resize(numbers.size());
+  for (const auto& [key, number] : numbers) keys_[number].limit = spec_.per_key->limit_of(key);
+  for (const KeySum& sum : sums) {
+    if (const auto found = numbers.find(sum.key); found != numbers.end()) keys_[found->second].in_use = sum.units;
+  }
   for (std::size_t i = 0; i < keyed_.size(); ++i) {
     if (!claims_[i].holds) continue;
     if (!keyed_[i].is_known) {
@@ -94,7 +99,7 @@ void Keys::find_ties(std::span<const std::size_t> rivals) {
 /// Each namespace keeps as many of its newest waiting claims as the key has free permits, and at least one. A claim
 /// that is older than a holder is denied too: its work would undo the newer work.
 void Keys::supersede(const Key& key) {
-  const std::int64_t kept = std::max<std::int64_t>(spec_.per_key->permits - key.in_use, 1);
+  const std::int64_t kept = std::max<std::int64_t>(key.limit - key.in_use, 1);
   for (const auto& rivals : key.rivals) supersede(rivals, kept);
 }
 
@@ -141,11 +146,11 @@ void Keys::deny(std::size_t claim, std::string_view reason, std::string_view mes
 }
 
 std::int64_t Keys::room_of(const Key& key) const {
-  return spec_.per_key->permits - key.in_use - unknown_units_;
+  return key.limit - key.in_use - unknown_units_;
 }
 
 bool Keys::exceeds(std::size_t claim) const {
-  return key_of(claim) != none && units_of(claims_[claim]) > spec_.per_key->permits;
+  return key_of(claim) != none && !is_paused(claim) && units_of(claims_[claim]) > limit_of(claim);
 }
 
 bool Keys::fits(std::size_t claim) const {
@@ -179,9 +184,10 @@ bool Keys::line_up(std::size_t claim) {
 
 std::vector<std::size_t> Keys::replaced() const {
   std::vector<std::size_t> holders;
-  // A paused semaphore would stop the old work and not start the new one.
+  // A paused semaphore or key would stop the old work and not start the new one.
   if (!spec_.per_key || spec_.per_key->when_busy != WhenBusy::replace || spec_.permits == 0) return holders;
   for (const Key& key : keys_) {
+    if (key.limit == 0) continue;
     for (const auto& rivals : key.rivals) replace(key, rivals, holders);
   }
   return holders;
@@ -189,7 +195,7 @@ std::vector<std::size_t> Keys::replaced() const {
 
 /// Adds the oldest holders of one key and namespace to `holders`, until its waiting claims will have room.
 void Keys::replace(const Key& key, std::span<const std::size_t> rivals, std::vector<std::size_t>& holders) const {
-  std::int64_t missing = key.in_use - spec_.per_key->permits;
+  std::int64_t missing = key.in_use - key.limit;
   std::vector<WorkAge> newest;  // of the waiting claims, the newest one on each scale
   for (const std::size_t claim : rivals) {
     if (keyed_[claim].is_revoking) missing -= bounded_units(claims_[claim]);

@@ -22,6 +22,12 @@ struct KeyIn {
   WorkAge work = {};  // created at 0: as old as the claim
 };
 
+/// The permits that holders of one key have, if the decision does not see these claims.
+struct KeySum {
+  std::string_view key;
+  std::int64_t units = 0;
+};
+
 /// A waiting claim that is refused for good. Both texts are string literals.
 struct Denial {
   std::size_t claim = 0;
@@ -38,7 +44,7 @@ class Keys {
  public:
   /// `keyed` has an element for each claim. It may be empty if the spec has no perKey and no claim has a key. All
   /// three must outlive this object.
-  Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed);
+  Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const KeyIn> keyed, std::span<const KeySum> sums);
 
   /// Call it for the claims in the order of the line. Returns whether the claim's key lets it take permits now. If the
   /// key is too full for a claim that waits, the later claims of this key do not overtake it.
@@ -53,8 +59,13 @@ class Keys {
   [[nodiscard]] bool is_announced(std::size_t claim) const { return !keyed_.empty() && keyed_[claim].is_announced; }
   /// Returns whether it is unknown if this claim or another one of its key has the newer work.
   [[nodiscard]] bool is_tied(std::size_t claim) const { return !places_.empty() && places_[claim].is_tied; }
-  /// Returns whether the claim asks for more than any key has.
+  /// Returns the permits that the claim's key may hold. It must have a key.
+  [[nodiscard]] std::int64_t limit_of(std::size_t claim) const { return keys_[key_of(claim)].limit; }
+  [[nodiscard]] bool is_paused(std::size_t claim) const { return key_of(claim) != none && limit_of(claim) == 0; }
+  /// Returns whether the claim asks for more than its key may hold, unless that key is paused.
   [[nodiscard]] bool exceeds(std::size_t claim) const;
+  /// Returns whether a holder may have any key, so that its end frees permits of all.
+  [[nodiscard]] bool has_unknown_holders() const { return unknown_units_ > 0; }
   /// Returns whether the holders of the claim's key leave room for it.
   [[nodiscard]] bool fits(std::size_t claim) const;
   [[nodiscard]] const std::vector<Denial>& denials() const { return denials_; }
@@ -66,6 +77,7 @@ class Keys {
 
   /// Only keys of waiting claims have one.
   struct Key {
+    std::int64_t limit = 0;
     std::int64_t in_use = 0;    // by holders that are known
     std::int64_t lined_up = 0;  // see line_up()
     bool is_blocked = false;    // see admit()
@@ -80,7 +92,7 @@ class Keys {
   };
 
   void check(std::size_t claim);
-  void count_holders();
+  void count_holders(std::span<const KeySum> sums);
   void find_rivals();
   void find_ties(std::span<const std::size_t> rivals);
   void supersede(const Key& key);

@@ -1,35 +1,32 @@
 #include "semaphore/newest_commands.hpp"
 
-#include <konductor/json.hpp>
+#include <konductor/digest.hpp>
 
 #include <algorithm>
+#include <string>
 
 namespace konductor::semaphore {
 namespace {
 
-/// FNV-1a, folded to the 53 bits that survive a backup by a tool whose numbers are doubles.
+/// Has the 53 bits that survive a backup by a tool whose numbers are doubles.
 std::int64_t digest_of(std::string_view ns, std::string_view key) {
-  std::uint64_t hash = 0xCBF29CE484222325U;
-  for (const std::string_view part : {ns, std::string_view("/"), key})
-    for (const char byte : part) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001B3U;
-  return static_cast<std::int64_t>((hash ^ (hash >> 53U)) % (std::uint64_t{1} << 53U));
+  return static_cast<std::int64_t>(plugin::digest(std::string(ns).append("/").append(key)) >> 11U);
 }
 
 }  // namespace
 
-std::optional<NewestCommands> NewestCommands::parse(std::string_view state) {
-  const auto object = plugin::JsonObject::parse(state);
-  if (!object) return std::nullopt;
+std::optional<NewestCommands> NewestCommands::parse(const plugin::JsonObject& state) {
   NewestCommands newest;
-  if (object->raw("commandKeys").empty()) return newest;
-  const auto digests = object->integers("commandKeys");
-  const auto times = object->integers("commandTimes");
+  if (state.raw("commandKeys").empty()) return newest;
+  const auto digests = state.integers("commandKeys");
+  const auto times = state.integers("commandTimes");
   if (!digests || !times || digests->size() != times->size()) return std::nullopt;
   for (std::size_t i = 0; i < digests->size(); ++i) newest.commands_.push_back({(*digests)[i], (*times)[i]});
   return newest;
 }
 
-std::string NewestCommands::to_json() const {
+void NewestCommands::write(plugin::JsonWriter& state) const {
+  if (commands_.empty()) return;
   using plugin::JsonWriter;
   std::vector<std::string> digests;
   std::vector<std::string> times;
@@ -37,10 +34,7 @@ std::string NewestCommands::to_json() const {
     digests.push_back(std::to_string(command.digest));
     times.push_back(std::to_string(command.created));
   }
-  return JsonWriter()
-      .json("commandKeys", JsonWriter::list(digests))
-      .json("commandTimes", JsonWriter::list(times))
-      .text();
+  state.json("commandKeys", JsonWriter::list(digests)).json("commandTimes", JsonWriter::list(times));
 }
 
 bool NewestCommands::note(std::string_view ns, std::string_view key, WorkAge work) {

@@ -2,10 +2,11 @@
 
 #include "semaphore/work_age.hpp"
 
+#include <konductor/json.hpp>
+
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,8 +20,8 @@ class NewestCommands {
   static constexpr std::size_t most_keys = 250;
 
   /// Returns nothing if the state cannot be read.
-  static std::optional<NewestCommands> parse(std::string_view state);
-  [[nodiscard]] std::string to_json() const;
+  static std::optional<NewestCommands> parse(const plugin::JsonObject& state);
+  void write(plugin::JsonWriter& state) const;
 
   /// Notes a grant. Returns whether the state has changed: it never does for a workload.
   bool note(std::string_view ns, std::string_view key, WorkAge work);

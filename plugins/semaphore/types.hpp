@@ -2,12 +2,18 @@
 
 #include "order/types.hpp"
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
+#include <string>
+#include <string_view>
 
 namespace konductor::semaphore {
 
 inline constexpr std::int32_t most_permits = 1'000'000;
+inline constexpr std::size_t most_overrides = 1000;
 
 /// What a new claim does to the older claims of its key and namespace.
 enum class WhenBusy {
@@ -19,6 +25,12 @@ enum class WhenBusy {
 struct PerKey {
   std::int32_t permits = 1;  // 1 to most_permits
   WhenBusy when_busy = WhenBusy::queue;
+  std::map<std::string, std::int32_t, std::less<>> overrides = {};  // 0 pauses a key
+
+  [[nodiscard]] std::int64_t limit_of(std::string_view key) const {
+    const auto found = overrides.find(key);
+    return found == overrides.end() ? permits : found->second;
+  }
 };
 
 struct Spec {

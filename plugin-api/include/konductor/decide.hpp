@@ -73,6 +73,16 @@ class Input {
   }
   /// Whether the range has all claims. If it has not, decide may return Answer::show_all.
   [[nodiscard]] bool has_all() const noexcept { return left_out_units() == 0 && left_out_waiting() == 0; }
+  /// Whether this input is the answer to Answer::show_partitions.
+  [[nodiscard]] bool is_partitioned() const noexcept {
+    constexpr std::size_t end = offsetof(konductor_input, partition_count) + sizeof(std::size_t);
+    return input_->struct_size >= end && input_->is_partitioned != 0;
+  }
+  /// The number of partitions whose holders are shown as a sum.
+  [[nodiscard]] std::size_t partition_count() const noexcept { return is_partitioned() ? input_->partition_count : 0; }
+  [[nodiscard]] const konductor_partition& partition(std::size_t index) const noexcept {
+    return input_->partitions[index];
+  }
   [[nodiscard]] std::size_t observed_count() const noexcept { return input_->observed_count; }
   [[nodiscard]] const konductor_observed& observed(std::size_t index) const noexcept {
     return *input_->observed[index];
@@ -106,6 +116,10 @@ class Sink {
   /// `reason` is one CamelCase word, `message` a sentence for people.
   void wait(std::size_t claim, std::string_view reason, std::string_view message = {}) const noexcept {
     verdict(claim, KONDUCTOR_WAIT, reason, message, 0);
+  }
+  /// As wait(), if only a change of the spec or of a claim of its partition can change this verdict. Since minor 4.
+  void park(std::size_t claim, std::string_view reason, std::string_view message) const noexcept {
+    verdict(claim, KONDUCTOR_PARK, reason, message, 0);
   }
   void deny(std::size_t claim, std::string_view reason, std::string_view message) const noexcept {
     verdict(claim, KONDUCTOR_DENY, reason, message, 0);
@@ -154,7 +168,9 @@ enum class Answer : std::int32_t {
   /// The first claims are not enough: decide is called again with more. Only while some that wait are left out.
   show_more = KONDUCTOR_SHOW_MORE,
   /// This primitive needs all its claims: decide is called again with them. Only while Input::has_all() is false.
-  show_all = KONDUCTOR_SHOW_ALL
+  show_all = KONDUCTOR_SHOW_ALL,
+  /// The same for the partitions that matter, while Input::is_partitioned() is false too. Since minor 4.
+  show_partitions = KONDUCTOR_SHOW_PARTITIONS
 };
 
 /// The host shows the message of the last condition if a decision is not understood.

@@ -89,6 +89,7 @@ class Facts {
     sink_->dependency(sink_->context, &dependency);
   }
   void changes_at(std::int64_t time) const noexcept { sink_->changes_at(sink_->context, time); }
+  void remark(std::string_view text) const noexcept { sink_->remark(sink_->context, str(text)); }
 
  private:
   const konductor_facts_sink* sink_;

@@ -31,7 +31,11 @@ enum {
   KONDUCTOR_EVALUATE = 14,
   KONDUCTOR_JOIN = 15, /* creates a claim that is only counted; with --wait it then does as KONDUCTOR_WAIT_FOR_PHASE */
   KONDUCTOR_STEP_DOWN = 16, /* since minor 1: asks the holder back so that whoever is next follows it */
-  KONDUCTOR_RESET = 17      /* since minor 3: sets the kind's `since_field` to the API server's time */
+  /* Since minor 3: sets the kind's `since_field` to the API server's time. Since minor 4 it may have one flag, bound to
+   * a string in the elements of a list: "spec.resets[].key". With that flag it adds an element for each value instead,
+   * whose member `since_field` has the time. It refuses a value that is not available by the kind's facts, and removes
+   * the elements that the operator has seen. */
+  KONDUCTOR_RESET = 17
 };
 
 /* FROZEN. A flag of a command, bound to a declared field: "--permits" to "spec.permits" of the claim.

@@ -37,9 +37,12 @@ enum {
   /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT; the first also with KONDUCTOR_HEARS_UNUSED. The host
    * carries out both only when the state of this decide is stored. So decide is called again first, with that state,
    * and must repeat the verdict. */
-  KONDUCTOR_FINISH = 7,   /* ends a holder that has an outcome, in the phase Finished */
-  KONDUCTOR_SATISFIED = 8 /* ends a waiting claim whose work is done already: Denied, with the reason DoneAlready.
-                             `kondctl KIND run` then exits with 0, and a Job is complete without a Pod */
+  KONDUCTOR_FINISH = 7,    /* ends a holder that has an outcome, in the phase Finished */
+  KONDUCTOR_SATISFIED = 8, /* ends a waiting claim whose work is done already: Denied, with the reason DoneAlready.
+                              `kondctl KIND run` then exits with 0, and a Job is complete without a Pod */
+  /* Since minor 4. As KONDUCTOR_WAIT, with a promise: this verdict stays, and the claim delays no other partition,
+   * until the spec or a claim of its partition changes. See KONDUCTOR_SHOW_PARTITIONS. */
+  KONDUCTOR_PARK = 9
 };
 
 /* Since minor 4, `konductor jobs` knows these reasons. With the first, KONDUCTOR_WAIT says that it is not known which
@@ -114,6 +117,15 @@ typedef struct konductor_sink {
  * KONDUCTOR_SEES_FIRST. Nothing of the output is used, and it is called again with all. Only while `left_out_units` or
  * `left_out_waiting` is not 0. */
 #define KONDUCTOR_SHOW_ALL 3
+
+/* Since minor 4. As KONDUCTOR_SHOW_ALL, for a kind whose claims have keys or modes: see konductor_partition. decide is
+ * called again with `is_partitioned`, and may then still return KONDUCTOR_SHOW_ALL. That input has:
+ *  - all waiting claims, but for partitions in which each has the verdict KONDUCTOR_PARK. Any of them may be granted;
+ *  - the holders of their partitions, and of all partitions if there are at most KONDUCTOR_FEW. If a partition has more
+ *    holders than that, their sum is in `partitions` instead;
+ *  - holders whose objects the host lacks. All other holders are only in `left_out_units`. */
+#define KONDUCTOR_SHOW_PARTITIONS 4
+#define KONDUCTOR_FEW 16
 
 /* Returns 0, or anything else where the spec or the state cannot be understood: then nothing of the output is used, the
  * primitive grants nothing and shows a condition, with the message of the last condition given before. Pure: the same

@@ -25,7 +25,8 @@ typedef struct konductor_names {
 typedef int32_t konductor_place;
 enum { KONDUCTOR_OF_PRIMITIVE = 1, KONDUCTOR_OF_CLAIM = 2 };
 
-/* FROZEN. A CEL rule at the root of an object: `self`, `oldSelf` (transition rules) as Kubernetes defines them. */
+/* FROZEN. A CEL rule at the root of an object: `self`, `oldSelf` (transition rules) as Kubernetes defines them.
+ * Since minor 4 a rule with the text "oldSelf.hasValue()" gets optionalOldSelf, and so checks new objects too. */
 typedef struct konductor_rule {
   konductor_place place;
   int32_t reserved;

@@ -50,6 +50,7 @@ typedef struct konductor_dependency {
 #define KONDUCTOR_NO_LIMIT (-1)
 #define KONDUCTOR_MOST_BLOCKERS 64
 #define KONDUCTOR_MOST_DEPENDENCIES 128
+#define KONDUCTOR_MOST_REMARKS 8
 
 /* GROWS. Each function is optional, and copies what it is given. Texts are cut at 1024 bytes. If a rule of these
  * comments is broken, the host uses none of the facts and says why. Decisions go on. [main-thread] */
@@ -72,6 +73,9 @@ typedef struct konductor_facts_sink {
   void (*dependency)(void* context, const konductor_dependency* dependency) KONDUCTOR_NOEXCEPT;
   /* Time alone changes a fact then, so the host asks again. The earliest time after `now` counts. */
   void (*changes_at)(void* context, int64_t time) KONDUCTOR_NOEXCEPT;
+  /* What the spec means, for the person who has just written it: `kondctl KIND create` and `set` print it. The host
+   * keeps the first KONDUCTOR_MOST_REMARKS. */
+  void (*remark)(void* context, konductor_str text) KONDUCTOR_NOEXCEPT;
 } konductor_facts_sink;
 
 /* Returns 0, or anything else if the spec or the state cannot be understood. It is as pure and as quick as decide, and

@@ -85,6 +85,13 @@ typedef struct konductor_claim {
 
 #define KONDUCTOR_NO_SEQUENCE (-1)
 
+/* FROZEN. Since minor 4. A partition is all claims with one value in the kind's first claim field, which is a string.
+ * This is the sum of its holders, each at least 1. See KONDUCTOR_SHOW_PARTITIONS. */
+typedef struct konductor_partition {
+  konductor_str value;
+  int64_t units;
+} konductor_partition;
+
 /* GROWS. Everything that a decision may depend on. `kondctl` calls decide too, to show places: there nothing is
  * observed, `deadline` is 0 and `max_grants` has no bound, so size nothing by it. `now` may be earlier than at the call
  * before. */
@@ -111,6 +118,11 @@ typedef struct konductor_input {
   /* If `left_out_waiting` is not 0: so many of `claims` come before the first waiting claim that is left out. Waiting
    * claims behind them are shown because they need an answer. To grant one of these is a breach. */
   size_t left_out_from;
+  /* Since minor 4. 1: this input is the answer to KONDUCTOR_SHOW_PARTITIONS. */
+  int32_t is_partitioned;
+  uint32_t padding;
+  const konductor_partition* partitions; /* their units are part of `left_out_units` */
+  size_t partition_count;
 } konductor_input;
 
 #endif

@@ -36,6 +36,7 @@ struct Description {
   std::map<std::string, Blocked> blocked;  // by the name of the waiting claim
   std::vector<Dependency> dependencies;
   std::optional<std::int64_t> changes_at;
+  std::vector<std::string> remarks;
 };
 
 namespace detail {
@@ -105,6 +106,7 @@ struct FactsRecorder {
       if (time > static_cast<FactsRecorder*>(self)->now)
         of(self).changes_at = std::min(time, of(self).changes_at.value_or(time));
     };
+    made.remark = [](void* self, konductor_str said) noexcept { of(self).remarks.push_back(text(said)); };
     return made;
   }
 };

@@ -1,0 +1,103 @@
+#include "once/memory.hpp"
+
+#include <konductor/time.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace konductor::once {
+namespace {
+
+constexpr std::int64_t second = 1'000'000;
+
+template <class Value>
+bool contains(const std::vector<Value>& values, const Value& value) {
+  return std::find(values.begin(), values.end(), value) != values.end();
+}
+
+template <class Successes>
+auto find_digest(Successes& successes, std::string_view digest) {
+  return std::find_if(successes.begin(), successes.end(), [digest](const auto& one) { return one.digest == digest; });
+}
+
+template <class Successes>
+bool erase_digest(Successes& successes, std::string_view digest) {
+  const auto found = find_digest(successes, digest);
+  if (found == successes.end()) return false;
+  successes.erase(found);
+  return true;
+}
+
+std::string time_of(const OlderSuccess& success) {
+  return plugin::time_text(success.at * second);
+}
+
+}  // namespace
+
+std::optional<std::string> time_of_success(const State& state, std::string_view key) {
+  const std::string digest = digest_of(key);
+  if (const auto found = find_digest(state.successes, digest); found != state.successes.end()) return found->at;
+  const auto older = find_digest(state.older, short_digest(digest));
+  return older == state.older.end() ? std::nullopt : std::optional(time_of(*older));
+}
+
+std::optional<Success> last_success(const State& state) {
+  if (!state.successes.empty()) return state.successes.back();
+  if (state.older.empty()) return std::nullopt;
+  return Success{state.older.back().digest, {}, time_of(state.older.back())};
+}
+
+Resets apply_resets(State& state, const Spec& spec) {
+  Resets resets;
+  std::vector<std::string> done;
+  for (const Reset& reset : spec.resets) {
+    done.emplace_back(short_digest(digest_of(reset.since + ' ' + reset.key)));
+    if (contains(state.resets, done.back())) continue;
+    const std::string digest = digest_of(reset.key);
+    if (erase_digest(state.successes, digest) || erase_digest(state.older, short_digest(digest))) {
+      resets.has_forgotten = true;
+    } else {
+      resets.in_vain.emplace_back(reset.key);
+    }
+  }
+  state.resets = std::move(done);
+  if (spec.since.empty() || spec.since == state.since) return resets;
+  if (last_success(state)) resets.has_forgotten = true;
+  state.since = spec.since;
+  state.successes.clear();
+  state.older.clear();
+  return resets;
+}
+
+bool is_new_report(const State& state, std::int64_t token) {
+  return token > state.token || contains(state.running, token);
+}
+
+void note_report(State& state, std::int64_t token, const std::vector<std::int64_t>& holders) {
+  const std::int64_t highest = std::max(state.token, token);
+  std::vector<std::int64_t> running;
+  for (const std::int64_t other : holders) {
+    if (other != token && other < highest && is_new_report(state, other)) running.push_back(other);
+  }
+  std::sort(running.begin(), running.end());
+  state.running = std::move(running);
+  state.token = highest;
+}
+
+std::optional<std::string> remember(State& state, std::string_view key, std::int64_t now) {
+  if (time_of_success(state, key)) return std::nullopt;
+  constexpr std::int64_t last_second = 253'402'300'799;  // of the year 9999
+  const std::int64_t at = std::clamp<std::int64_t>(now / second, 0, last_second) * second;
+  state.successes.push_back({digest_of(key), shown_key(key), plugin::time_text(at)});
+  if (state.successes.size() > most_successes) {
+    state.older.push_back(without_key(state.successes.front()));
+    state.successes.erase(state.successes.begin());
+  }
+  if (state.successes.size() + state.older.size() <= most_successes + most_older || state.older.empty())
+    return std::nullopt;
+  const std::string forgotten = time_of(state.older.front());
+  state.older.erase(state.older.begin());
+  return forgotten;
+}
+
+}  // namespace konductor::once

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+
+/// Times and durations are in microseconds.
+namespace konductor::ratelimit {
+
+__extension__ using Wide = __int128;  // holds the product of any two values of 64 bits
+
+inline constexpr std::int64_t second = 1'000'000;
+
+constexpr Wide divided_up(Wide value, std::int64_t by) {
+  return (value + by - 1) / by;
+}
+
+constexpr std::int64_t bounded_time(Wide time) {
+  return static_cast<std::int64_t>(std::min<Wide>(time, std::numeric_limits<std::int64_t>::max()));
+}
+
+/// Counts in parts: a unit has `per` parts, and each microsecond gives `limit` parts back. So no fraction is lost.
+struct Rate {
+  std::int64_t limit = 0;
+  std::int64_t per = second;
+  std::int64_t burst = 1;
+
+  [[nodiscard]] constexpr Wide parts(std::int64_t units) const { return Wide{units} * per; }
+};
+
+/// What is stored of a bucket.
+struct Level {
+  Wide used = 0;                  // parts of the burst that have not come back
+  std::int64_t paused_until = 0;  // 0: no pause has an effect
+};
+
+/// A token bucket at one time. A pause is a debt that leaves exactly one unit at its end, so no burst follows it.
+class Bucket {
+ public:
+  Bucket(const Rate& rate, const Level& level, std::int64_t at) : rate_(rate), at_(at), used_(level.used) {
+    if (level.paused_until > 0)
+      used_ = std::max(used_, rate.parts(rate.burst - 1) + (Wide{level.paused_until} - at) * rate.limit);
+  }
+
+  [[nodiscard]] bool has(std::int64_t count) const { return missing(count) <= 0; }
+  [[nodiscard]] bool is_full() const { return used_ == 0; }
+  [[nodiscard]] std::int64_t left() const { return has(1) ? static_cast<std::int64_t>(-missing(0) / rate_.per) : 0; }
+  [[nodiscard]] Wide used() const { return used_; }
+  void take(std::int64_t count) { used_ += rate_.parts(count); }
+  /// Returns the first time at which has(count) is true. The limit must not be 0.
+  [[nodiscard]] std::int64_t time_of(std::int64_t count) const {
+    return bounded_time(at_ + divided_up(std::max<Wide>(missing(count), 0), rate_.limit));
+  }
+
+ private:
+  [[nodiscard]] Wide missing(std::int64_t count) const { return used_ + rate_.parts(count) - rate_.parts(rate_.burst); }
+
+  Rate rate_;
+  std::int64_t at_;
+  Wide used_;
+};
+
+}  // namespace konductor::ratelimit

@@ -1,0 +1,110 @@
+#include "ratelimit/buckets.hpp"
+#include "ratelimit/decide.hpp"
+#include "ratelimit/words.hpp"
+
+#include <algorithm>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace konductor::ratelimit {
+namespace {
+
+using plugin::Facts;
+using plugin::Question;
+
+std::string interval_text(const Rate& rate) {
+  const std::int64_t micros = std::max<std::int64_t>(rate.per / rate.limit, 1);
+  if (micros >= 10 * second || micros % second == 0) return std::to_string(micros / second) + "s";
+  return micros >= 1000 ? std::to_string(micros / 1000) + "ms" : std::to_string(micros) + "us";
+}
+
+void state_remarks(const Spec& spec, const Facts& facts) {
+  if (spec.total.limit == 0) return facts.remark("its limit is 0, so it grants nothing");
+  facts.remark("it " + summary_of(spec));
+  const auto explain_burst = [&facts](const Rate& rate, const std::string& whose, const std::string& flag) {
+    if (rate.burst > 1 || rate.limit == 1) return;
+    facts.remark("with a burst of 1, " + whose + " one unit every " + interval_text(rate) +
+                 ", also after a quiet time; to allow more at once, set " + flag);
+  };
+  explain_burst(spec.total, "it grants", "--burst");
+  if (spec.per_key) explain_burst(*spec.per_key, "a key gets", "--per-key-burst");
+  if (const std::string excess = excess_of_keys(spec); !excess.empty()) facts.remark(excess);
+}
+
+void state_usage(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+  const std::int64_t now = question.input().now();
+  const std::int64_t burst = spec.total.burst;
+  const std::int64_t left = buckets.total().left();
+  std::string summary = std::to_string(left) + " of " + std::to_string(burst) + " left";
+  if (left < burst) {
+    const std::int64_t next = buckets.total().time_of(left + 1);
+    summary = (buckets.pause_end() ? "paused" : summary) + ", next in " + seconds_until(next, now);
+    // Only a view has claims, and shows the seconds. A Gate would decide again at each of these times.
+    facts.changes_at(question.has_claims() ? now + second : std::max(next, now + second));
+  }
+  summary += ", " + rate_text(spec.total, spec);
+  if (spec.per_key) summary += ", " + std::to_string(spec.per_key->limit) + " for each key";
+  facts.usage(burst, burst - left, summary);
+}
+
+void state_availability(const Question& question, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+  const auto wanted = question.wanted_count();
+  if (!wanted || *wanted > spec.total.burst) {
+    return facts.availability(KONDUCTOR_WRONG_VALUE, "write how many units must be left, at most the burst of " +
+                                                         std::to_string(spec.total.burst));
+  }
+  if (spec.total.limit == 0) return facts.available_if(false, "paused: its limit is 0");
+  const Bucket bucket = buckets.total();
+  if (bucket.has(*wanted)) return facts.available_if(true, "enough units are left");
+  facts.available_if(false, buckets.pause_end() ? "a claim has paused it" : "too few units are left");
+  facts.changes_at(buckets.pause_end().value_or(bucket.time_of(*wanted)));
+}
+
+/// A claim joins the line for the total when its key allows it.
+void state_times(const plugin::Input& input, const Spec& spec, const Buckets& buckets, const Facts& facts) {
+  std::vector<std::pair<std::int64_t, std::size_t>> line;  // when each claim joins, and its index
+  std::unordered_map<KeyDigest, Bucket> keys;
+  const std::int64_t now = buckets.state().at;
+  const std::int64_t room_at = buckets.state().keys.size() < most_keys ? now : buckets.first_to_leave().time;
+  for (const plugin::Claim claim : input) {
+    const auto key = key_of(claim, spec);
+    const std::int64_t count = count_of(claim);
+    if (!claim.waits() || claim.no_wait() || claim.duration(pause_field)) continue;
+    if (count > spec.total.burst || (key && count > spec.per_key->burst)) continue;
+    line.emplace_back(now, claim.index());
+    if (!key) continue;
+    Bucket& bucket = keys.try_emplace(*key, buckets.of(*key)).first->second;
+    line.back().first = std::max(bucket.time_of(count), buckets.has_room_for(*key) ? now : room_at);
+    bucket.take(count);
+  }
+  std::sort(line.begin(), line.end());
+  Bucket total = buckets.total();
+  for (const auto& [joins, index] : line) {
+    const std::int64_t count = count_of(input[index]);
+    if (const auto time = std::max(joins, total.time_of(count)); time > now) facts.until(index, time);
+    total.take(count);
+  }
+}
+
+}  // namespace
+
+plugin::Answer describe(const Question& question, const Facts& facts) {
+  const plugin::Input input = question.input();
+  const auto spec = parse_spec(input.spec());
+  const auto state = parse_state(input.state());
+  if (!spec || !state) return plugin::Answer::not_understood;
+  const Buckets buckets(*spec, *state, input.now());
+  state_remarks(*spec, facts);
+  state_availability(question, *spec, buckets, facts);
+  if (spec->total.limit == 0) {
+    facts.usage(0, 0, "paused");
+  } else {
+    state_usage(question, *spec, buckets, facts);
+    state_times(input, *spec, buckets, facts);
+  }
+  return plugin::Answer::decided;
+}
+
+}  // namespace konductor::ratelimit
