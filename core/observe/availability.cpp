@@ -38,8 +38,9 @@ Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& na
       kind.facts.describe({observation_of(*primitive, kube::WallTime{kube::Duration{now}}), false, status, value});
   // The operator may not keep the status of a primitive up to date that is not ready.
   const json* ready = kube::condition_of(*primitive->object, "Ready");
-  if (facts && facts->availability.answer == Availability::Answer::available && ready != nullptr &&
-      kube::text_at(*ready, "status") == "False")
+  if (!facts || ready == nullptr || kube::text_at(*ready, "status") != "False") return facts;
+  const auto answer = facts->availability.answer;
+  if (answer == Availability::Answer::available || answer == Availability::Answer::not_yet)
     facts->availability = {Availability::Answer::not_yet, "it is not ready: " + kube::text_at(*ready, "reason")};
   return facts;
 }

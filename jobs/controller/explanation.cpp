@@ -34,8 +34,11 @@ PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const
       if (job.has_annotation(started_annotation)) return {};
       return {true, "StartedWithoutWaiting", fmt::format("the {} is running, and has not waited. {}", type.kind, cure)};
     }
-    return {true, "StartedWithout" + held->kind->claim.kind,
-            fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held), cure)};
+    const bool has_waited = job.has_annotation(started_annotation) && !job.has_annotation(waiting_annotation);
+    return {
+        true, "StartedWithout" + held->kind->claim.kind,
+        fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held),
+                    has_waited ? "The claim that it was started with is gone, so it counts against no limit" : cure)};
   }
   if (job.is_queued() && job.has_annotation(stop_annotation)) {
     return {true, "AnnotationIgnored",

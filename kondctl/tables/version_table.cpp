@@ -82,9 +82,8 @@ std::vector<std::string> advice_on(const KindVersions& kind) {
       lines.push_back(
           fmt::format("{} has {}, and lacks what is new since then: upgrade it to {}", client, *version, *served));
     if (is_older_version(served, version))
-      lines.push_back(
-          fmt::format("{} has {}, and the cluster serves only what {} has: upgrade the CRD and the operator's plugin",
-                      client, *version, *served));
+      lines.push_back(fmt::format("{} has {}, and the cluster serves only what {} has: upgrade {}the operator's plugin",
+                                  client, *version, *served, kind.crd == version ? "" : "the CRD and "));
   };
   compare("`konductor jobs`", kind.in_jobs, "Jobs that need it do not start");
   compare("this kondctl", kind.here, "it has no commands for this kind");

@@ -92,8 +92,9 @@ kube::Request ask_who_serves(const UnservedType& type, const Primitive& object) 
 }
 
 kube::Request say_no_plugin(const UnservedType& type, const Primitive& object, kube::WallTime server_now) {
-  const std::string message = "this operator has no plugin for the kind " + type.kind +
-                              ", so no operator acts on this object; install the plugin, and restart the operator";
+  const std::string message =
+      "this operator has no plugin for the kind " + type.kind +
+      ", so no operator acts on this object; install the plugin and its manifests, and restart the operator";
   core::ShownStatus shown;
   shown.conditions = {{"Ready", core::ConditionStatus::false_, no_plugin, message},
                       {"Stalled", core::ConditionStatus::true_, no_plugin, message}};

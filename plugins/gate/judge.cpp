@@ -54,7 +54,7 @@ class ObjectJudge {
         return {Standing::unmet, name_of(object.seen()) + of_a_former_spec(object).why};
     }
     Finding finding = by_check(wanted_.check, object);
-    doubt_without_kind(wanted_.check, object, finding);
+    doubt_without_kind(wanted_.check, object, !input_.name().empty(), finding);
     if (finding.standing == Standing::unmet && finding.trouble.empty()) note_final(object, finding);
     // An object that is being deleted may be of a former run.
     if (wanted_.fail_on && !object.is_deleting()) {

@@ -146,11 +146,11 @@ std::optional<Finding> judge_by_kind(const Check& check, const Object& object) {
                  std::string(plugin::view(seen.available_since))};
 }
 
-void doubt_without_kind(const Check& check, const Object& object, Finding& finding) {
+void doubt_without_kind(const Check& check, const Object& object, bool is_stored, Finding& finding) {
   const bool is_missing = check.asks_kind && lacks_plugin(object) && !object.is(own_group, "Barrier Gate");
   if (!check.asks_kind || (object.seen().availability != KONDUCTOR_NOT_STATED && !is_missing)) return;
-  const std::string cause =
-      is_missing ? "its plugin is not installed here" : "its plugin does not say when a wait ends";
+  const char* lack = is_stored ? "the operator lacks its plugin" : "this kondctl lacks its plugin";
+  const std::string cause = is_missing ? lack : "its plugin does not say when a wait ends";
   if (check.of == Check::Of::phase) {
     if (finding.standing == Standing::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
   } else if (is_missing) {

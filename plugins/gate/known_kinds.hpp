@@ -23,6 +23,6 @@ Finding judge_primitive(const Condition& wanted, const Object& object, const plu
 std::optional<Finding> judge_by_kind(const Check& check, const Object& object);
 
 /// Makes a guess of the finding for a primitive whose kind states no facts. If its plugin is missing, the wait goes on.
-void doubt_without_kind(const Check& check, const Object& object, Finding& finding);
+void doubt_without_kind(const Check& check, const Object& object, bool is_stored, Finding& finding);
 
 }  // namespace konductor::gate

@@ -69,7 +69,7 @@ def test_a_wait_does_not_end_because_a_plugin_is_missing(world, ns, plugins):
     for awaited in ("once/schema", "budget/b"):
         done = world.run(str(BUILD / "bin/kondctl"), "--plugin-dir", str(fewer), "--kubeconfig", str(world.kubeconfig), "-n", ns,
                          "gate", "wait", "--for", awaited, "--timeout=2s", check=False)
-        assert done.returncode != 0 and "its plugin is not installed here. Install it" in done.stderr, done
+        assert done.returncode != 0 and "this kondctl lacks its plugin. Install it" in done.stderr, done
 
 
 def test_a_user_who_may_read_no_crd_gets_the_name_from_the_operator(scene, world, plugins):

@@ -238,7 +238,7 @@ def test_crds_that_are_newer_are_served_and_what_is_ignored_is_named(world):
     change(op="add", value={"type": "string"})
     try:
         with world.operator() as operator:
-            operator.says("bookshelf: bookshelves.sync.konductor.io in the cluster has spec.newer", "upgrade the operator", "`konductor manifests |")
+            operator.says("bookshelf: bookshelves.sync.konductor.io in the cluster has spec.newer", "grant nothing", "`kondctl version`")
             assert operator.probe("/readyz") == (200, "ok\n")
     finally:
         change(op="remove")

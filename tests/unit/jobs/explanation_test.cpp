@@ -56,6 +56,10 @@ TEST(Remark, says_why_a_job_waits_and_what_is_wrong) {
        {},
        "Warning StartedWithoutTicket: the Job is running without a claim on widget w. Create such Jobs with "
        "spec.suspend: true"},
+      {JobObject{.suspended = false, .annotations = {{jobs::started_annotation, "t1"}}},
+       {},
+       "Warning StartedWithoutTicket: the Job is running without a claim on widget w. The claim that it was started "
+       "with is gone, so it counts against no limit"},
   };
   for (const auto& [job, tickets, expected] : cases) EXPECT_EQ(said(job, tickets), expected);
 }
