@@ -92,7 +92,11 @@ MEMBER(claim, work_sequence, 264, 8);
 MEMBER(claim, is_announced, 272, 4);
 MEMBER(claim, is_overtaken, 276, 4);
 
-SIZE(input, 168);
+SIZE(partition, 24);
+MEMBER(partition, value, 0, 16);
+MEMBER(partition, units, 16, 8);
+
+SIZE(input, 192);
 MEMBER(input, struct_size, 0, 4);
 MEMBER(input, max_grants, 4, 4);
 MEMBER(input, namespace_name, 8, 16);
@@ -110,6 +114,9 @@ MEMBER(input, created, 136, 8);
 MEMBER(input, left_out_units, 144, 8);
 MEMBER(input, left_out_waiting, 152, 8);
 MEMBER(input, left_out_from, 160, 8);
+MEMBER(input, is_partitioned, 168, 4);
+MEMBER(input, partitions, 176, 8);
+MEMBER(input, partition_count, 184, 8);
 
 SIZE(verdict, 64);
 MEMBER(verdict, struct_size, 0, 4);
@@ -269,7 +276,7 @@ MEMBER(dependency, message, 120, 16);
 MEMBER(dependency, needs_no_run, 136, 4);
 MEMBER(dependency, reserved, 140, 4);
 
-SIZE(facts_sink, 56);
+SIZE(facts_sink, 64);
 MEMBER(facts_sink, struct_size, 0, 4);
 MEMBER(facts_sink, reserved, 4, 4);
 MEMBER(facts_sink, context, 8, 8);
@@ -278,6 +285,7 @@ MEMBER(facts_sink, availability, 24, 8);
 MEMBER(facts_sink, blocked, 32, 8);
 MEMBER(facts_sink, dependency, 40, 8);
 MEMBER(facts_sink, changes_at, 48, 8);
+MEMBER(facts_sink, remark, 56, 8);
 
 SIZE(facts, 64);
 MEMBER(facts, struct_size, 0, 4);
@@ -333,6 +341,7 @@ VALUE(REVOKE, 5);
 VALUE(DISCARD, 6);
 VALUE(FINISH, 7);
 VALUE(SATISFIED, 8);
+VALUE(PARK, 9);
 VALUE(EVENT_NORMAL, 1);
 VALUE(EVENT_WARNING, 2);
 VALUE(FALSE, 0);
@@ -341,6 +350,8 @@ VALUE(UNKNOWN, 2);
 VALUE(LONGEST_GIVEN, 2048);
 VALUE(SHOW_MORE, 2);
 VALUE(SHOW_ALL, 3);
+VALUE(SHOW_PARTITIONS, 4);
+VALUE(FEW, 16);
 VALUE(ACQUIRE, 1);
 VALUE(RUN, 2);
 VALUE(HOLD, 3);

@@ -129,5 +129,45 @@ TEST_F(Pool, never_gives_an_item_twice_while_it_is_edited) {
   EXPECT_GT(grants, 100U);
 }
 
+TEST_F(Pool, rotates_from_the_last_granted_item_also_if_that_was_removed) {
+  const auto next_of = [this](const Names& items) {
+    world_.spec = items_spec(items).insert(1, R"("order":"Rotate",)");
+    world_.ask("try");
+    const std::string given = world_.step().of("try").given;
+    world_.release("try");
+    return given;
+  };
+  EXPECT_EQ(next_of({"a", "b", "c"}), "a");
+  EXPECT_EQ(next_of({"a", "b", "c"}), "b");
+  EXPECT_EQ(next_of({"a", "c"}), "c");
+  EXPECT_EQ(next_of({"a", "c", "d"}), "d");
+  EXPECT_EQ(next_of({"a", "c", "d"}), "a");
+  EXPECT_EQ(next_of({"x", "y"}), "x");
+  EXPECT_FALSE(world_.decide().state) << "only a grant causes a write";
+}
+
+TEST_F(Pool, with_rotate_each_grant_has_the_next_free_item_after_the_last_granted) {
+  const Names items{"a", "b", "c", "d", "e"};
+  world_.spec = items_spec(items).insert(1, R"("order":"Rotate",)");
+  Dice dice(3);
+  std::size_t next = 0;
+  std::size_t count = 0;
+  for (int round = 0; round < 300; ++round) {
+    if (world_.waiting().size() < 3) world_.ask(std::to_string(round)).units = dice.from(1, 2);
+    dice.release_one(world_, world_.holders());
+    std::string held;
+    for (const auto& name : world_.holders()) held += world_.claim(name).given;
+    const Decision decision = world_.step();
+    for (const auto& name : decision.granted()) {
+      for (std::string_view rest = world_.claim(name).given; !rest.empty(); ++count) {
+        while (held.find(items[next % items.size()]) != std::string::npos) ++next;
+        ASSERT_EQ(plugin::take_until(',', rest), items[next % items.size()]) << "round " << round;
+        held += items[next++ % items.size()];
+      }
+    }
+  }
+  EXPECT_GT(count, 200U);
+}
+
 }  // namespace
 }  // namespace konductor::kind_test

@@ -1,6 +1,8 @@
 #include "built_kind.hpp"
 
+#include <algorithm>
 #include <map>
+#include <set>
 
 namespace konductor::kind_test {
 namespace {
@@ -205,12 +207,12 @@ TEST_F(SemaphoreKeys, replace_stops_nobody_while_paused_or_for_a_claim_that_does
   EXPECT_EQ(world_.decide().with(KONDUCTOR_REVOKE), Names{});
 }
 
-TEST_F(SemaphoreKeys, only_a_semaphore_with_keys_asks_for_all_claims) {
+TEST_F(SemaphoreKeys, only_a_semaphore_with_keys_asks_for_partitions) {
   World world(with_left_out(built_kind("semaphore"), 1, 0, 0), R"({"permits":2})");
   EXPECT_TRUE(world.decide().is_understood);
   world.spec = keys_spec(2, 1);
   EXPECT_FALSE(world.decide().is_understood);
-  EXPECT_EQ(last_answer(), KONDUCTOR_SHOW_ALL);
+  EXPECT_EQ(last_answer(), KONDUCTOR_SHOW_PARTITIONS);
 }
 
 TEST_F(SemaphoreKeys, a_bad_per_key_does_not_count_as_absent) {
@@ -230,6 +232,90 @@ TEST_F(SemaphoreKeys, nothing_that_is_written_grows_with_10000_keys) {
   EXPECT_EQ(decision.granted(), Names{"next-999"});
   EXPECT_FALSE(decision.state);
   EXPECT_LT(decision.status.size(), 100U);
+}
+
+TEST_F(SemaphoreKeys, parks_a_claim_only_if_nothing_but_its_key_can_end_its_wait) {
+  world_.spec = R"({"permits":10,"perKey":{"permits":2}})";
+  hold("holder", "a");
+  ask("large", "a").units = 2;
+  ask("small", "a");
+  EXPECT_EQ(world_.decide().with(KONDUCTOR_PARK), (Names{"large", "small"}));
+  world_.spec.insert(1, R"("priorityAging":"1m",)");
+  EXPECT_EQ(world_.decide().with(KONDUCTOR_PARK), Names{"large"});
+  hold("unknown", "b").is_known = false;
+  EXPECT_EQ(world_.decide().with(KONDUCTOR_PARK), Names{});
+}
+
+TEST_F(SemaphoreKeys, an_override_gives_a_key_its_own_limit_and_0_pauses_it) {
+  world_.spec = R"({"permits":9,"perKey":{"overrides":[{"key":"a","permits":2},{"key":"c","permits":0}]}})";
+  for (const char* name : {"c1", "a1", "a2", "a3", "b1", "b2"}) ask(name, std::string(name, 1));
+  ask("large", "a").units = 3;
+  const Decision decision = world_.step();
+  EXPECT_EQ(decision.granted(), (Names{"a1", "a2", "b1"}));
+  EXPECT_EQ(decision.of("c1").reason, "KeyPaused");
+  EXPECT_EQ(decision.of("large").message, "asks for 3 permits, and the limit is 2 for its key");
+  EXPECT_EQ(world_.describe().blocked.at("a3").behind, (Names{"a1", "a2"}));
+  EXPECT_EQ(world_.describe().blocked.at("c1").behind, Names{});
+}
+
+TEST_F(SemaphoreKeys, replace_stops_no_holder_of_a_paused_key) {
+  world_.spec = R"({"permits":9,"perKey":{"whenBusy":"Replace","overrides":[{"key":"a","permits":0}]}})";
+  hold("holder", "a");
+  ask("older", "a");
+  ask("newer", "a");
+  EXPECT_EQ(world_.decide().with(KONDUCTOR_REVOKE, KONDUCTOR_DENY), Names{"older"});
+}
+
+TEST_F(SemaphoreKeys, bad_overrides_and_orders_do_not_count_as_absent) {
+  for (const char* member : {R"("overrides":[{"key":"a","permits":1},{"key":"a","permits":2}])", R"("overrides":1)",
+                             R"("overrides":[{"key":"a"}])", R"("overrides":[{"permits":1}])", R"("order":"Random")"}) {
+    world_.spec = std::string(R"({"permits":1,"perKey":{)") + member + "}}";
+    EXPECT_FALSE(world_.decide().is_understood) << member;
+  }
+}
+
+TEST_F(SemaphoreKeys, keys_take_turns_within_a_priority) {
+  world_.spec = R"({"permits":1,"perKey":{"order":"Turns"}})";
+  ask("announced", "b").is_announced = true;
+  for (const char* name : {"a1", "a2", "a3", "b1", "b2", "c1"}) ask(name, std::string(name, 1));
+  ask("a4", "a").priority = 1;
+  for (const char* name : {"a4", "b1", "c1", "a1", "b2", "a2", "a3"}) {
+    ASSERT_EQ(world_.step().granted(), Names{name});
+    world_.release(name);
+  }
+}
+
+TEST_F(SemaphoreKeys, the_state_of_turns_is_bounded) {
+  world_.spec = R"({"permits":5000,"perKey":{"order":"Turns"}})";
+  world_.max_grants = 5000;
+  for (int i = 0; i < 2000; ++i) ask(std::to_string(i), std::to_string(i));
+  EXPECT_LT(world_.step().state.value().size(), 8100U);
+}
+
+TEST_F(SemaphoreKeys, with_turns_no_key_is_served_twice_while_another_waits_with_room) {
+  world_.spec = R"({"permits":3,"perKey":{"order":"Turns","permits":3,"overrides":[{"key":"0","permits":1}]}})";
+  Dice dice(5);
+  std::map<std::string, std::set<std::string>> passed_by;  // by key, since its last grant
+  std::size_t grants = 0;
+  for (int round = 0; round < 400; ++round) {
+    for (int i = 0; i < 3 && world_.waiting().size() < 20; ++i)
+      ask(std::to_string(round * 3 + i), std::to_string(std::max<std::int64_t>(dice.from(-3, 4), dice.from(0, 1))));
+    for (std::int64_t i = dice.from(0, 3); i > 0; --i) dice.release_one(world_, world_.holders());
+    const auto key_of = [this](const std::string& name) { return world_.claim(name).fields["spec.key"].first; };
+    Names waiting = world_.waiting();
+    for (const auto& name : world_.step().granted()) {
+      ASSERT_EQ(*std::ranges::find(waiting, key_of(name), key_of), name) << "age counts within a key";
+      std::erase(waiting, name);
+      std::set<std::string> others;
+      for (const auto& other : waiting) others.insert(key_of(other));
+      for (const auto& other : others)
+        ASSERT_TRUE(other == "0" || passed_by[other].insert(key_of(name)).second || other == key_of(name)) << round;
+      passed_by.erase(key_of(name));
+      ++grants;
+    }
+    ASSERT_LE(std::ranges::count(world_.holders(), "0", key_of), 1);
+  }
+  EXPECT_GT(grants, 300U);
 }
 
 class SemaphoreKeyPolicies : public SemaphoreKeys, public ::testing::WithParamInterface<const char*> {};

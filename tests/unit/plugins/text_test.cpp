@@ -1,3 +1,4 @@
+#include <konductor/digest.hpp>
 #include <konductor/quantity.hpp>
 #include <konductor/text.hpp>
 
@@ -57,6 +58,15 @@ TEST(PluginText, of_other_objects_is_cut_between_characters) {
   EXPECT_EQ(one_line("ab\xc3\xa4 and more", 6), "ab...");
   EXPECT_EQ(one_line("ab\xc3\xa4 and more", 7), "ab\xc3\xa4...");
   EXPECT_EQ(one_line("\xc3\xa4", 1), ".");
+}
+
+TEST(Digest, never_changes_and_is_read_as_it_was_written) {
+  std::string text;
+  plugin::append_hex(text, plugin::digest("caf\xc3\xa9"), 16);
+  EXPECT_EQ(text, "97e593183a8ce54b");
+  EXPECT_EQ(plugin::parse_hex<std::uint64_t>(text), plugin::digest("caf\xc3\xa9"));
+  for (const char* bad : {"", "g", "-1", "A", "8000000000000000"})
+    EXPECT_FALSE(plugin::parse_hex<std::int64_t>(bad)) << bad;
 }
 
 }  // namespace

@@ -69,7 +69,10 @@ TEST(StatedFacts, are_bounded_and_stay_text) {
                        sink.usage(2, 5, "\x1b[2J\xff" + std::string(5000, 'x'));
                        for (const std::int64_t time : {50L, 300L, 200L, std::numeric_limits<std::int64_t>::max()})
                          sink.changes_at(time);
+                       for (int i = 0; i < 100; ++i) sink.remark("two\nlines");
                      }).value();
+  EXPECT_EQ(facts.remarks.size(), 8U);
+  EXPECT_EQ(facts.remarks.at(0).find('\n'), std::string::npos);
   EXPECT_EQ(facts.blocked.at(0).behind.size(), 64U);
   EXPECT_TRUE(facts.blocked.at(0).is_cut);
   EXPECT_TRUE(facts.usage.is_over_limit());

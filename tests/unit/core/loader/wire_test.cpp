@@ -51,6 +51,8 @@ struct FullObservation {
                  "Queued"};
     claims[1].key = "home/b";
     observation = {"home", "desk", "desk-uid", 9, R"({"bulbs":1})", "{}", 10, 11, claims, observed, 12, {13, 0, 2}};
+    observation.left_out.is_partitioned = true;
+    observation.left_out.partitions = sums;
     kind.claim_fields = {{"spec.colour", core::ValueType::string}, {"spec.watts", core::ValueType::integer}};
     kind.given_word = "bulb";
   }
@@ -59,6 +61,7 @@ struct FullObservation {
   std::vector<core::ClaimFacts> claims{2};
   std::vector<core::ObservedObject> observed{
       {core::ObservedState::present, "id", "name", "object-uid", "{}", "cut", {"apps", "Deployment", true}, true}};
+  std::vector<core::PartitionSum> sums{{"red", 5}};
   core::Observation observation;
   core::KindDeclaration kind;
 
@@ -70,6 +73,8 @@ std::string all_members(const konductor_input& in) {
       fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {}", in.struct_size, in.max_grants, view_of(in.namespace_name),
                   view_of(in.name), view_of(in.uid), in.generation, view_of(in.spec), view_of(in.state), in.now,
                   in.created, in.left_out_units, in.left_out_waiting, in.left_out_from);
+  for (const auto& sum : std::span(in.partitions, in.partition_count))
+    text += fmt::format(" {} {} {}", in.is_partitioned, view_of(sum.value), sum.units);
   for (const auto* c : std::span(in.claims, in.claim_count)) {
     text += fmt::format("\n{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}", c->struct_size, c->state,
                         view_of(c->uid), view_of(c->key), view_of(c->holder), c->units, c->priority, c->created,
@@ -96,6 +101,7 @@ TEST(WireInput, keeps_every_member_and_refuses_what_is_cut_or_longer) {
     return Result<Returned>(Returned{});
   }));
   EXPECT_THAT(expected, ::testing::HasSubstr(" 8 gpu-0 Queued ["));
+  EXPECT_THAT(expected, ::testing::HasSubstr(" 1 red 5\n"));
   InputReader inputs;
   const std::string longer = std::string(written.bytes()) + '\0';
   for (std::size_t size = longer.size(); size-- > 0;) {
@@ -219,6 +225,16 @@ TEST(WireOutput, keeps_how_decide_returned_and_refuses_what_is_cut) {
   EXPECT_EQ(returned.took.count(), 1'500'000);
   for (std::size_t size = 0; size < record.size(); ++size)
     EXPECT_FALSE(replay(record.substr(0, size), target.c_sink()));
+}
+
+TEST(AdaptCall, asks_for_partitions_only_once) {
+  const auto show_partitions = [](const konductor_input&, const konductor_sink&) {
+    return Result<Returned>(Returned{KONDUCTOR_SHOW_PARTITIONS, {}});
+  };
+  FullObservation full;
+  EXPECT_EQ(full.decide(show_partitions).error().code, Errc::invalid);
+  full.observation.left_out = {.held_units = 1};
+  EXPECT_TRUE(full.decide(show_partitions).value().asks_for_partitions);
 }
 
 TEST(AdaptCall, asks_for_all_claims_only_if_some_were_left_out) {
