@@ -99,16 +99,15 @@ constexpr std::string_view spec_begin = R"json({
 constexpr std::string_view spec_end = "}}";
 constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_members, spec_end>;
 
-// An edit that raises no override above the highest one always passes, so that people and autoscalers can lower
-// permits.
+// An edit that leaves the overrides alone always passes, so that people and autoscalers can lower permits. The API
+// server knows no bound for a list below oldSelf.value(), and refuses the CRD for the cost of a loop over it.
 constexpr konductor_rule rules[] = {
     rule(
         KONDUCTOR_OF_PRIMITIVE,
         "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || "
         "self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || "
         "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && has(oldSelf.value().spec.perKey.overrides) && "
-        "[self.spec.perKey.overrides.map(o, o.permits).max()].all(most, "
-        "oldSelf.value().spec.perKey.overrides.exists(o, o.permits >= most)))",
+        "self.spec.perKey.overrides == oldSelf.value().spec.perKey.overrides)",
         "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it"),
 };
 
