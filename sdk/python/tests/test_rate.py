@@ -175,3 +175,38 @@ def test_no_unit_gets_from_one_fake_to_the_next(fake):
     with Fake() as other:
         other.rate_limit("llm", limit=0)
         assert_used_up()
+
+
+def test_a_key_whose_rate_is_used_up_blocks_no_other(fake):
+    fake.rate_limit("llm", limit=9, per="24h", burst=2, per_key=1)
+    kondctl.rate_limit("llm", key="a").take()
+    with pytest.raises(kondctl.Busy):
+        kondctl.rate_limit("llm", key="a").take(blocking=False)
+    kondctl.rate_limit("llm", key="b").take()
+    with pytest.raises(kondctl.Busy):
+        kondctl.rate_limit("llm", key="c").take(blocking=False)
+    with pytest.raises(kondctl.Refused, match="needs a key"):
+        kondctl.rate_limit("llm").take()
+
+
+def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
+    fake.rate_limit("llm", limit=1000, burst=1000, max_pause="1h")
+    rate = kondctl.rate_limit("llm")
+    for _ in range(20):
+        rate.take()
+    rate.pause("3600")
+    assert_used_up()
+    with pytest.raises(kondctl.Refused, match="at most"):
+        asyncio.run(rate.pause_async("2h"))
+    for wrong in (0, "0", None, "soon"):
+        with pytest.raises(kondctl.UsageError, match="a pause"):
+            rate.pause(wrong)
+
+
+def test_a_pause_of_one_key_ends_by_itself(fake):
+    fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="1h")
+    kondctl.rate_limit("llm", key="a").pause(3600)
+    kondctl.rate_limit("llm", key="b").pause(0.05)
+    kondctl.rate_limit("llm", key="b").take(timeout=PATIENCE)
+    with pytest.raises(kondctl.Busy):
+        kondctl.rate_limit("llm", key="a").take(blocking=False)

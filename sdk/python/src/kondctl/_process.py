@@ -141,6 +141,8 @@ class Process:
         said = "\n".join(self._said)
         if re.search(r"no flag .--stdio|(once|ratelimit) has no command .hold", said):
             return _ended(NotInstalled.exit_code, f"{self._program} is too old for --stdio: {HOW_TO_INSTALL}")
+        if re.search(r"ratelimit has no command .pause", said):
+            return _ended(NotInstalled.exit_code, f"{self._program} is too old for a pause: {HOW_TO_INSTALL}")
         if re.search(r"error while loading shared libraries|not found \(required by", said):
             return _ended(NotInstalled.exit_code, f"{said}; {WHAT_IT_NEEDS}")
         if exit_code < 0:

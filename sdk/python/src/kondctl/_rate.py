@@ -9,14 +9,15 @@ import math
 import operator
 import threading
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
 
 from ._child import now
 from ._command import Command, Connection, Duration, duration, refuse_unknown
 from ._errors import Timeout, UsageError
-from ._rate_line import Ticket, line_for
+from ._rate_line import Ticket, drop_stocks, line_for
+from ._waits import run, run_async
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -71,6 +72,18 @@ class RateLimit:
                 if taking.is_done():
                     return
 
+    def pause(self, seconds: Duration) -> None:
+        """Makes the RateLimit grant nothing for so long, or nothing to this object's key. It needs `maxPause`.
+
+        `seconds` may be the digits of a Retry-After header. The call returns when the pause has begun.
+        """
+        run(self._pausing(seconds))
+        drop_stocks(self._command)
+
+    async def pause_async(self, seconds: Duration) -> None:
+        await run_async(self._pausing(seconds))
+        drop_stocks(self._command)
+
     def __enter__(self) -> None:
         self.take()
 
@@ -106,6 +119,14 @@ class RateLimit:
     def __repr__(self) -> str:
         return f"<RateLimit {self._command}>"
 
+    def _pausing(self, seconds: Duration) -> Command:
+        if isinstance(seconds, str) and seconds.strip().isdecimal():
+            seconds = float(seconds)
+        length = duration("a pause", seconds)
+        if length is None:
+            raise UsageError("a pause needs its length, not None")
+        return replace(self._command, verb="pause", flags={**self._command.flags, "for": [length]})
+
     def _taking(self, count: int | None, blocking: bool | None, timeout: Duration | None) -> _Taking:
         return _Taking(
             self._command,
@@ -119,14 +140,18 @@ def rate_limit(
     name: str,
     *,
     count: int = 1,
+    key: str | None = None,
     blocking: bool = True,
     timeout: Duration | None = None,
     priority: int | None = None,
     **connection: Unpack[Connection],
 ) -> RateLimit:
-    """A RateLimit. All objects of a process with the same name, priority and connection share their batches."""
+    """A RateLimit. `key` is for one with `perKey`.
+
+    All objects of a process with the same name, key, priority and connection share their batches.
+    """
     refuse_unknown(connection, Connection)
-    flags = {"priority": priority, **{flag: connection.get(flag) for flag in Connection.__annotations__}}
+    flags = {"key": key, "priority": priority, **{flag: connection.get(flag) for flag in Connection.__annotations__}}
     command = Command("ratelimit", "hold", name, flags)
     return RateLimit(command, _units(count), bool(blocking), duration("timeout", timeout))
 

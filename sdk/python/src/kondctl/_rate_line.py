@@ -50,7 +50,7 @@ class Line:
     """
 
     def __init__(self, command: Command) -> None:
-        self._command = command
+        self.command = command
         self._lock = threading.Lock()  # for all below. A Call's lock comes first, so no Call is used under this one
         self._stock = batches.Stock()
         self._tickets: deque[Ticket] = deque()  # without an outcome, by number
@@ -75,7 +75,7 @@ class Line:
                 self._answer(ticket, Busy(self._draw.reason))
             self._serve()
             if self._tickets and not self._has_thread:
-                threading.Thread(target=self._draw_for_all, name=f"kondctl {self._command}", daemon=True).start()
+                threading.Thread(target=self._draw_for_all, name=f"kondctl {self.command}", daemon=True).start()
                 self._has_thread = True
 
     def leave(self, ticket: Ticket) -> None:
@@ -86,6 +86,15 @@ class Line:
             self._tickets.remove(ticket)
             self._serve()
         self._withdraw_if_useless()
+
+    def drop_stock(self) -> None:
+        with self._lock:
+            self._stock = replace(batches.without_demand(self._stock), batches=())
+
+    def is_idle(self) -> bool:
+        """Whether a new Line would serve the next caller as well."""
+        with self._lock:
+            return not self._present and not self._has_thread and now() >= self._stock.granted + batches.LIFETIME
 
     def reason(self) -> str:
         """Why callers wait, as far as kondctl has said."""
@@ -159,8 +168,8 @@ class Line:
                 patience.start()
 
         patience = threading.Timer(batches.PATIENCE, on_overdue)  # a daemon, as the thread that makes it
-        flags = {**self._command.flags, "count": draw.size, "wait": draw.first.blocking or None}
-        draw.call = _call.Call(replace(self._command, flags=flags), on_event)
+        flags = {**self.command.flags, "count": draw.size, "wait": draw.first.blocking or None}
+        draw.call = _call.Call(replace(self.command, flags=flags), on_event)
         try:
             self._withdraw_if_useless()  # the caller may have left while kondctl started
             granted = draw.call.answer()["now"]  # kondctl's time: this process may have been frozen since
@@ -186,6 +195,8 @@ class Line:
 
 # By what starts kondctl, so that no units get from one `testing.Fake` to the next.
 _lines: weakref.WeakKeyDictionary[object, dict[tuple[str, ...], Line]] = weakref.WeakKeyDictionary()
+_made = itertools.count(1)
+_SWEEP_AFTER = 1024  # new Lines
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_lines.clear)  # the units stay the parent's
@@ -193,4 +204,17 @@ if hasattr(os, "register_at_fork"):
 
 def line_for(command: Command) -> Line:
     lines, key = _lines.setdefault(_call.start, {}), tuple(command.words())
-    return lines.get(key) or lines.setdefault(key, Line(command))
+    if line := lines.get(key):
+        return line
+    if next(_made) % _SWEEP_AFTER == 0:  # a program may use ever new keys
+        for words, old in lines.copy().items():
+            if old.is_idle():
+                lines.pop(words, None)
+    return lines.setdefault(key, Line(command))
+
+
+def drop_stocks(paused: Command) -> None:
+    """After its own pause, the process uses no more of the units that it has drawn before."""
+    for line in _lines.get(_call.start, {}).copy().values():
+        if line.command.name == paused.name and paused.flags["key"] in (None, line.command.flags["key"]):
+            line.drop_stock()

@@ -29,7 +29,7 @@ class Barrier:
         timeout: Duration | None = None,
     ) -> None:
         """Arrives, and waits until the Barrier opens. The arrival counts also after a timeout."""
-        _run(self._arrival(participant, round, wait, timeout))
+        run(self._arrival(participant, round, wait, timeout))
 
     async def arrive_async(
         self,
@@ -39,14 +39,14 @@ class Barrier:
         wait: bool = True,
         timeout: Duration | None = None,
     ) -> None:
-        await _run_async(self._arrival(participant, round, wait, timeout))
+        await run_async(self._arrival(participant, round, wait, timeout))
 
     def wait(self, *, round: int | None = None, timeout: Duration | None = None) -> None:
         """Waits until the Barrier opens, without arriving."""
-        _run(_with(self._command, timeout, round=round))
+        run(_with(self._command, timeout, round=round))
 
     async def wait_async(self, *, round: int | None = None, timeout: Duration | None = None) -> None:
-        await _run_async(_with(self._command, timeout, round=round))
+        await run_async(_with(self._command, timeout, round=round))
 
     def _arrival(self, participant: object, round: int | None, wait: bool, timeout: Duration | None) -> Command:
         command = replace(self._command, verb="arrive")
@@ -59,10 +59,10 @@ class Gate:
 
     def wait(self, *, timeout: Duration | None = None) -> None:
         """Waits until the Gate opens. Raises GateFailed if it cannot open any more."""
-        _run(_with(self._command, timeout))
+        run(_with(self._command, timeout))
 
     async def wait_async(self, *, timeout: Duration | None = None) -> None:
-        await _run_async(_with(self._command, timeout))
+        await run_async(_with(self._command, timeout))
 
 
 def barrier(name: str, **connection: Unpack[Connection]) -> Barrier:
@@ -99,13 +99,13 @@ def _with(command: Command, timeout: Duration | None, **flags: object) -> Comman
     return replace(command, flags={**command.flags, "timeout": duration("timeout", timeout), **flags})
 
 
-def _run(command: Command) -> None:
+def run(command: Command) -> None:
     call = Call(command)
     call.answer()
     call.end()
 
 
-async def _run_async(command: Command) -> None:
+async def run_async(command: Command) -> None:
     call = Call(command)
     await call.answer_async()
     await call.end_async()

@@ -11,7 +11,15 @@ from .._command import Command, Duration, duration
 from .._errors import NotFound, UsageError
 from ._player import Player
 from ._queues import FakeQueue, FakeRate
-from ._rules import OnceRules, PoolRules, RateRules, Rules, RWLockRules, SemaphoreRules
+from ._rules import (
+    Bucket,
+    OnceRules,
+    PoolRules,
+    RateRules,
+    Rules,
+    RWLockRules,
+    SemaphoreRules,
+)
 from ._waits import FakeBarrier, FakeGate, Waiters, wait_for_gates
 
 if TYPE_CHECKING:
@@ -56,10 +64,25 @@ class Fake:
     def once(self, name: str) -> FakeQueue:
         return self._queue("once", name, OnceRules())
 
-    def rate_limit(self, name: str, *, limit: int, per: Duration = 1, burst: int = 1) -> FakeQueue:
-        period = duration("per", per)
+    def rate_limit(
+        self,
+        name: str,
+        *,
+        limit: int,
+        per: Duration = 1,
+        burst: int = 1,
+        per_key: int | None = None,
+        per_key_burst: int = 1,
+        max_pause: Duration | None = None,
+    ) -> FakeQueue:
+        period, longest = duration("per", per), duration("max_pause", max_pause)
         assert period
-        return self._create("ratelimit", name, FakeRate(RateRules(limit / period.total_seconds(), burst), self._lock))
+        rules = RateRules(
+            Bucket(limit / period.total_seconds(), burst),
+            Bucket(per_key / period.total_seconds(), per_key_burst) if per_key else None,
+            longest.total_seconds() if longest else 0,
+        )
+        return self._create("ratelimit", name, FakeRate(rules, self._lock))
 
     def barrier(self, name: str, *, expected: int, reusable: bool = False) -> FakeBarrier:
         if expected < 1:

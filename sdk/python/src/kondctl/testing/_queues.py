@@ -119,9 +119,19 @@ class FakeRate(FakeQueue):
         super()._decide()
         if self._timer:
             self._timer.cancel()
-        if self._waiting and self._rules.rate:
-            first = max(self._waiting, key=lambda request: request.priority)
-            self._timer = later(self._rules.lacking(first) / self._rules.rate, self._lock, self._decide)
+        if self._waiting and self._rules.total.rate:
+            waits = [seconds for one in self._waiting if (seconds := self._rules.seconds_until(one)) > 0]
+            self._timer = later(min(waits, default=0), self._lock, self._decide)
+
+    def _ask(self, player: Player) -> None:
+        if player.command.verb != "pause":
+            return super()._ask(player)
+        flags = player.command.flags
+        key = None if flags["key"] is None else identity("a key", flags["key"])
+        self._rules.advance(now())
+        if refusal := self._rules.pause(key, flags["for"][0].total_seconds()):
+            return player.fail(Refused, refusal)
+        return player.end()
 
     def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:
         player.say("granted", token=token, usedUp=True, **members)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 
 @dataclass(eq=False)
@@ -90,28 +90,70 @@ class OnceRules(Rules):
 
 
 @dataclass
-class RateRules(Rules):
+class Bucket:
     """A token bucket, which starts full."""
 
     rate: float  # units a second
     burst: int
     used: float = 0.0
-    time: float = 0.0  # at which `used` was right
+
+    def lacking(self, units: int) -> float:
+        return self.used + units - self.burst
+
+    def pause(self, seconds: float) -> None:
+        """Leaves one unit for the end of the pause."""
+        self.used = max(self.used, self.burst - 1 + seconds * self.rate)
+
+
+@dataclass
+class RateRules(Rules):
+    total: Bucket
+    per_key: Bucket | None = None  # that of a new key
+    max_pause: float = 0.0
+    keys: dict[str, Bucket] = field(default_factory=dict)
+    time: float = 0.0  # at which the buckets were right
 
     def advance(self, now: float) -> None:
-        self.used, self.time = max(self.used - (now - self.time) * self.rate, 0), now
+        for bucket in (self.total, *self.keys.values()):
+            bucket.used = max(bucket.used - (now - self.time) * bucket.rate, 0)
+        self.time = now
 
-    def lacking(self, request: Request) -> float:
-        return self.used + request.units - self.burst
+    def seconds_until(self, request: Request) -> float:
+        return max(bucket.lacking(request.units) / bucket.rate for bucket in self._buckets(request.key))
 
     def refusal(self, request: Request) -> str | None:
-        return _exceeds(request, self.burst)
+        if self.per_key and request.key is None:
+            return "the rate limit has perKey, so each claim needs a key"
+        return self._unexpected(request.key) or _exceeds(request, min(one.burst for one in self._buckets(request.key)))
+
+    def pause(self, key: str | None, seconds: float) -> str | None:
+        """Returns why the pause is refused."""
+        if not self.max_pause:
+            return "no claim may pause the rate limit; to allow that, set max_pause"
+        if seconds > self.max_pause:
+            return f"a pause may last at most {self.max_pause:g}s"
+        if not (refusal := self._unexpected(key)):
+            self._buckets(key)[-1].pause(seconds)
+        return refusal
+
+    def fits_key(self, request: Request, holders: Sequence[Request]) -> bool:
+        return all(bucket.lacking(request.units) <= 0 for bucket in self._buckets(request.key)[1:])
 
     def fits(self, request: Request, holders: Sequence[Request]) -> bool:
-        return self.rate > 0 and self.lacking(request) <= 0
+        return self.total.rate > 0 and self.total.lacking(request.units) <= 0
 
     def grant(self, request: Request, holders: Sequence[Request]) -> None:
-        self.used += request.units
+        for bucket in self._buckets(request.key):
+            bucket.used += request.units
+
+    def _unexpected(self, key: str | None) -> str | None:
+        return None if self.per_key or key is None else "the claim has a key, but the rate limit has no perKey"
+
+    def _buckets(self, key: str | None) -> list[Bucket]:
+        """The total, and then that of the key."""
+        if key is None or self.per_key is None:
+            return [self.total]
+        return [self.total, self.keys.setdefault(key, replace(self.per_key))]
 
 
 def next_to_grant(rules: Rules, waiting: Sequence[Request], holders: Sequence[Request]) -> Request | None:
