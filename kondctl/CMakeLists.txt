@@ -120,8 +120,10 @@ konductor_library(kondctl_terminal
     commands/stdio_flags.cpp
     commands/suggestion.cpp
     commands/typed_names.cpp
+    commands/typed_rate.cpp
     commands/typed_words.cpp
     commands/unknown_word.cpp
+    commands/value_reset.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
     tables/claim_order.cpp
@@ -149,8 +151,10 @@ konductor_library(kondctl_terminal
     commands/stdio_flags.hpp
     commands/suggestion.hpp
     commands/typed_names.hpp
+    commands/typed_rate.hpp
     commands/typed_words.hpp
     commands/unknown_word.hpp
+    commands/value_reset.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
     tables/claim_order.hpp

@@ -189,6 +189,31 @@ std::string why_not_claim_fields(const KindDeclaration& kind, const json& root) 
   return {};
 }
 
+/// Returns why the flag of a reset is not bound to a string in the elements of a list, beside their `since_field`.
+std::string why_not_reset_flag(const KindDeclaration& kind, const CommandDeclaration& command, const json& root) {
+  constexpr std::string_view in_element = "[].";
+  constexpr std::uint32_t first_minor = 4;
+  const auto is_in_list = [](const FlagDeclaration& flag) { return flag.path.find("[]") != std::string::npos; };
+  // An older host would ignore the flag, and reset everything.
+  if (kind.min_host_minor < first_minor)
+    return std::ranges::any_of(command.flags, is_in_list) ? "a flag of a reset needs minor version 4 of the ABI" : "";
+  if (command.flags.empty()) return {};
+  if (command.flags.size() > 1) return "a reset has at most one flag";
+  const FlagDeclaration& flag = command.flags.front();
+  const auto at = flag.path.find(in_element);
+  const bool may_fit = at != std::string::npos && flag.type == ValueType::string && flag.path.starts_with("spec.");
+  const json* list = may_fit ? schema_at(root, flag.path.substr(0, at)) : nullptr;
+  if (list == nullptr || !list->contains("items") || !(*list)["items"].contains("properties"))
+    return "flags[0]: the flag of a reset is a string in the elements of a list of spec_schema, such as "
+           "spec.resets[].key";
+  const json& members = (*list)["items"]["properties"];
+  const std::string member = flag.path.substr(at + in_element.size());
+  if (member == kind.since_field) return "flags[0].path: \"" + member + "\" is the since_field, which the host sets";
+  if (auto why = why_not_member("flags[0].path", member, members, "the list's elements", "string"); !why.empty())
+    return why;
+  return why_not_member("since_field", kind.since_field, members, "the list's elements", "string");
+}
+
 }  // namespace
 
 std::string why_not_valid_schemas(const KindDeclaration& kind) {
@@ -200,6 +225,11 @@ std::string why_not_valid_schemas(const KindDeclaration& kind) {
   if (auto why = merge_fragment("spec_schema", kind.spec_schema, spec); !why.empty()) return why;
   if (auto why = merge_fragment("status_schema", kind.status_schema, status); !why.empty()) return why;
   if (auto why = why_not_scale(kind.scale, object_of(spec, status)); !why.empty()) return why;
+  for (const CommandDeclaration& command : kind.commands) {
+    if (command.action != Action::reset || kind.since_field.empty()) continue;
+    if (auto why = why_not_reset_flag(kind, command, object_of(spec, status)); !why.empty())
+      return "command \"" + command.verb + "\": " + why;
+  }
   if (!claims) {
     if (auto why = why_not_wait(kind.wait, spec, status, {}); !why.empty()) return why;
     const bool none = kind.claim_spec_schema.empty() && kind.claim_status_schema.empty();

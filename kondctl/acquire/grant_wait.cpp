@@ -238,7 +238,7 @@ GrantWait::Next GrantWait::on_gone() {
 /// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
 GrantWait::Next GrantWait::use_up() {
   const ClaimWish& wish = context_.wish;
-  if (core::is_void(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
+  if (wish.starts_work && core::is_void(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
     const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
                                           kube::to_string(Duration{wish.kind->use_within}));
     if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};

@@ -3,6 +3,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/primitive_edit.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/typed_names.hpp"
@@ -161,7 +162,8 @@ Result<void> take_identity(const core::FlagDeclaration& flag, const std::string&
 Result<void> take_declared_flags(const RawCommandLine& raw, Invocation& invocation) {
   if (invocation.command == nullptr) return {};
   invocation.fields = invocation.command->fixed;
-  const bool of_claim = !writes_primitive(invocation.action) && invocation.action != Action::evaluate;
+  const bool of_claim = !writes_primitive(invocation.action) && invocation.action != Action::evaluate &&
+                        invocation.action != Action::reset;
   const std::string& schema = of_claim ? invocation.kind->claim_spec_schema : invocation.kind->spec_schema;
   for (const core::FlagDeclaration& flag : invocation.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
@@ -171,7 +173,7 @@ Result<void> take_declared_flags(const RawCommandLine& raw, Invocation& invocati
       continue;
     }
     for (const std::string& text : given->second) {
-      const auto value = parse_declared_flag(flag, as_listed(schema, flag, text));
+      const auto value = parse_flag_of(*invocation.command, flag, as_listed(schema, flag, text));
       if (!value) return value.error();
       const auto ok = of_claim ? check_length(*invocation.kind, flag, "--" + flag.name, text) : Result<void>{};
       if (!ok) return ok;
@@ -192,7 +194,11 @@ Result<void> take_primitive_flags(Invocation& invocation) {
   if (const auto lifetime = to_string(invocation.claim.lifetime); !lifetime.empty()) {
     invocation.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
   }
-  if (invocation.action == Action::create || !invocation.fields.empty()) return {};
+  if (invocation.action == Action::create) {
+    const auto lacked = lacked_flag(*invocation.kind, *invocation.command, invocation.fields);
+    return lacked ? Error{Errc::bad_config, lacked->sentence, 0} : Result<void>{};
+  }
+  if (!invocation.fields.empty()) return {};
   std::vector<std::string> flags;
   flags.reserve(invocation.command->flags.size() + 2);
   for (const core::FlagDeclaration& flag : invocation.command->flags) flags.push_back("--" + flag.name);

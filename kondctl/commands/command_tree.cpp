@@ -2,6 +2,7 @@
 #include "kondctl/commands/example.hpp"
 #include "kondctl/commands/help_page.hpp"
 #include "kondctl/commands/suggestion.hpp"
+#include "kondctl/commands/typed_rate.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -285,6 +286,12 @@ std::string CommandTree::Impl::unexpected(std::span<const std::string> args) con
            kube::one_line(with_dashes(args, raw_.name, rest.front()), longest) + "`";
   }
   if (std::string unknown = unknown_flag(); !unknown.empty()) return unknown;
+  // A rate without quotes: --limit 100 per minute
+  const auto per = std::ranges::find(args, "per");
+  if (leaf != leaves_.end() && leaf->command != nullptr && per != args.end() && per - args.begin() >= 2 &&
+      per[-2].starts_with("--")) {
+    if (auto why = why_no_rate(*leaf->command, per[-2].substr(2), per[-1] + " " + words); !why.empty()) return why;
+  }
   return fmt::format("unexpected argument: {}", kube::one_line(words, longest));
 }
 

@@ -70,6 +70,9 @@ class CommandTree {
                                                       std::string_view word);
 /// Returns the kind's first command with this action, or null.
 [[nodiscard]] const core::CommandDeclaration* command_for(const core::KindDeclaration& kind, core::Action action);
+/// Returns whether the command's claim asks the primitive to do something, and not for units. That is a further
+/// command to acquire, of a kind that consumes units, which cannot say how many.
+[[nodiscard]] bool asks_for_no_units(const core::KindDeclaration& kind, const core::CommandDeclaration& command);
 /// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
 /// `lifetime`. A field that the kind has itself is left out.
 [[nodiscard]] std::vector<std::string> host_fields(const core::KindDeclaration& kind);

@@ -1,5 +1,6 @@
 #include "kondctl/commands/example.hpp"
 
+#include "kondctl/commands/command_tree.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/time.hpp"
 
@@ -57,6 +58,7 @@ std::string example(const core::KindDeclaration& kind, const core::CommandDeclar
     const bool only = command.action == Action::set && &flag == &command.flags.front();
     if (only || (flag.required && command.action != Action::evaluate)) line += with_value(flag);
   }
+  if (asks_for_no_units(kind, command)) return line;
   return line + flags_of(kind, command.action);
 }
 

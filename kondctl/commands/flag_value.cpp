@@ -2,6 +2,8 @@
 
 #include "core/model/identity.hpp"
 #include "kondctl/commands/field_schema.hpp"
+#include "kondctl/commands/typed_rate.hpp"
+#include "kondctl/commands/value_reset.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
@@ -62,6 +64,9 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
 Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
   const auto value = kube::parse_duration(kube::trimmed(text));
   const char* hint = kube::trimmed(text).ends_with('d') ? "; a day is 24h" : "";
+  // The usual advice, "0s", would be refused too.
+  if (!value && kube::trimmed(text) == "0" && range.minimum > 0)
+    return wrong(flag, "\"0\" has no unit, and " + out_of_range(0, range, duration));
   if (!value) return wrong(flag, kube::quoted(text) + ": " + value.error().detail + hint);
   const std::string why = out_of_range(value->count(), range, duration);
   if (!why.empty()) return wrong(flag, why + ", not " + kube::one_line(text, 40));
@@ -127,6 +132,17 @@ Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::
     case core::ValueType::string: break;
   }
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Result<std::string> parse_flag_of(const core::CommandDeclaration& command, const core::FlagDeclaration& flag,
+                                  std::string_view text) {
+  if (&flag == reset_flag(command)) {
+    const auto identity = parse_identity(flag.name, text);
+    return identity ? parse_declared_flag(flag, core::stored_text(*identity)) : identity;
+  }
+  if (const std::string why = why_no_rate(command, flag.name, text); !why.empty())
+    return Error{Errc::bad_config, why, 0};
+  return parse_declared_flag(flag, text);
 }
 
 Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDeclaration& flag, const std::string& word,

@@ -34,6 +34,9 @@ Result<std::string> parse_identity(std::string_view flag, std::string_view text)
 
 /// Returns the value of a declared flag as JSON text, ready for the object.
 Result<std::string> parse_declared_flag(const core::FlagDeclaration& flag, std::string_view text);
+/// Like parse_declared_flag(), for one of `command.flags`. The value of a reset is read as the identity of a claim.
+Result<std::string> parse_flag_of(const core::CommandDeclaration& command, const core::FlagDeclaration& flag,
+                                  std::string_view text);
 /// Checks that a text for a claim is not longer than the schema of its kind allows. `word` names the flag or variable
 /// that the text comes from.
 Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDeclaration& flag, const std::string& word,

@@ -52,6 +52,13 @@ std::vector<std::string> host_fields(const KindDeclaration& kind) {
   return fields;
 }
 
+bool asks_for_no_units(const KindDeclaration& kind, const core::CommandDeclaration& command) {
+  if (command.action != core::Action::acquire || !kind.consumes() || kind.units_field.empty()) return false;
+  const std::string units = "spec." + kind.units_field;
+  return command_for(kind, core::Action::acquire) != &command && command.flag_for(units) == nullptr &&
+         std::ranges::count(command.fixed, units, &core::FixedValue::path) == 0;
+}
+
 bool is_usable(const KindDeclaration& kind, core::Action action) {
   using core::Action;
   if (!has_action(action)) return false;

@@ -1,6 +1,7 @@
 #include "kondctl/commands/primitive_edit.hpp"
 
 #include "core/model/wait_verdict.hpp"
+#include "kondctl/commands/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -60,6 +61,29 @@ std::string described(std::span<const core::FixedValue> fields) {
     last_path = &field.path;
   }
   return text;
+}
+
+std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
+                                      std::span<const core::FixedValue> fields) {
+  const json schema = json::parse(kind.spec_schema, nullptr, false);
+  const json change = compose_change(fields);
+  for (const core::FixedValue& field : fields) {
+    const core::FlagDeclaration* given = command.flag_for(field.path);
+    const std::string parent = field.path.substr(0, field.path.rfind('.'));
+    const json* object =
+        given == nullptr || parent.find('[') != std::string::npos ? nullptr : field_schema(schema, parent);
+    const json* required = object == nullptr ? nullptr : kube::member(*object, "required");
+    if (required == nullptr || !required->is_array()) continue;
+    for (const json& name : *required) {
+      const std::string path = parent + "." + kube::text_at(name, "");
+      const core::FlagDeclaration* lacked = command.flag_for(path);
+      const json* member = field_schema(schema, path);
+      if (lacked != nullptr && member != nullptr && !member->contains("default") &&
+          kube::find_path(change, path) == nullptr)
+        return LackedFlag{path, "--" + given->name + " needs --" + lacked->name};
+    }
+  }
+  return std::nullopt;
 }
 
 std::string how_to_change(const core::KindDeclaration& kind) {

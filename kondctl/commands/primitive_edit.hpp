@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <span>
 #include <string>
 
@@ -21,5 +22,14 @@ namespace konductor::kondctl {
 /// Returns why a change of this object comes too late, and what to do, or an empty text. `subject` names the object.
 [[nodiscard]] std::string why_in_vain(const core::KindDeclaration& kind, const std::string& subject,
                                       const nlohmann::json& object);
+
+struct LackedFlag {
+  std::string path;      // of the field that the schema requires
+  std::string sentence;  // "--a needs --b"
+};
+/// Returns a flag that is not given, although another flag makes the object that requires its field.
+[[nodiscard]] std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind,
+                                                    const core::CommandDeclaration& command,
+                                                    std::span<const core::FixedValue> fields);
 
 }  // namespace konductor::kondctl

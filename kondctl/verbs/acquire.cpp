@@ -1,6 +1,7 @@
 #include "kondctl/acquire/claim_machine.hpp"
 #include "kondctl/acquire/lifetime_words.hpp"
 #include "kondctl/client/dialogue_driver.hpp"
+#include "kondctl/commands/primitive_edit.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/holding/claim_lock.hpp"
 #include "kondctl/holding/reentry.hpp"
@@ -33,6 +34,18 @@ std::string sentence(const KindDeclaration& kind, const ClaimPlace& place, const
   const bool with_pod = grant.lifetime == core::ClaimLifetime::pod;
   return text + ", token " + std::to_string(grant.token) +
          (with_pod ? ", until its Pod has ended\n" : ", ttl " + kube::to_string(grant.ttl) + "\n");
+}
+
+// Prints the result of a claim that has taken no units.
+void print_acceptance(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant) {
+  const Invocation& invocation = session.invocation;
+  nlohmann::json facts = facts_of_grant(*invocation.kind, place, grant);
+  facts.erase("units");
+  facts["spec"] = compose_change(invocation.fields).value("spec", nlohmann::json::object());
+  const std::string asked = described(invocation.fields);
+  print_claim(session, place, facts,
+              "accepted by " + invocation.kind->names.singular + " " + kube::to_string(place.primitive) + ": " +
+                  (asked.empty() ? invocation.command->verb : asked) + "\n");
 }
 
 // The operator can only see that a Pod works, and no other process.
@@ -107,6 +120,10 @@ ExitCode acquire(Session& session) {
   if (!outcome.message.empty()) session.console.error(outcome.message);
   if (outcome.grant) {
     place->claim.name = outcome.grant->claim;
+    if (!wish.starts_work) {
+      print_acceptance(session, *place, *outcome.grant);
+      return outcome.code;
+    }
     print_grant(session, *place, *outcome.grant);
     if (session.console.has_failed()) return withdraw_unheard(session, *place, *outcome.grant);
     if (outcome.grant->is_used_up) return outcome.code;

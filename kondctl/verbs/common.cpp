@@ -3,6 +3,7 @@
 #include "kondctl/claim/claim_name.hpp"
 #include "kondctl/claim/claim_owner.hpp"
 #include "kondctl/claim/enclosing.hpp"
+#include "kondctl/commands/command_tree.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -142,6 +143,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
   wish.priority = invocation.claim.priority;
   wish.wait = invocation.claim.wait;
+  wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
   wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));

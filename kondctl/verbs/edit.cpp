@@ -1,4 +1,7 @@
+#include "core/decision/description.hpp"
 #include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/commands/value_reset.hpp"
+#include "kondctl/dialogue/retry_delay.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kube/os/clock.hpp"
@@ -7,7 +10,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include <chrono>
+#include <fmt/format.h>
+#include <memory>
+#include <random>
 #include <string>
+#include <thread>
 
 namespace konductor::kondctl {
 
@@ -49,6 +57,59 @@ std::string finalizers_of(const nlohmann::json& object) {
   return text;
 }
 
+/// Says what the spec means that was just stored. The change is made, so nothing here fails the command.
+void remark_on(Session& session, const json& object) {
+  const core::KindDeclaration& kind = *session.invocation.kind;
+  if (kind.consumes() && session.invocation.claim.lifetime != core::ClaimLifetime::unsaid) {
+    session.console.warning("--lifetime has no effect: the grants of a " + kind.names.singular +
+                            " are used at once, and nobody holds them");
+  }
+  if (!kind.facts.describe || session.invocation.global.quiet) return;
+  const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
+  if (!facts) return session.console.detail("cannot describe " + subject(session) + ": " + facts.error().detail);
+  for (const std::string& remark : facts->remarks) session.console.note(remark);
+}
+
+ExitCode reset_values(Session& session, const ValueReset& reset) {
+  const kube::Resource resource = session.invocation.kind->primitive_resource();
+  const kube::NamespacedName name = session.primitive();
+  const auto refuse = [&session](ExitCode code, const std::string& why) {
+    session.console.error("cannot reset " + subject(session) + ": " + why);
+    return code;
+  };
+  const auto succeed = [&session](const json& object) {
+    print(session, object, with_fields("reset " + subject(session), session));
+    if (const std::string why = why_not_ready(object); !why.empty())
+      session.console.note("the reset takes effect when " + subject(session) + " is ready again: " + why);
+    return ExitCode::done;
+  };
+  if (const std::string why = reset.why_too_many(); !why.empty()) return refuse(ExitCode::usage, why);
+  RetryDelay delay(std::chrono::milliseconds{10}, std::chrono::milliseconds{500}, std::random_device{}());
+  for (std::string since;; std::this_thread::sleep_for(delay.next())) {
+    const kube::MonoTime until = kube::mono_now() + Session::for_objects;
+    const auto object = session.ask(kube::get(resource, name), "get " + resource_text(session), until);
+    if (!object) return report(session.console, object.error());
+    // The answer to the last patch was lost, and the same patch has then met a conflict.
+    if (!since.empty() && reset.is_stored(*object, since)) return succeed(*object);
+    const kube::WallTime now = session.client->exact_now().server;
+    const auto refusal = reset.why_refused(*object, now);
+    if (!refusal) return refuse(ExitCode::failed, refusal.error().detail);
+    if (!refusal->empty()) return refuse(ExitCode::refused, *refusal);
+    if (const std::string full = reset.why_full(*object); !full.empty()) {
+      if (kube::mono_now() < session.limit(Session::for_objects)) continue;
+      return refuse(ExitCode::unreachable,
+                    fmt::format("{}. Check that the operator runs (`kondctl status {} {} -n {}`), and try again", full,
+                                session.invocation.kind->word(), name.name, name.ns));
+    }
+    since = reset.since(*object, now);
+    const auto changed = session.ask(kube::strict(kube::merge_patch(resource, name, reset.patch(*object, since))),
+                                     "patch " + resource_text(session), until);
+    if (changed) return succeed(*changed);
+    if (changed.error().code != Errc::conflict || kube::mono_now() >= session.limit(Session::for_claims))
+      return report(session.console, changed.error());
+  }
+}
+
 }  // namespace
 
 ExitCode create(Session& session) {
@@ -63,6 +124,7 @@ ExitCode create(Session& session) {
     return report(session.console, error);
   }
   print(session, *made, with_fields("created " + subject(session), session));
+  remark_on(session, *made);
   return ExitCode::done;
 }
 
@@ -72,8 +134,16 @@ ExitCode set(Session& session) {
   const auto patch = kube::merge_patch(invocation.kind->primitive_resource(), name, compose_change(invocation.fields));
   const auto changed =
       session.ask(kube::strict(patch), "patch " + resource_text(session), session.limit(Session::for_objects));
-  if (!changed) return report(session.console, changed.error());
+  if (!changed) {
+    // Only the API server knows whether the object has the field already.
+    const auto lacked = lacked_flag(*invocation.kind, *invocation.command, invocation.fields);
+    if (!lacked || changed.error().detail.find(lacked->path + ": Required value") == std::string::npos)
+      return report(session.console, changed.error());
+    session.console.error(lacked->sentence + ", because " + subject(session) + " has no " + lacked->path);
+    return ExitCode::usage;
+  }
   print(session, *changed, with_fields("set " + subject(session), session));
+  remark_on(session, *changed);
   const std::string in_vain = why_in_vain(*invocation.kind, subject(session), *changed);
   if (!in_vain.empty()) session.console.note(in_vain);
   return ExitCode::done;
@@ -81,6 +151,8 @@ ExitCode set(Session& session) {
 
 ExitCode reset(Session& session) {
   const core::KindDeclaration& kind = *session.invocation.kind;
+  const ValueReset of_values(kind, *session.invocation.command, session.invocation.fields);
+  if (!of_values.empty()) return reset_values(session, of_values);
   const kube::NamespacedName name = session.primitive();
   const kube::MonoTime until = session.limit(Session::for_objects);
   // The answer also tells the server's time, with which the times of other objects are compared.

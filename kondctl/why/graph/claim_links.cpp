@@ -72,6 +72,17 @@ std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const C
                    : "Check the name, or ask its owner to add your namespace to spec.allowedNamespaces."};
 }
 
+/// For a claim that neither time nor the end of another claim will serve.
+Cause cause_in_spec(const Graph& graph, const Link& link, const std::string& reason) {
+  const Node& primitive = graph.nodes[link.to];
+  return {kube::one_line(reason),
+          fmt::format("{} cannot get {}{}{}", graph.label(link.from), graph.subject(link.to),
+                      link.key.empty() ? "" : " for " + link.key, after_colon(link.message)),
+          fmt::format("No holder is in its way. If that is not on purpose, change the spec: kubectl edit {} {} -n {}",
+                      kube::to_string(primitive.kind->primitive_resource()), shell_word(primitive.ref.name),
+                      shell_word(primitive.ref.ns))};
+}
+
 LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, NodeId primitive,
                      const ClaimRecord& known) {
   const Claim& claim = known.view.claim;
@@ -119,6 +130,10 @@ void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::opti
     Link& link = graph.links[links[blockers.claim]];
     for (const std::size_t index : blockers.behind) link.behind.push_back(links[index]);
     if (blockers.until != 0) link.until = wall_time(blockers.until);
+    link.is_behind_nobody = blockers.behind.empty();
+    // The claim's message may be older than the spec.
+    if (link.is_behind_nobody && !link.until && !link.cause && !link.is_plain && !node.cause)
+      link.cause = cause_in_spec(graph, link, shown[blockers.claim]->status.reason);
   }
   if (facts->changes_at != 0) graph.valid_until = std::min(graph.valid_until, wall_time(facts->changes_at));
 }

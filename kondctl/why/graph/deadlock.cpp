@@ -54,7 +54,7 @@ class Reduction {
     for (const LinkId waits : graph_.nodes[id].queue) {
       const Link& link = graph_.links[waits];
       const bool asks_for_more = !link.is_inside && std::ranges::binary_search(holders, link.from);
-      is_clear_[waits] = link.place == 0 || asks_for_more;
+      is_clear_[waits] = link.place == 0 || link.is_behind_nobody || asks_for_more;
     }
   }
 

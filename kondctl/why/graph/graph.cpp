@@ -75,6 +75,7 @@ std::vector<LinkId> Graph::open_links(NodeId node, std::optional<Link::Kind> kin
 }
 
 std::vector<LinkId> Graph::links_behind(const Link& link) const {
+  if (link.is_behind_nobody) return {};
   const auto holds = [this](LinkId id) { return links[id].kind == Link::Kind::held_by; };
   return !link.behind.empty() && std::ranges::all_of(link.behind, holds) ? link.behind : open_links(link.to);
 }

@@ -43,6 +43,8 @@ konductor_test(NAME unit_kondctl
     showing_test.cpp
     status_lists_test.cpp
     table_test.cpp
+    typed_rate_test.cpp
+    value_reset_test.cpp
     version_test.cpp
   APART
     completion_test.cpp

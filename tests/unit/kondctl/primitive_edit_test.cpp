@@ -124,6 +124,22 @@ TEST(PrimitiveEdit, refuses_what_can_not_be_meant) {
   EXPECT_THAT(composed("widget scrap"), testing::HasSubstr("NAME"));
 }
 
+TEST(PrimitiveEdit, names_the_flag_that_a_nested_object_requires) {
+  core::KindDeclaration kind = widget_kind();
+  kind.spec_schema = R"({"properties": {"lid": {"required": ["width", "tint"],
+    "properties": {"width": {}, "knob": {}, "tint": {"default": "red"}}}}})";
+  const core::CommandDeclaration make{
+      Action::create,
+      "make",
+      "",
+      {{"lid", "", "", "spec.lid.width"}, {"knob", "", "", "spec.lid.knob"}, {"tint", "", "", "spec.lid.tint"}},
+      {}};
+  std::vector<core::FixedValue> fields{{"spec.lid.knob", "1"}};
+  EXPECT_EQ(lacked_flag(kind, make, fields).value_or(LackedFlag{}).sentence, "--knob needs --lid");
+  fields.push_back({"spec.lid.width", "1"});
+  EXPECT_FALSE(lacked_flag(kind, make, fields));
+}
+
 TEST(PrimitiveEdit, says_what_was_set) {
   const std::vector<core::FixedValue> fields{{"spec.size", "6"}, {"spec.ttl", "\"5m\""}, {"spec.texts.note", "true"}};
   EXPECT_EQ(described(fields), "size 6, ttl 5m, texts.note true");

@@ -1,0 +1,130 @@
+#include "kondctl/commands/value_reset.hpp"
+
+#include "core/model/primitive.hpp"
+#include "core/model/readiness.hpp"
+#include "kondctl/commands/field_schema.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <limits>
+#include <memory>
+
+namespace konductor::kondctl {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::string_view in_element = "[].";
+
+/// The operator also writes status.observedGeneration if it has decided nothing. So the condition Ready must agree.
+bool is_carried_out(const json& primitive, const core::KindDeclaration& kind) {
+  const auto generation = kube::integer_at(primitive, "metadata.generation");
+  if (!generation || kube::integer_at(primitive, "status.observedGeneration") != generation) return false;
+  if (!kind.own_not_ready && !kube::text_at(primitive, std::string("status.") + core::not_ready_field).empty())
+    return false;
+  const json* ready = kube::condition_of(primitive, "Ready");
+  return ready == nullptr ||
+         (kube::text_at(*ready, "status") == "True" && kube::integer_at(*ready, "observedGeneration") == generation);
+}
+
+}  // namespace
+
+const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command) {
+  const bool has_one = command.action == core::Action::reset && !command.flags.empty() &&
+                       command.flags.front().path.find(in_element) != std::string::npos;
+  return has_one ? &command.flags.front() : nullptr;
+}
+
+ValueReset::ValueReset(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
+                       std::span<const core::FixedValue> fields)
+    : kind_(kind) {
+  const core::FlagDeclaration* flag = reset_flag(command);
+  if (flag == nullptr) return;
+  flag_ = flag->name;
+  list_path_ = flag->path.substr(0, flag->path.find(in_element));
+  member_ = flag->path.substr(list_path_.size() + in_element.size());
+  const json schema = json::parse(kind.spec_schema, nullptr, false);
+  const json* list = field_schema(schema, list_path_);
+  const auto most = list == nullptr ? std::nullopt : kube::integer_at(*list, "maxItems");
+  most_ = most ? static_cast<std::size_t>(*most) : std::numeric_limits<std::size_t>::max();
+  for (const core::FixedValue& field : fields) {
+    if (field.path != flag->path) continue;
+    const json value = json::parse(field.json, nullptr, false);
+    if (const std::string& text = kube::text_at(value, ""); std::ranges::count(values_, text) == 0)
+      values_.push_back(text);
+  }
+}
+
+std::string ValueReset::why_too_many() const {
+  if (values_.size() <= most_) return {};
+  return fmt::format("--{} has {} values, and {} takes at most {}: split them over several commands", flag_,
+                     values_.size(), list_path_, most_);
+}
+
+Result<std::string> ValueReset::why_refused(const json& primitive, kube::WallTime now) const {
+  using Answer = core::Availability::Answer;
+  if (!kind_.facts.describe) return std::string{};
+  const auto stored = core::parse_primitive(std::make_shared<const json>(primitive));
+  if (!stored) return stored.error();
+  const json* shown = kube::member(primitive, "status");
+  const std::string status = shown == nullptr ? "{}" : shown->dump(-1, ' ', false, json::error_handler_t::replace);
+  for (const std::string& value : values_) {
+    const auto facts = kind_.facts.describe({core::observation_of(*stored, now), false, status, value});
+    if (!facts) return facts.error();
+    const core::Availability& said = facts->availability;
+    if (said.answer == Answer::available || said.answer == Answer::not_stated) continue;
+    return said.message.empty() ? value + " is not available" : said.message;
+  }
+  return std::string{};
+}
+
+std::string ValueReset::why_full(const json& primitive) const {
+  const std::size_t kept = is_carried_out(primitive, kind_) ? 0 : list_of(primitive).size();
+  if (kept + values_.size() <= most_) return {};
+  return fmt::format("{} has {} of at most {} elements, and the operator has not carried them out", list_path_, kept,
+                     most_);
+}
+
+std::string ValueReset::since(const json& primitive, kube::WallTime now) const {
+  for (const json& former : list_of(primitive)) {
+    if (const auto time = kube::parse_rfc3339(kube::text_at(former, kind_.since_field)))
+      now = std::max(now, *time + kube::Duration{1});
+  }
+  return kube::to_rfc3339_micro(now);
+}
+
+json ValueReset::patch(const json& primitive, const std::string& since) const {
+  json list = is_carried_out(primitive, kind_) ? json::array() : list_of(primitive);
+  for (const std::string& value : values_) list.push_back(element(value, since));
+  json change;
+  change["metadata"]["resourceVersion"] = kube::text_at(primitive, "metadata.resourceVersion");
+  kube::set_path(change, list_path_, list);
+  return change;
+}
+
+bool ValueReset::is_stored(const json& primitive, const std::string& since) const {
+  const json list = list_of(primitive);
+  return std::ranges::all_of(values_, [&](const std::string& value) {
+    return std::any_of(list.begin(), list.end(), [&](const json& one) {
+      return kube::text_at(one, member_) == value && kube::text_at(one, kind_.since_field) == since;
+    });
+  });
+}
+
+json ValueReset::list_of(const json& primitive) const {
+  const json* list = kube::find_path(primitive, list_path_);
+  return list != nullptr && list->is_array() ? *list : json::array();
+}
+
+json ValueReset::element(const std::string& value, const std::string& since) const {
+  json one;
+  one[member_] = value;
+  one[kind_.since_field] = since;
+  return one;
+}
+
+}  // namespace konductor::kondctl

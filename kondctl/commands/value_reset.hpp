@@ -1,0 +1,52 @@
+#pragma once
+
+#include "core/model/kind.hpp"
+#include "kube/client/clock.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// Returns the flag of a reset whose values become elements of a list, or null.
+[[nodiscard]] const core::FlagDeclaration* reset_flag(const core::CommandDeclaration& command);
+
+/// A reset of single values of a primitive. KONDUCTOR_RESET has the contract.
+class ValueReset {
+ public:
+  /// `kind` must outlive this. `fields` are those of the command line.
+  ValueReset(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
+             std::span<const core::FixedValue> fields);
+
+  /// Returns whether no value was given. The command then resets the whole primitive.
+  [[nodiscard]] bool empty() const { return values_.empty(); }
+  /// Returns why these values cannot be reset in one command, or an empty text.
+  [[nodiscard]] std::string why_too_many() const;
+  /// Returns the kind's words for the first value that is not available, or an empty text.
+  [[nodiscard]] Result<std::string> why_refused(const nlohmann::json& primitive, kube::WallTime now) const;
+  /// Returns why the list has no room until the operator has carried out its elements, or an empty text.
+  [[nodiscard]] std::string why_full(const nlohmann::json& primitive) const;
+  /// Returns the time for the new elements. It is later than all in the list, because the API server's time can be as
+  /// coarse as a second, and a kind takes an equal element for one that it has carried out.
+  [[nodiscard]] std::string since(const nlohmann::json& primitive, kube::WallTime now) const;
+  /// Returns the merge patch. It has the resourceVersion, because it replaces the whole list.
+  [[nodiscard]] nlohmann::json patch(const nlohmann::json& primitive, const std::string& since) const;
+  /// Returns whether the list has the elements of a patch with this time.
+  [[nodiscard]] bool is_stored(const nlohmann::json& primitive, const std::string& since) const;
+
+ private:
+  [[nodiscard]] nlohmann::json list_of(const nlohmann::json& primitive) const;
+  [[nodiscard]] nlohmann::json element(const std::string& value, const std::string& since) const;
+
+  const core::KindDeclaration& kind_;
+  std::string flag_;
+  std::string list_path_;            // "spec.resets"
+  std::string member_;               // of an element
+  std::size_t most_ = 0;             // elements that the list can have
+  std::vector<std::string> values_;  // each once
+};
+
+}  // namespace konductor::kondctl
