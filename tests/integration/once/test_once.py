@@ -17,7 +17,8 @@ from harness.primitive import (
 )
 from harness.world import Operator, World, wait_for
 
-REMEMBERED = 100
+REMEMBERED = 1100
+MOST_PARALLEL = 100
 
 
 def runs(once: Primitive, *flags: str) -> bool:
@@ -77,14 +78,21 @@ def test_a_success_that_is_reported_while_no_operator_runs_is_recorded(world: Wo
 
 
 @pytest.mark.long
-def test_the_last_hundred_keys_are_remembered_however_long_they_are(world: World, ns: str, operator: Operator) -> None:
-    once = Primitive(world, ns, ONCE).create()
-    keys = ["\x01" * 250 + f"{number:03d}" for number in range(REMEMBERED + 1)]
-    for number, key in enumerate(keys):
-        once.ask(f"run-{number}", key=key)
-        once.until(f"run-{number}", "Granted")
-        assert report(once, f"run-{number}", "Succeeded") == 200
-    once.until(f"run-{REMEMBERED}", "Finished")
+def test_the_last_keys_are_remembered_however_long_they_are_and_a_warning_tells_of_the_first(world: World, ns: str, operator: Operator) -> None:
+    once = Primitive(world, ns, ONCE).create(parallel=MOST_PARALLEL)
+    keys = ["\x01" * 249 + f"{number:04d}" for number in range(REMEMBERED + 1)]
+    has_warned = lambda: any(one["reason"] == "KeyForgotten" for one in world.api.list(ns, "events"))
+    for batch in ([0], *(range(first, first + MOST_PARALLEL) for first in range(1, len(keys), MOST_PARALLEL))):
+        assert not has_warned()
+        for number in batch:
+            once.ask(f"run-{number}", key=keys[number])
+        for number in batch:
+            once.until(f"run-{number}", "Granted")
+            assert report(once, f"run-{number}", "Succeeded") == 200
+        for number in batch:
+            once.until(f"run-{number}", "Finished")
+    wait_for("a Warning says that a key is forgotten", has_warned)
+    once.shows(successes=REMEMBERED)
     once.ask("second", key=keys[1])
     once.until("second", "Denied", "DoneAlready")
     once.ask("first", key=keys[0])
