@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 const (
@@ -51,15 +54,21 @@ func acquireRounds(ctx context.Context, o *options, standing bool) error {
 	if err != nil {
 		return err
 	}
+	return acquireEach(ctx, o, client, events, permits, func(name string) *unstructured.Unstructured { return permit(name, queue) })
+}
+
+// acquireEach creates one claim after the other, sees it granted, and deletes it.
+func acquireEach(ctx context.Context, o *options, client *connection, events chan event, resource schema.GroupVersionResource,
+	named func(string) *unstructured.Unstructured) error {
 	for i := range warmUp + o.rounds {
-		claim := permit(fmt.Sprintf("a%05d", i), queue)
+		claim := named(fmt.Sprintf("a%05d", i))
 		began := time.Now()
-		created, err := client.create(ctx, permits, claim)
+		created, err := client.create(ctx, resource, claim)
 		if err != nil {
 			return err
 		}
 		answered := time.Now()
-		client.follow(ctx, permits, created, events)
+		client.follow(ctx, resource, created, events)
 		seen, err := await(ctx, events, "Granted")
 		if err != nil {
 			return err
@@ -68,7 +77,7 @@ func acquireRounds(ctx context.Context, o *options, standing bool) error {
 			say(map[string]any{"ms": milliseconds(seen.at.Sub(began)), "create_ms": milliseconds(answered.Sub(began))})
 		}
 		pause(ctx, 20*time.Millisecond, 60*time.Millisecond)
-		if err := client.delete(ctx, permits, created.GetName()); err != nil {
+		if err := client.delete(ctx, resource, created.GetName()); err != nil {
 			return err
 		}
 		pause(ctx, 30*time.Millisecond, 120*time.Millisecond)

@@ -26,6 +26,8 @@ var (
 	leases        = schema.GroupVersionResource{Group: "sync.konductor.io", Version: "v1", Resource: "leases"}
 	leaseRequests = schema.GroupVersionResource{Group: "sync.konductor.io", Version: "v1", Resource: "leaserequests"}
 	gates         = schema.GroupVersionResource{Group: "sync.konductor.io", Version: "v1", Resource: "gates"}
+	rwLocks       = schema.GroupVersionResource{Group: "sync.konductor.io", Version: "v1", Resource: "rwlocks"}
+	rwLockClaims  = schema.GroupVersionResource{Group: "sync.konductor.io", Version: "v1", Resource: "rwlockclaims"}
 )
 
 // connection is one client of the API server, with sockets of its own and no rate limit, at work in one namespace.

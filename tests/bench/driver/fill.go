@@ -10,18 +10,23 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// fill creates n claims, and returns their names when all have come to the phase.
+// fill creates n Permits, and returns their names when all have come to the phase.
 func fill(ctx context.Context, c *connection, n, workers int, wanted string, claim func(i int) *unstructured.Unstructured) ([]string, error) {
+	return fillWith(ctx, c, permits, n, workers, wanted, claim)
+}
+
+func fillWith(ctx context.Context, c *connection, resource schema.GroupVersionResource, n, workers int, wanted string,
+	claim func(i int) *unstructured.Unstructured) ([]string, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	events, err := c.streamAll(ctx, permits)
+	events, err := c.streamAll(ctx, resource)
 	if err != nil {
 		return nil, err
 	}
 	names := make([]string, n)
 	go func() { // the events are read meanwhile
 		failed := each(ctx, n, workers, func(ctx context.Context, i int) error {
-			created, err := c.create(ctx, permits, claim(i))
+			created, err := c.create(ctx, resource, claim(i))
 			if err == nil {
 				names[i] = created.GetName()
 			}

@@ -54,6 +54,8 @@ var commands = []command{
 	{"list", "reads all claims of the cluster, page by page as the operator does", listClaims},
 	{"hand-on", "rounds of a handoff among these claims; before each, one more claim comes to wait", handOnClaims},
 	{"first-grant", "frees a permit of theirs while no operator runs; until the next claim is seen granted", firstGrant},
+	{"readers", "an RWLock with holders readers, for the next command", makeReaders},
+	{"read", "rounds of acquire, by one more reader of this RWLock", readRounds},
 	{"others", "others pods, that the next two commands change at a rate", makeOthers},
 	{"floor-pods", "number claims of pods, which are force-deleted at once; the driver ends each claim. No Konductor may run", floorPods},
 	{"pods", "the same against a running Konductor", podsGone},
