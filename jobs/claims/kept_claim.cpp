@@ -120,20 +120,25 @@ const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claim
   return found == claims.end() ? nullptr : &*found;
 }
 
-void drop_unexpected_identities(std::vector<Need>& needs, const std::vector<KeptClaim>& claims,
+void drop_unexpected_identities(Needs& needs, const std::vector<KeptClaim>& claims,
                                 const std::set<std::string>& refusing) {
-  for (Need& need : needs) {
-    const auto keeps_it = [&need](const Need& other) {
-      return &other != &need && other.shares_identity &&
-             other.fields.at(other.kind->identity_field) == need.fields.at(need.kind->identity_field);
-    };
-    if (!need.shares_identity || std::ranges::none_of(needs, keeps_it)) continue;
-    Need plain = need;
-    plain.shares_identity = false;
-    plain.fields.erase(need.kind->identity_field);
-    const auto* claim = claim_for(plain, claims);
-    if (refusing.contains(to_string(need)) || (claim != nullptr && !is_terminal(claim->claim.status.phase)))
+  for (const bool consumes : {true, false}) {
+    for (Need& need : needs.all) {
+      if (!need.shares_identity || need.kind->consumes() != consumes) continue;
+      const std::string& field = need.kind->identity_field;
+      const bool is_kept = std::ranges::any_of(needs.all, [&](const Need& other) {
+        return &other != &need && other.shares_identity &&
+               other.fields.at(other.kind->identity_field) == need.fields.at(field);
+      });
+      if (!is_kept && !consumes) continue;
+      Need plain = need;
+      plain.shares_identity = false;
+      plain.fields.erase(field);
+      const auto* claim = claim_for(plain, claims);
+      if (!refusing.contains(to_string(need)) && (claim == nullptr || is_terminal(claim->claim.status.phase))) continue;
+      if (!is_kept) needs.idle.push_back(prefix + field);
       need = std::move(plain);
+    }
   }
 }
 

@@ -79,7 +79,8 @@ struct KeptClaim {
 
 /// Takes the shared identity from each need whose primitive takes none, as long as another need keeps it. `refusing`
 /// has primitive_of() the claims that were denied for their identity. A claim that lives without one shows the same.
-void drop_unexpected_identities(std::vector<Need>& needs, const std::vector<KeptClaim>& claims,
+/// A kind that consumes loses it in any case, and the annotation is then idle: release 0.3.0 started such Jobs.
+void drop_unexpected_identities(Needs& needs, const std::vector<KeptClaim>& claims,
                                 const std::set<std::string>& refusing);
 
 /// Creates the claim for a need of the Job. `asked_at` orders claims that are created in the same second.

@@ -273,7 +273,7 @@ const KnownJob* JobView::find(const std::string& key) const {
 
 Needs JobView::needs_of(const Job& job) const {
   auto needs = jobs::needs_of(job, kinds_);
-  if (const auto* known = find(job.key())) drop_unexpected_identities(needs.all, known->claims, known->refusing);
+  if (const auto* known = find(job.key())) drop_unexpected_identities(needs, known->claims, known->refusing);
   for (auto& need : needs.all) {
     work_order_.describe(job, need);
     if (is_answered_on_claim(need)) continue;

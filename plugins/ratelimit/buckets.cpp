@@ -34,7 +34,7 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
 Bucket Buckets::of(KeyDigest key) const {
   const auto found = state_.keys.find(key);
   const Level own = found == state_.keys.end() ? Level() : found->second;
-  return {key_rate_, {own.used, std::max(own.paused_until, state_.total.paused_until)}, state_.at};
+  return {key_rate_, {own.used, std::max(own.paused_until, pause_end() ? 0 : state_.total.paused_until)}, state_.at};
 }
 
 std::optional<std::int64_t> Buckets::pause_end(std::optional<KeyDigest> key) const {

@@ -14,6 +14,7 @@ class Buckets {
   Buckets(const Spec& spec, const State& stored, std::int64_t now);
 
   [[nodiscard]] Bucket total() const { return {total_rate_, state_.total, state_.at}; }
+  /// A pause of all keys counts only after its end. Until then the total is what every claim waits for.
   [[nodiscard]] Bucket of(KeyDigest key) const;
   /// Returns when the pause of the RateLimit, or else of this key, ends. Returns nothing if there is none.
   [[nodiscard]] std::optional<std::int64_t> pause_end(std::optional<KeyDigest> key = std::nullopt) const;

@@ -99,16 +99,21 @@ constexpr std::string_view spec_begin = R"json({
 constexpr std::string_view spec_end = "}}";
 constexpr std::string_view spec_schema = order::joined<spec_begin, order::spec_members, spec_end>;
 
-// An edit that leaves the overrides alone always passes, so that people and autoscalers can lower permits. The API
-// server knows no bound for a list below oldSelf.value(), and refuses the CRD for the cost of a loop over it.
+// An edit that raises no override above the highest one passes, so that people and autoscalers can lower permits. It
+// has a rule of its own, because the API server finds any loop over a list below oldSelf.value() too costly.
+constexpr std::string_view overrides_fit =
+    "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || "
+    "self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || ";
+constexpr std::string_view is_edit = "oldSelf.hasValue()";
+constexpr std::string_view raises_none =
+    "(has(oldSelf.spec.perKey) && has(oldSelf.spec.perKey.overrides) && "
+    "[self.spec.perKey.overrides.map(o, o.permits).max()].all(most, "
+    "oldSelf.spec.perKey.overrides.exists(o, o.permits >= most)))";
+constexpr std::string_view override_too_high =
+    "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it";
 constexpr konductor_rule rules[] = {
-    rule(
-        KONDUCTOR_OF_PRIMITIVE,
-        "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || "
-        "self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || "
-        "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && has(oldSelf.value().spec.perKey.overrides) && "
-        "self.spec.perKey.overrides == oldSelf.value().spec.perKey.overrides)",
-        "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it"),
+    rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, is_edit>, override_too_high),
+    rule(KONDUCTOR_OF_PRIMITIVE, order::joined<overrides_fit, raises_none>, override_too_high),
 };
 
 constexpr std::string_view status_schema = R"({

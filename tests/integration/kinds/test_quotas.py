@@ -293,6 +293,7 @@ def test_the_total_may_be_lowered_below_the_limit_of_a_key_and_holds(world: Worl
         refused(world.api.patch(ns, one.kind.plural, "q", {"spec": {"perKey": raised}}, expect_ok=False), "is above")
         answer(one, "first", "Granted", key="a")
         answer(one, "second", "Pending", waits, key="a")
+    sync.edit(perKey={"overrides": overrides(a=5, b=0)})
 
 
 @pytest.mark.long

@@ -92,11 +92,13 @@ def test_a_key_goes_only_to_the_needs_that_take_one(world):
         cases = {"once": "once/o, ratelimit/a", "each": "semaphore/each, ratelimit/a, ratelimit/z",
                  "plain": "semaphore/q, ratelimit/keyed", "rates": "ratelimit/a, ratelimit/keyed, ratelimit/z"}
         jobs.create(*(needing(name, items, key=name) for name, items in cases.items()), needing("own", "ratelimit/keyed,key=own"),
-                    needing("stray", "ratelimit/a", key="k"), needing("pausing", "ratelimit/a,pause=30s"))
-        for name in (*cases, "own"):
+                    needing("idle", "ratelimit/a", key="k"), needing("stray", "semaphore/q, ratelimit/a", key="k"),
+                    needing("pausing", "ratelimit/a,pause=30s"))
+        for name in (*cases, "own", "idle"):
             jobs.pod(name)
         for key in ("k", "plain", "rates", "own"):
             keyed.kondctl("take", "--key", key, expect=3)
+        jobs.until_event("idle", "sync.konductor.io/key has no effect")
         until_reason(jobs, "stray", "has no perKey")
         until_reason(jobs, "pausing", "takes only key")
 

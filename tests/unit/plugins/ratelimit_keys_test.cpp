@@ -108,6 +108,12 @@ TEST_F(RateLimitKeys, a_pause_comes_before_the_line_and_no_burst_follows_it) {
   EXPECT_EQ(resumed.look_again_at, world_.now + second / 10);
 }
 
+TEST_F(RateLimitKeys, a_pause_of_all_blames_no_key) {
+  pause(30 * second);
+  ask("waits", "a");
+  EXPECT_EQ(world_.step().of("waits").reason, "Throttled");
+}
+
 TEST_F(RateLimitKeys, a_pause_of_one_key_stops_no_other_and_ends_for_good_without_max_pause) {
   pause(30 * second, "a");
   EXPECT_EQ(answer_to(ask("take", "a")).message, "a claim has paused its key; try again in 30s");
