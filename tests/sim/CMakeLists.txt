@@ -45,7 +45,8 @@ target_link_libraries(konductor_sim_kinds PUBLIC konductor_sim_world konductor::
 foreach(name budget window)
   konductor_sim_plugin(${name} ${PROJECT_SOURCE_DIR}/tests/plugins/finance/${name}.cpp)
 endforeach()
-add_library(konductor_sim_needs STATIC needs/cast.cpp needs/judges.cpp needs/play.cpp needs/sim_jobs.cpp needs/sim_run.cpp)
+add_library(konductor_sim_needs STATIC needs/cast.cpp needs/grant_judges.cpp needs/judges.cpp needs/play.cpp
+  needs/sim_jobs.cpp needs/sim_run.cpp)
 target_link_libraries(konductor_sim_needs PUBLIC konductor_sim_kinds konductor::jobs_controller
   PRIVATE konductor_sim_plugin_budget konductor_sim_plugin_window konductor_warnings)
 

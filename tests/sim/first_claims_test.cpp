@@ -7,14 +7,16 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
 #include <iterator>
 #include <map>
 #include <random>
 #include <string>
+#include <string_view>
 #include <vector>
 
-/// Two operators serve the same Semaphore and get the same events and answers. One shows its plugin all claims, the
-/// other only the first two and sums of the others. They send the same requests.
+/// Two operators serve the same primitive and get the same events and answers. One shows its plugin all claims. The
+/// other shows only the first two, or the partitions that are not parked, and sums. They send the same requests.
 namespace konductor::sim {
 namespace {
 
@@ -24,10 +26,46 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 using test::KindBench;
 
-core::KindDeclaration semaphores(bool sees_first) {
-  auto kind = semaphore_kind().declaration;
+struct Shape {
+  bool is_rwlock = false;
+  std::int64_t keys = 0;     // 0: a Semaphore has no perKey
+  std::int64_t permits = 3;  // at first; edits choose up to about twice as many
+  std::int64_t per_key = 1;  // likewise
+  std::int64_t crowd = 0;    // now and then so many claims come at once
+  bool displaces = false;    // whenBusy is KeepNewest or Replace at times
+  bool is_shared = false;    // two namespaces take turns
+};
+
+/// What the runs of one shape have reached. A comparison without it proves nothing.
+struct Reached {
+  std::uint64_t grants = 0;
+  std::size_t longest_line = 0;
+  // Numbers of decisions on partitions:
+  int with_parked = 0;
+  int with_sums = 0;
+  int with_hidden_partitions = 0;
+};
+
+core::KindDeclaration seeing_all(const Shape& shape) {
+  auto kind = (shape.is_rwlock ? rwlock_kind() : semaphore_kind()).declaration;
   EXPECT_TRUE(kind.sees_first);
-  kind.sees_first = sees_first;
+  kind.sees_first = false;
+  return kind;
+}
+
+core::KindDeclaration seeing_first(const Shape& shape, Reached& reached) {
+  auto kind = seeing_all(shape);
+  kind.sees_first = true;
+  kind.decide = [decide = kind.decide, &reached](const core::Observation& seen) {
+    auto plan = decide(seen);
+    if (!seen.left_out.is_partitioned || !plan || plan->asks_for_claims()) return plan;
+    std::int64_t hidden = seen.left_out.held_units;
+    for (const auto& sum : seen.left_out.partitions) hidden -= sum.units;
+    if (seen.left_out.waiting > 0) ++reached.with_parked;
+    if (!seen.left_out.partitions.empty()) ++reached.with_sums;
+    if (hidden > 0) ++reached.with_hidden_partitions;
+    return plan;
+  };
   return kind;
 }
 
@@ -39,9 +77,16 @@ engine::KindSettings two_at_first() {
 
 class Pair {
  public:
-  explicit Pair(std::uint64_t seed) : random_(seed) {
-    semaphore_ = semaphore("s-1");
-    each([&](KindBench& bench) { bench.start({.widgets = {semaphore_}, .tickets = {}, .pods = {}, .rv = rv_}); });
+  Pair(std::uint64_t seed, const Shape& shape, Reached& reached)
+      : shape_(shape),
+        reached_(reached),
+        all_(seeing_all(shape)),
+        first_(seeing_first(shape, reached), two_at_first()),
+        random_(seed) {
+    primitive_ = primitive("s-1");
+    each([&](KindBench& bench) {
+      bench.start({.widgets = {primitive_}, .tickets = {}, .pods = {}, .rv = rv_, .namespaces = {"ns", "other"}});
+    });
   }
 
   /// False: they differ.
@@ -54,14 +99,13 @@ class Pair {
       if (sent.empty()) break;
       for (const auto& out : sent) answer(out);
     }
-    const auto some_time = milliseconds{below(4) == 0 ? below(30'000) : below(600)};
+    const auto some_time = milliseconds{below(shape_.crowd > 0 ? 12 : 4) == 0 ? below(30'000) : below(600)};
     each([&](KindBench& bench) { bench.pass(some_time); });
     EXPECT_EQ(all_.events, first_.events);
     return !testing::Test::HasFailure();
   }
 
   [[nodiscard]] std::uint64_t grants() const { return all_.machine.counters().grants; }
-  [[nodiscard]] std::size_t longest_line() const { return longest_line_; }
 
  private:
   template <class Action>
@@ -73,48 +117,76 @@ class Pair {
     return static_cast<std::int64_t>(random_() % static_cast<std::uint64_t>(bound));
   }
 
-  json semaphore(const std::string& uid) {
+  json primitive(const std::string& uid) {
     const auto now = std::chrono::duration_cast<seconds>(all_.now.server.time_since_epoch()).count();
     auto made = test::Widget{.uid = uid, .rv = ++rv_, .created_s = now}.object();
-    made["spec"] = {{"permits", 3}, {"ttl", "60s"}};
+    made["spec"] = {{"ttl", "60s"}};
+    if (!shape_.is_rwlock) made["spec"]["permits"] = shape_.permits;
+    if (shape_.keys > 0) made["spec"]["perKey"] = some_per_key();
+    if (shape_.is_shared) made["spec"].update({{"allowedNamespaces", {{"from", "All"}}}, {"fairness", "Namespace"}});
     return made;
   }
 
-  void change_semaphore(const char* member, const json& value) {
-    if (semaphore_.is_null()) return;
+  std::string some_key() { return "k" + std::to_string(below(below(2) == 0 ? shape_.keys : 3)); }
+
+  json some_per_key() {
+    json per_key = {{"permits", shape_.per_key + below(shape_.per_key + 1)},
+                    {"order", below(2) == 0 ? "Turns" : "Age"}};
+    if (shape_.displaces && below(5) > 0) per_key["whenBusy"] = below(2) == 0 ? "KeepNewest" : "Replace";
+    for (auto key = below(3); key > 0; --key)
+      per_key["overrides"].push_back({{"key", "k" + std::to_string(key)}, {"permits", below(3) * shape_.per_key}});
+    return per_key;
+  }
+
+  void change_primitive(const char* member, const json& value) {
+    if (primitive_.is_null() || (shape_.is_rwlock && std::string_view(member) != "priority")) return;
     if (value.is_null()) {
-      semaphore_["spec"].erase(member);
+      primitive_["spec"].erase(member);
     } else {
-      semaphore_["spec"][member] = value;
+      primitive_["spec"][member] = value;
     }
-    semaphore_["metadata"]["generation"] = semaphore_["metadata"]["generation"].get<int>() + 1;
-    semaphore_["metadata"]["resourceVersion"] = std::to_string(++rv_);
-    each([&](KindBench& bench) { bench.widget(semaphore_); });
+    primitive_["metadata"]["generation"] = primitive_["metadata"]["generation"].get<int>() + 1;
+    primitive_["metadata"]["resourceVersion"] = std::to_string(++rv_);
+    each([&](KindBench& bench) { bench.widget(primitive_); });
   }
 
   void happen() {
-    switch (below(14)) {
-      case 0: return change_semaphore("permits", below(8));
-      case 1: return change_semaphore("priority", below(3));
-      case 2: return change_semaphore("priorityAging", below(2) == 0 ? json("10s") : json());
-      case 3: return below(4) == 0 ? replace_semaphore() : leave();
+    switch (below(shape_.crowd > 0 ? 24 : 14)) {
+      case 0: return change_primitive("permits", below(2 * shape_.permits + 2));
+      case 1: return change_primitive("priority", below(3));
+      case 2: return change_primitive("priorityAging", below(2) == 0 ? json("10s") : json());
+      case 3: return below(4) == 0 ? replace_primitive() : leave();
       case 4:
       case 5:
       case 6: return leave();
       case 7: return renew();
+      case 14: return shape_.keys > 0 ? change_primitive("perKey", below(8) > 0 ? some_per_key() : json()) : leave();
+      case 15:
+        for (auto left = below(shape_.crowd); left >= 0; --left) come();
+        return;
+      case 16:
+        for (auto left = below(shape_.crowd / 3); left >= 0; --left) leave();
+        return;
+      case 17:
+      case 18:
+      case 19: return leave();
+      case 20:
+      case 21:
+      case 22:
+      case 23: return;  // the claims that wait are explained meanwhile, and only then parked
       default: return come();
     }
   }
 
-  void replace_semaphore() {
-    if (!semaphore_.is_null()) {
-      semaphore_["metadata"]["resourceVersion"] = std::to_string(++rv_);
-      each([&](KindBench& bench) { bench.widget_gone(semaphore_); });
-      semaphore_ = json();
-      if (below(2) == 0) return;
+  void replace_primitive() {
+    if (!primitive_.is_null()) {
+      primitive_["metadata"]["resourceVersion"] = std::to_string(++rv_);
+      each([&](KindBench& bench) { bench.widget_gone(primitive_); });
+      primitive_ = json();
+      if (shape_.crowd == 0 && below(2) == 0) return;
     }
-    semaphore_ = semaphore("s-" + std::to_string(rv_));
-    each([&](KindBench& bench) { bench.widget(semaphore_); });
+    primitive_ = primitive("s-" + std::to_string(rv_));
+    each([&](KindBench& bench) { bench.widget(primitive_); });
   }
 
   void come() {
@@ -128,11 +200,21 @@ class Pair {
                                .ttl = below(3) == 0 ? "20s" : ""}
                       .object();
     auto& spec = permit["spec"];
-    spec["semaphore"] = "w";
-    spec["permits"] = below(4) == 0 ? 1 + below(6) : 1;
+    if (shape_.is_rwlock) {
+      spec["rwLock"] = "w";
+      spec["mode"] = below(25) == 0 ? "Write" : "Read";
+    } else {
+      spec["semaphore"] = "w";
+      spec["permits"] = below(4) == 0 ? 1 + below(shape_.keys > 0 ? 3 : 6) : 1;
+    }
+    if (shape_.keys > 0 && below(20) > 0) spec["key"] = some_key();
+    if (shape_.is_shared && below(2) == 0) {
+      spec["namespace"] = "ns";
+      permit["metadata"]["namespace"] = "other";
+    }
     if (below(2) == 0) spec.erase("priority");
     permits_[name] = permit;
-    longest_line_ = std::max(longest_line_, permits_.size());
+    reached_.longest_line = std::max(reached_.longest_line, permits_.size());
     each([&](KindBench& bench) { bench.ticket(permit); });
   }
 
@@ -171,12 +253,14 @@ class Pair {
   /// The API server: it stores what is about the present object, and now and then nobody hears of that.
   void answer(const Outgoing& out) {
     const auto about = test::about(out);
-    if (about.starts_with("LIST")) return answer_list(out);
-    const bool is_claim = about.find(" permits/") != std::string::npos;
-    const auto begin = about.find('/') + 1;
+    if (about.ends_with("/events")) return each([&](KindBench& bench) { bench.answer(out, test::body(out)); });
+    const std::string claims = shape_.is_rwlock ? "rwlockclaims" : "permits";
+    if (about.ends_with(claims)) return answer_list(out);
+    const bool is_claim = about.find(claims) != std::string::npos;
+    const auto begin = about.find('/', is_claim ? about.find(claims) : 0) + 1;
     const auto name = about.substr(begin, about.find('/', begin) - begin);
     json* object = is_claim ? (permits_.contains(name) ? &permits_[name] : nullptr)
-                            : (semaphore_.is_null() ? nullptr : &semaphore_);
+                            : (primitive_.is_null() ? nullptr : &primitive_);
     if (object == nullptr) return each([&](KindBench& bench) { bench.not_found(out); });
     if (about.starts_with("GET")) return each([&](KindBench& bench) { bench.answer(out, *object); });
     if (below(30) == 0) return each([&](KindBench& bench) { bench.lose(out); });
@@ -202,31 +286,68 @@ class Pair {
     each([&](KindBench& bench) { bench.answer(out, list); });
   }
 
-  KindBench all_{semaphores(false)};
-  KindBench first_{semaphores(true), two_at_first()};
+  Shape shape_;
+  Reached& reached_;
+  KindBench all_;
+  KindBench first_;
   std::mt19937_64 random_;
   std::uint64_t rv_ = 100;
   int last_ = 0;
-  json semaphore_;
+  json primitive_;
   std::map<std::string, json> permits_;
-  std::size_t longest_line_ = 0;
 };
 
-TEST(FirstClaims, lead_to_the_same_requests_as_all_claims) {
-  std::uint64_t grants = 0;
-  std::size_t longest_line = 0;
-  for (std::uint64_t seed = 1; seed <= 25; ++seed) {
+/// SIM_TIMES=5 runs five times as many seeds.
+Reached compare(const Shape& shape, std::uint64_t seeds) {
+  if (const char* times = std::getenv("SIM_TIMES")) seeds *= std::strtoull(times, nullptr, 10);
+  Reached reached;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    Pair pair(seed);
+    Pair pair(seed, shape, reached);
     for (int i = 0; i < 80; ++i) {
       SCOPED_TRACE("step " + std::to_string(i));
-      ASSERT_TRUE(pair.step());
+      if (!pair.step()) return reached;
     }
-    grants += pair.grants();
-    longest_line = std::max(longest_line, pair.longest_line());
+    reached.grants += pair.grants();
   }
-  EXPECT_GT(grants, 300U) << "else it proves nothing";
-  EXPECT_GT(longest_line, 15U);
+  return reached;
+}
+
+TEST(FirstClaims, lead_to_the_same_requests_as_all_claims) {
+  const Reached reached = compare({}, 25);
+  EXPECT_GT(reached.grants, 300U);
+  EXPECT_GT(reached.longest_line, 15U);
+}
+
+TEST(Partitions, of_few_keys_lead_to_the_same_requests_as_all_claims) {
+  EXPECT_GT(compare({.keys = 4, .permits = 6, .crowd = 8}, 8).with_parked, 50);
+}
+
+TEST(Partitions, of_many_keys_lead_to_the_same_requests_as_all_claims) {
+  const Reached reached = compare({.keys = 60, .permits = 40, .crowd = 60}, 4);
+  EXPECT_GT(reached.with_parked, 50);
+  EXPECT_GT(reached.with_hidden_partitions, 20);
+}
+
+TEST(Partitions, with_many_holders_lead_to_the_same_requests_as_all_claims) {
+  const Reached reached = compare({.keys = 2, .permits = 90, .per_key = 20, .crowd = 90}, 4);
+  EXPECT_GT(reached.with_parked, 5);
+  EXPECT_GT(reached.with_sums, 20);
+}
+
+TEST(Partitions, whose_claims_displace_lead_to_the_same_requests_as_all_claims) {
+  EXPECT_GT(compare({.keys = 4, .permits = 6, .crowd = 8, .displaces = true}, 8).with_parked, 20);
+  EXPECT_GT(compare({.keys = 60, .permits = 40, .crowd = 60, .displaces = true}, 2).with_hidden_partitions, 5);
+  EXPECT_GT(compare({.keys = 2, .permits = 90, .per_key = 20, .crowd = 90, .displaces = true}, 2).grants, 50U);
+}
+
+/// A parked claim would still take a turn of its namespace. So the host must not leave it out.
+TEST(Partitions, of_namespaces_that_take_turns_lead_to_the_same_requests_as_all_claims) {
+  EXPECT_GT(compare({.keys = 4, .permits = 4, .crowd = 12, .is_shared = true}, 8).grants, 80U);
+}
+
+TEST(Partitions, of_readers_and_writers_lead_to_the_same_requests_as_all_claims) {
+  EXPECT_GT(compare({.is_rwlock = true, .crowd = 50}, 4).with_sums, 20);
 }
 
 }  // namespace

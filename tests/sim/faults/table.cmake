@@ -172,3 +172,7 @@ konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORL
   FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
 konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200
   FINDS "after the newer|displaced by" MEANS "an old release is deployed after the hotfix")
+konductor_fault(NAME throttled_key_blocks_all SOURCE plugins/ratelimit/decide.cpp WORLD needs BOUND 200
+  FINDS "has room for it" MEANS "a customer that has used up its rate delays all others")
+konductor_fault(NAME parked_after_release SOURCE core/decision/claim_index.cpp WORLD needs BOUND 200
+  FINDS "has room for it|could run, and does not" MEANS "a claim goes on waiting after the holder of its key has left")

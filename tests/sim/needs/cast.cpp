@@ -30,6 +30,10 @@ Object draw_object(Rng& rng, std::size_t number) {
   return object;
 }
 
+std::string draw_key(Rng& rng) {
+  return "k" + std::to_string(rng.between(1, 3));
+}
+
 Work draw_work(Rng& rng, const std::vector<Object>& objects, Duration latest) {
   Work work;
   work.is_job = rng.chance(500);
@@ -45,7 +49,7 @@ Work draw_work(Rng& rng, const std::vector<Object>& objects, Duration latest) {
     };
     if (std::ranges::any_of(work.uses, is_refused)) continue;
     if (object.sort == Sort::keyed || object.sort == Sort::once || object.displaces()) {
-      use.key = "k" + std::to_string(rng.between(1, 3));
+      use.key = draw_key(rng);
     } else {
       use.units = rng.between(1, object.limit);
     }
@@ -53,6 +57,56 @@ Work draw_work(Rng& rng, const std::vector<Object>& objects, Duration latest) {
     work.uses.push_back(use);
   }
   return work;
+}
+
+void add_quotas(Rng& rng, Object& object) {
+  if (object.sort == Sort::semaphore && rng.chance(500)) object.sort = Sort::keyed;
+  if (object.sort == Sort::once) object.limit = rng.between(1, 3);
+  object.takes_turns = (object.sort == Sort::keyed || object.sort == Sort::pool) && rng.chance(750);
+  for (auto left = object.sort == Sort::keyed ? rng.between(0, 2) : 0; left > 0; --left) {
+    const std::string key = draw_key(rng);
+    object.overrides[key] = rng.between(0, object.limit);
+    object.resumes = rng.between(seconds{10}, seconds{60});
+  }
+  if (object.sort != Sort::rate) return;
+  if (rng.chance(650)) {
+    object.key_burst = rng.between(1, object.limit);
+    object.key_share = rng.between(1, 4);
+  }
+  for (auto left = rng.chance(500) ? rng.between(1, 4) : 0; left > 0; --left) {
+    object.pauses.push_back({fmt::format("pause{}-{}", left, object.name), rng.between(Duration{0}, seconds{40}),
+                             5 * rng.between(1, 6), object.key_burst > 0 && rng.chance(500) ? draw_key(rng) : ""});
+  }
+}
+
+void add_quotas(Rng rng, Cast& cast) {
+  if (rng.chance(300)) return;
+  for (Object& object : cast.objects) add_quotas(rng, object);
+  for (Work& work : cast.works) {
+    for (Use& use : work.uses) {
+      const Object& object = cast.objects[use.object];
+      if (object.sort != Sort::keyed && object.key_burst == 0) continue;
+      use.key = draw_key(rng);
+      use.units = std::clamp<std::int64_t>(object.key_burst, 1, use.units);
+    }
+  }
+}
+
+nlohmann::json keyed_spec(const Object& object, const char* when_busy) {
+  nlohmann::json per_key = {{"permits", 1}, {"whenBusy", when_busy}};
+  if (object.takes_turns) per_key["order"] = "Turns";
+  for (const auto& [key, permits] : object.overrides)
+    per_key["overrides"].push_back({{"key", key}, {"permits", permits}});
+  return {{"permits", object.limit}, {"perKey", per_key}};
+}
+
+nlohmann::json rate_spec(const Object& object) {
+  nlohmann::json spec = {{"limit", object.key_share},
+                         {"per", std::to_string(object.seconds * object.key_share) + "s"},
+                         {"burst", object.limit}};
+  if (object.key_burst > 0) spec["perKey"] = {{"limit", 1}, {"burst", object.key_burst}};
+  if (!object.pauses.empty()) spec["maxPause"] = "30s";
+  return spec;
 }
 
 }  // namespace
@@ -66,21 +120,26 @@ const core::KindDeclaration& Object::kind() const {
 }
 
 nlohmann::json Object::spec() const {
-  const auto keyed = [this](const char* when_busy) {
-    return nlohmann::json{{"permits", limit}, {"perKey", {{"permits", 1}, {"whenBusy", when_busy}}}};
-  };
   const std::vector<std::string> items = {"x", "y", "z"};
   switch (sort) {
     case Sort::semaphore: return {{"permits", limit}};
-    case Sort::keyed: return keyed("Queue");
-    case Sort::keep_newest: return keyed("KeepNewest");
-    case Sort::replace: return keyed("Replace");
-    case Sort::pool: return {{"items", std::vector(items.begin(), items.begin() + limit)}};
+    case Sort::keyed: return keyed_spec(*this, "Queue");
+    case Sort::keep_newest: return keyed_spec(*this, "KeepNewest");
+    case Sort::replace: return keyed_spec(*this, "Replace");
+    case Sort::pool:
+      return {{"items", std::vector(items.begin(), items.begin() + limit)},
+              {"order", takes_turns ? "Rotate" : "First"}};
+    case Sort::once: return {{"parallel", limit}};
     case Sort::budget: return {{"total", 100000}};
-    case Sort::rate: return {{"limit", 1}, {"per", std::to_string(seconds) + "s"}, {"burst", limit}};
+    case Sort::rate: return rate_spec(*this);
     case Sort::window: return {{"openSeconds", seconds}};
     default: return nlohmann::json::object();
   }
+}
+
+std::int64_t Object::limit_of(const std::string& key, WallTime at) const {
+  const auto found = overrides.find(key);
+  return found == overrides.end() ? 1 : std::max<std::int64_t>(found->second, at >= resumed ? 1 : 0);
 }
 
 Cast draw_cast(Rng& rng) {
@@ -90,6 +149,7 @@ Cast draw_cast(Rng& rng) {
   const Duration latest = seconds{rng.chance(250) ? 2 : 40};
   for (auto left = rng.between(4, 12); left > 0; --left)
     cast.works.emplace_back(draw_work(rng, cast.objects, latest)).name = "w" + std::to_string(left);
+  add_quotas(Rng(rng).fork(), cast);  // from a copy, so that it shifts no later draw
   return cast;
 }
 
@@ -98,8 +158,13 @@ std::string story_of(const Cast& cast) {
     return time ? kube::to_rfc3339_micro(*time).substr(11, 12) : "-";
   };
   std::string story = cast.has_faults ? "with faults\n" : "without faults\n";
-  for (const Object& object : cast.objects)
+  for (const Object& object : cast.objects) {
     story += fmt::format("{} {} {}\n", object.kind().word(), object.name, object.spec().dump());
+    for (const auto& [uid, claim] : object.claims) {
+      if (claim.pause > Duration{0} && claim.token > 0)
+        story += fmt::format("  paused {} from {} to {}\n", claim.key, at(claim.dated), at(claim.dated + claim.pause));
+    }
+  }
   for (const Work& work : cast.works) {
     story += fmt::format("{} {}, priority {}:", work.is_job ? "job" : "run", work.name, work.priority);
     for (const Use& use : work.uses)

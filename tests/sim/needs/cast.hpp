@@ -5,6 +5,7 @@
 #include "tests/sim/world.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,14 +15,53 @@ namespace konductor::sim::needs {
 
 enum class Sort { semaphore, keyed, keep_newest, replace, lease, pool, rwlock, once, budget, rate, window };
 
+/// A claim that asks a rate for a pause.
+struct Pause {
+  std::string name;  // of the claim and its holder
+  Duration arrives{0};
+  std::int64_t seconds = 1;
+  std::string key;  // empty: of all keys
+};
+
+/// What the API server has stored of one claim. A time is `never` until the thing happens.
+struct ClaimLife {
+  static constexpr WallTime never = WallTime::max();
+
+  std::string name;
+  std::string key;
+  std::int64_t units = 1;
+  std::int64_t priority = 0;
+  Duration pause{0};
+  WallTime asked = never;      // an announced claim does not ask yet
+  WallTime reserved = never;   // for the first time
+  WallTime granted = never;    // when the ledger recorded it
+  WallTime succeeded = never;  // when its holder reported that
+  WallTime ended = never;
+  std::int64_t token = 0;
+  WallTime dated = {};  // status.grantedAt of a rate, by the operator's reading of the clock
+  std::string given = {};
+  bool is_done_already = false;
+};
+
 struct Object {
   Sort sort = Sort::semaphore;
   std::string name;
-  std::int64_t limit = 1;    // permits, items, or the burst
-  std::int64_t seconds = 1;  // for each unit of a rate; that a window is open in each minute
+  std::int64_t limit = 1;      // permits, items, parallel runs, or the burst
+  std::int64_t seconds = 1;    // for each unit of a rate; that a window is open in each minute
+  std::int64_t key_burst = 0;  // of a rate; 0: it has no perKey
+  std::int64_t key_share = 1;  // the total rate is so many times that of a key
+  std::vector<Pause> pauses = {};
+  std::map<std::string, std::int64_t> overrides = {};
+  Duration resumes{0};       // an edit then raises each override of 0 to 1
+  bool takes_turns = false;  // the keys of a semaphore, or the items of a pool
+
+  WallTime resumed = ClaimLife::never;
+  std::map<std::string, ClaimLife> claims = {};  // by UID
 
   [[nodiscard]] const core::KindDeclaration& kind() const;
   [[nodiscard]] nlohmann::json spec() const;
+  /// Returns how many claims of one key may hold at that time.
+  [[nodiscard]] std::int64_t limit_of(const std::string& key, WallTime at) const;
   [[nodiscard]] bool displaces() const { return sort == Sort::keep_newest || sort == Sort::replace; }
 };
 

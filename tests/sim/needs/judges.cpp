@@ -1,5 +1,7 @@
 #include "tests/sim/needs/judges.hpp"
 
+#include "tests/sim/needs/grant_judges.hpp"
+
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -9,8 +11,6 @@ namespace {
 using std::chrono::seconds;
 using Broken = std::vector<std::string>;
 
-/// The programs know the API server's time only by the whole seconds of its Date header.
-constexpr Duration clock_error = std::chrono::milliseconds{1100};
 constexpr Duration use_within = seconds{5} + clock_error;
 
 struct User {
@@ -25,23 +25,31 @@ Duration into_minute(WallTime time) {
 
 bool exceeds_limit(const Object& object, const Users& users, const User& starter, WallTime at) {
   std::int64_t units = 0;
+  std::int64_t of_key = 0;
   bool has_writer = false;
   for (const auto& [work, use] : users) {
     if (!work.started || *work.started > at || work.ended.value_or(WallTime::max()) <= at) continue;
-    if (&work != &starter.work && !use.key.empty() && use.key == starter.use.key) return true;
+    if (!use.key.empty() && use.key == starter.use.key && ++of_key > object.limit_of(use.key, at)) return true;
     units += use.units;
     has_writer = has_writer || !use.reads;
   }
   return has_writer && units > object.limit;
 }
 
-/// The second bound of docs/ratelimit.md, for each span that begins at `from`.
-bool exceeds_rate(const Object& object, const Users& users, WallTime from) {
+/// The second bound of docs/ratelimit.md, for each span that begins with the start of `first`.
+bool exceeds_rate(const Object& object, const Users& users, const User& first) {
+  const WallTime from = *first.work.started;
   return std::ranges::any_of(users, [&](const User& last) {
     const WallTime to = std::max(last.work.started.value_or(from), from);
     std::int64_t units = 0;
-    for (const auto& [work, use] : users) units += work.started >= from && work.started <= to ? use.units : 0;
-    return units > object.limit + (to - from + use_within) / seconds{object.seconds};
+    std::int64_t of_key = 0;
+    for (const auto& [work, use] : users) {
+      if (work.started < from || work.started > to) continue;
+      units += use.units;
+      if (!use.key.empty() && use.key == first.use.key) of_key += use.units;
+    }
+    const std::int64_t returned = (to - from + use_within) / seconds{object.seconds};
+    return units > object.limit + returned || of_key > object.key_burst + returned / object.key_share;
   });
 }
 
@@ -51,7 +59,7 @@ void judge_limits(const Object& object, const Users& users, Broken& broken) {
     const WallTime at = *user.work.started;
     const bool exceeds = object.sort == Sort::window
                              ? into_minute(at + clock_error) > seconds{object.seconds} + use_within + clock_error
-                         : object.sort == Sort::rate ? exceeds_rate(object, users, at)
+                         : object.sort == Sort::rate ? exceeds_rate(object, users, user)
                                                      : exceeds_limit(object, users, user, at);
     if (exceeds) broken.push_back(fmt::format("the start of {} exceeds the limit of {}", user.work.name, object.name));
   }
@@ -59,12 +67,18 @@ void judge_limits(const Object& object, const Users& users, Broken& broken) {
 
 /// Two objects cannot be written at once. So a grant is lost if the work loses another need at that very moment.
 bool lost_a_need_at(const Cast& cast, const Work& work, WallTime time) {
+  static constexpr Duration moment = std::chrono::milliseconds{200};
   const auto closes = [&](const Use& use) {
     const Object& object = cast.objects[use.object];
+    for (const auto& [uid, claim] : object.claims) {
+      const bool pauses_it =
+          claim.pause > Duration{0} && claim.token > 0 && (claim.key.empty() || claim.key == use.key);
+      if (pauses_it && std::chrono::abs(claim.granted - time) < moment) return true;
+    }
     return object.sort == Sort::window &&
            std::chrono::abs(into_minute(time) - seconds{object.seconds}) < 2 * clock_error;
   };
-  return (work.superseded && std::chrono::abs(*work.superseded - time) < std::chrono::milliseconds{200}) ||
+  return (work.superseded && std::chrono::abs(*work.superseded - time) < moment) ||
          std::ranges::any_of(work.uses, closes);
 }
 
@@ -127,6 +141,7 @@ std::vector<std::string> broken_promises(const Cast& cast) {
       if (const auto use = std::ranges::find(work.uses, i, &Use::object); use != work.uses.end())
         users.push_back({work, *use});
     judge_limits(object, users, broken);
+    judge_grants(object, cast.has_faults, broken);
     if (object.sort == Sort::rate || object.sort == Sort::budget) judge_waste(cast, object, users, broken);
     for (const User& one : users)
       for (const User& other : users)

@@ -16,5 +16,26 @@ TEST(SeveralNeeds, keep_all_promises_in_random_worlds) {
   EXPECT_GT(grants, 100U);
 }
 
+/// Returns whether the judges find this promise broken. `first_seed` only saves time, as long as the draws stay.
+bool is_found(const Typo& typo, const std::string& promise, std::uint64_t first_seed) {
+  for (std::uint64_t seed = first_seed; seed < first_seed + 1000; ++seed) {
+    for (const std::string& violation : play(seed, false, typo).violations)
+      if (violation.find(promise) != std::string::npos) return true;
+  }
+  return false;
+}
+
+TEST(SeveralNeeds, judges_notice_a_quota_that_is_not_applied) {
+  EXPECT_TRUE(is_found({R"("pause":"20s")", R"("pause":"10s")"}, "during a pause", 7));
+  EXPECT_TRUE(is_found({R"("pause":"20s")", R"("pause":"19s")"}, "burst after a pause", 7));
+  EXPECT_TRUE(is_found({R"("limit":1})", R"("limit":2})"}, "exceeds its key's rate", 7));
+  EXPECT_TRUE(is_found({R"("permits":0)", R"("permits":1)"}, "for a paused key", 30));
+  EXPECT_TRUE(is_found({R"("permits":2})", R"("permits":1})"}, "has room for it", 30));
+  EXPECT_TRUE(is_found({"Turns", "Age"}, "skips a turn", 198));
+  EXPECT_TRUE(is_found({"Rotate", "First"}, "skips a free item", 32));
+  EXPECT_TRUE(is_found({R"("parallel":2)", R"("parallel":3)"}, "exceeds the limit", 1));
+  EXPECT_TRUE(is_found({R"("parallel":2)", R"("parallel":1)"}, "has room for it", 1));
+}
+
 }  // namespace
 }  // namespace konductor::sim::needs

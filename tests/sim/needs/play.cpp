@@ -4,6 +4,7 @@
 #include "tests/sim/needs/judges.hpp"
 #include "tests/sim/needs/sim_jobs.hpp"
 #include "tests/sim/needs/sim_run.hpp"
+#include "tests/sim/oracle.hpp"
 #include "tests/sim/sim_operator.hpp"
 
 #include <nlohmann/json.hpp>
@@ -45,13 +46,35 @@ json job_for(const Cast& cast, const Work& work) {
           {"spec", {{"suspend", true}}}};
 }
 
+void note_life(const Commit& commit, const core::Claim& claim, ClaimLife& life) {
+  const json& object = commit.after ? *commit.after : *commit.before;
+  if (!commit.before)
+    life = {claim.spec.holder, kube::text_at(object, "spec.key"), claim.spec.units, claim.spec.priority};
+  const auto note = [&commit](WallTime& first, bool is_so) { first = is_so ? std::min(first, commit.when) : first; };
+  if (claim.spec.intent == core::Intent::announce) life.asked = ClaimLife::never;
+  note(life.asked, claim.spec.intent != core::Intent::announce);
+  note(life.reserved, claim.status.is_reserved);
+  note(life.succeeded, claim.spec.outcome == "Succeeded");
+  note(life.ended, !commit.after || is_terminal(claim.status.phase));
+}
+
+void note_grants(const Commit& commit, Object& object) {
+  for (const json& entry : newly_recorded(commit)) {
+    ClaimLife& life = object.claims.at(entry.at("uid").get<std::string>());
+    life.granted = commit.when;
+    life.token = entry.at("token").get<std::int64_t>();
+    life.given = entry.value("given", "");
+    if (object.sort == Sort::rate) life.dated = kube::parse_rfc3339(entry.value("at", "")).value();
+  }
+}
+
 /// The programs of one world. It plays the users and the Job controller itself.
 class Play {
  public:
-  explicit Play(std::uint64_t seed) : world_(seed), cast_(draw_cast(world_.rng())) {
+  Play(std::uint64_t seed, Typo typo) : world_(seed), cast_(draw_cast(world_.rng())), typo_(std::move(typo)) {
     world_.api().serve(
         {.resource = job_type(), .kind = "Job", .status_subresource = true, .selectable = {}, .rules = {}});
-    for (const Object& object : cast_.objects) create(object);
+    for (Object& object : cast_.objects) create(object);
     world_.api().observe([this](const Commit& commit) { on_commit(commit); });
     for (auto& one : operators_) one.start();
     jobs_.emplace(world_, kinds_);
@@ -73,17 +96,45 @@ class Play {
   }
 
  private:
-  void create(const Object& object) {
+  void create(Object& object) {
     const auto& kind = object.kind();
     if (std::ranges::count(kinds_, kind.word(), &core::KindDeclaration::word) == 0) {
       world_.serve(kinds_.emplace_back(kind), {});
       operators_.emplace_back(world_, static_cast<int>(kinds_.size()), kind, [](const auto&) {}).lead(true);
     }
-    const json manifest = {{"apiVersion", kind.group_version()},
-                           {"kind", kind.names.kind},
-                           {"metadata", {{"name", object.name}}},
-                           {"spec", object.spec()}};
-    world_.command("user", kube::create(kind.primitive_resource(), home, manifest));
+    create(kind.primitive_resource(), kind.names.kind, object.name, object.spec());
+    if (!object.overrides.empty()) world_.after(object.resumes, [this, &object] { resume_keys(object); });
+    for (const Pause& pause : object.pauses)
+      world_.after(seconds{3} + pause.arrives, [this, &object, &pause] { submit(object, pause); });
+  }
+
+  void create(const kube::Resource& resource, const std::string& kind, const std::string& name, const json& spec) {
+    std::string text = spec.dump();
+    if (const auto at = text.find(typo_.meant); at != std::string::npos)
+      text.replace(at, typo_.meant.size(), typo_.written);
+    const json manifest = {{"apiVersion", resource.group + "/" + resource.version},
+                           {"kind", kind},
+                           {"metadata", {{"name", name}}},
+                           {"spec", json::parse(text)}};
+    world_.command("user", kube::create(resource, home, manifest));
+  }
+
+  void resume_keys(Object& object) {
+    object.resumed = world_.wall();
+    json overrides;
+    for (const auto& [key, permits] : object.overrides)
+      overrides.push_back({{"key", key}, {"permits", object.limit_of(key, object.resumed)}});
+    world_.command("user", kube::merge_patch(object.kind().primitive_resource(), {home, object.name},
+                                             {{"spec", {{"perKey", {{"overrides", overrides}}}}}}));
+  }
+
+  void submit(const Object& object, const Pause& pause) {
+    json spec = {{"rateLimit", object.name},
+                 {"holder", pause.name},
+                 {"ttl", "1h"},
+                 {"pause", fmt::format("{}s", pause.seconds)}};
+    if (!pause.key.empty()) spec["key"] = pause.key;
+    create(object.kind().claim_resource(), object.kind().claim.kind, pause.name, spec);
   }
 
   void submit(Work& work) {
@@ -131,8 +182,10 @@ class Play {
     for (auto& one : runs_) one.on_commit(commit);
     if (jobs_) jobs_->on_commit(commit);
     if (commit.resource == job_type()) control_job(work_called(commit.object.name), *commit.after);
-    for (const auto& kind : kinds_)
+    for (const auto& kind : kinds_) {
       if (commit.resource == kind.claim_resource()) note_claim(commit, kind);
+      if (commit.resource == kind.primitive_resource()) note_grants(commit, object_called(commit.object.name));
+    }
   }
 
   void control_job(Work& work, const json& job) {
@@ -158,6 +211,14 @@ class Play {
         fmt::format("{} {}: {} on {}: {} {} {}\n", kube::to_rfc3339_micro(commit.when), commit.actor, claim.spec.holder,
                     claim.spec.primitive.name, commit.after ? to_string(status.phase) : "deleted", status.reason,
                     claim.spec.intent == core::Intent::acquire ? "" : "(intent)");
+    Object& object = object_called(claim.spec.primitive.name);
+    ClaimLife& life = object.claims[claim.metadata.uid];
+    note_life(commit, claim, life);
+    life.is_done_already = is_done_already(claim, kind);
+    if (const auto pause = std::ranges::find(object.pauses, life.name, &Pause::name); pause != object.pauses.end()) {
+      life.pause = seconds{pause->seconds};
+      return;
+    }
     Work& work = work_called(claim.spec.holder.substr(claim.spec.holder.find('/') + 1));
     if (!work.created) work.created = commit.when;
     if (!commit.before || !commit.after || kube::text_at(*commit.before, "status.phase") == to_string(status.phase))
@@ -173,9 +234,11 @@ class Play {
   }
 
   Work& work_called(const std::string& name) { return *std::ranges::find(cast_.works, name, &Work::name); }
+  Object& object_called(const std::string& name) { return *std::ranges::find(cast_.objects, name, &Object::name); }
 
   World world_;
   Cast cast_;
+  Typo typo_;
   std::vector<core::KindDeclaration> kinds_;
   std::deque<SimOperator> operators_;  // one for each kind
   std::optional<SimJobs> jobs_;
@@ -185,8 +248,8 @@ class Play {
 
 }  // namespace
 
-Outcome play(std::uint64_t seed, bool with_writes) {
-  return Play(seed).run(with_writes);
+Outcome play(std::uint64_t seed, bool with_writes, const Typo& typo) {
+  return Play(seed, typo).run(with_writes);
 }
 
 }  // namespace konductor::sim::needs

@@ -3,11 +3,19 @@
 #include "tests/sim/simulation.hpp"
 
 #include <cstdint>
+#include <string>
 
 namespace konductor::sim::needs {
 
+/// Replaces a text in the JSON of the primitives and pauses that users create. The judges are not told, so they must
+/// find a broken promise.
+struct Typo {
+  std::string meant;  // empty: there is none
+  std::string written;
+};
+
 /// Draws a world from the seed, plays it to its end, and judges it. `with_writes` adds each write of a claim to the
 /// trace.
-[[nodiscard]] Outcome play(std::uint64_t seed, bool with_writes = false);
+[[nodiscard]] Outcome play(std::uint64_t seed, bool with_writes = false, const Typo& typo = {});
 
 }  // namespace konductor::sim::needs
