@@ -247,6 +247,52 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-keys.ratelimit
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - ratelimitclaims
+      scope: "*"
+  validations:
+  - expression: "!variables.key.matches(r'[\\x{0300}-\\x{036F}\\x{1161}-\\x{11C2}\\x{3099}\\x{309A}]')"
+    messageExpression: "'spec.' + variables.field + ' ' + 'has a combining mark, as in file names of macOS. The same word with composed letters looks alike, but is another key, so both can be held at once. Normalize it to Unicode NFC in all clients'"
+  - expression: "has(dyn(object).spec.requestedAt) || !variables.key.matches(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>')"
+    messageExpression: "'spec.' + variables.field + ' contains ' + variables.key.find(r'\\$[A-Z_][A-Z0-9_]+\\b|\\$\\([A-Z0-9_]+\\)|\\$\\{[^{}]+\\}|\\$\\([^()]*[. \\[][^()]*\\)|\\{\\{[^{}]+\\}\\}|<no[ ]value>') + ', which looks like a variable that was not expanded. All claims with this text mean the same work'"
+  variables:
+  - expression: "request.resource.group == 'sync.konductor.io' && request.resource.resource == 'ratelimitclaims' ? 'key' : ''"
+    name: field
+  - expression: "dyn(object).spec[?variables.field].orValue('')"
+    name: key
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-keys.ratelimit
+spec:
+  policyName: konductor-keys.ratelimit
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
     sync.konductor.io/plugin: rwlock
   name: konductor-held-claims.rwlock
 spec:
@@ -590,7 +636,7 @@ spec:
     name: declared
   - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'] + variables.declared.filter(r, 'job-labels' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'])).map(r, string(r.resourceNames[0]))"
     name: labelKeys
-  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
   - expression: "variables.labelKeys + variables.noteKeys"
     name: keys

@@ -1889,7 +1889,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onces.sync.konductor.io
@@ -1931,6 +1931,11 @@ spec:
       name: HELD-BY
       priority: 1
       type: string
+    - description: Keys that may run at a time
+      jsonPath: ".spec.parallel"
+      name: PARALLEL
+      priority: 1
+      type: integer
     - jsonPath: ".metadata.creationTimestamp"
       name: AGE
       type: date
@@ -2028,12 +2033,39 @@ spec:
                 - Pod
                 - TTL
                 type: string
+              parallel:
+                description: "parallel is how many different keys may run at a time. One key never runs twice at a time. Default: 1."
+                format: int32
+                maximum: 100
+                minimum: 1
+                type: integer
               priority:
                 description: "priority is the priority of claims that name none. A higher one is served first. Default: 0."
                 format: int32
                 maximum: 1000000
                 minimum: -1000000
                 type: integer
+              resets:
+                description: resets lists keys that are to run again. The Once forgets the success of a key once, when it first sees the element. kondctl once reset --key adds an element.
+                items:
+                  description: One reset of one key.
+                  properties:
+                    key:
+                      description: key is the key whose success is forgotten.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                    since:
+                      description: since is the time of this reset. If you set it to another time, the key is forgotten again.
+                      format: date-time
+                      maxLength: 40
+                      type: string
+                  required:
+                  - key
+                  - since
+                  type: object
+                maxItems: 100
+                type: array
               since:
                 description: since is the time of the last reset. If you set it to another time, the Once forgets all successes. kondctl once reset sets it.
                 format: date-time
@@ -2252,7 +2284,7 @@ spec:
                 maxLength: 64
                 type: string
               successes:
-                description: successes is how many keys are remembered as done, at most 100. state lists them.
+                description: successes is how many keys are remembered as done, at most 1100. state lists the last 100.
                 format: int64
                 type: integer
               waiting:
@@ -2277,7 +2309,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: onces.sync.konductor.io
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onceclaims.sync.konductor.io
@@ -2653,7 +2685,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -2797,6 +2829,12 @@ spec:
                 enum:
                 - Pod
                 - TTL
+                type: string
+              order:
+                description: "order says which free item a claim gets. First: the first one of the list. Rotate: the next one after the item that was granted last, so that a retry gets another. Default: First."
+                enum:
+                - First
+                - Rotate
                 type: string
               priority:
                 description: "priority is the priority of claims that name none. A higher one is served first. Default: 0."
@@ -3049,7 +3087,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: pools.sync.konductor.io
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3415,7 +3453,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlocks.sync.konductor.io
@@ -3786,7 +3824,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: rwlocks.sync.konductor.io
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlockclaims.sync.konductor.io
@@ -4140,7 +4178,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4176,6 +4214,11 @@ spec:
       jsonPath: ".status['notReady','phase']"
       name: PHASE
       type: string
+    - description: The limit for each key
+      jsonPath: ".spec.perKey.limit"
+      name: PER-KEY
+      priority: 1
+      type: integer
     - jsonPath: ".metadata.creationTimestamp"
       name: AGE
       type: date
@@ -4286,6 +4329,13 @@ spec:
                 maximum: 1000000000
                 minimum: 0
                 type: integer
+              maxPause:
+                description: "maxPause is the longest pause that a claim may ask for, as a duration from 1s to 744h. If you remove it, all pauses end. Default: no claim may pause the RateLimit."
+                maxLength: 32
+                type: string
+                x-kubernetes-validations:
+                - message: "maxPause is a duration from 1s to 744h, such as 5m; to allow no pause, leave it out"
+                  rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('744h')"
               per:
                 default: "1s"
                 description: "per is the period of limit, as a duration from 1s to 744h. Default: 1s."
@@ -4294,6 +4344,25 @@ spec:
                 x-kubernetes-validations:
                 - message: "per is a duration from 1s to 744h, such as 1s, 1m or 1h; d is no unit, and a day is 24h"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('744h')"
+              perKey:
+                description: "perKey also limits the rate of each key. Every new claim must then have a key. At most 1400 keys can lack a part of their burst at a time; further keys wait. Default: no keys."
+                properties:
+                  burst:
+                    default: 1
+                    description: "burst is how many units one key may be granted at once after a quiet time. Default: 1."
+                    format: int32
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                  limit:
+                    description: limit is how many units one key is granted in the time of per, evenly spread.
+                    format: int32
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                required:
+                - limit
+                type: object
               priority:
                 description: "priority is the priority of claims that name none. A higher one is served first. Default: 0."
                 format: int32
@@ -4372,6 +4441,10 @@ spec:
                   properties:
                     holder:
                       description: holder is the name of the holder.
+                      maxLength: 253
+                      type: string
+                    identity:
+                      description: identity tells the claims of one holder apart, as a key does.
                       maxLength: 253
                       type: string
                     name:
@@ -4500,8 +4573,12 @@ spec:
                 description: observedGeneration is the metadata.generation that this status describes.
                 format: int64
                 type: integer
+              pausedUntil:
+                description: pausedUntil is when the pause ends that a claim has asked for.
+                format: date-time
+                type: string
               phase:
-                description: phase is Ready, or Paused if limit is 0.
+                description: phase is Ready, or Paused if limit is 0 or a claim has paused the RateLimit.
                 type: string
               selector:
                 description: selector is a label selector that selects nothing. Autoscalers need one beside the scale subresource.
@@ -4527,6 +4604,12 @@ spec:
         x-kubernetes-validations:
         - message: "the RateLimit's name can have at most 63 characters and no dots, because claims refer to it"
           rule: "self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')"
+        - message: "perKey.limit is above limit, which is the total of all keys; raise limit, or lower perKey.limit"
+          optionalOldSelf: true
+          rule: "!has(self.spec.perKey) || self.spec.limit == 0 || self.spec.perKey.limit <= self.spec.limit || (oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && self.spec.perKey.limit <= oldSelf.value().spec.perKey.limit)"
+        - message: "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"
+          optionalOldSelf: true
+          rule: "!has(self.spec.perKey) || self.spec.perKey.burst <= self.spec.burst || (oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)"
     served: true
     storage: true
     subresources:
@@ -4542,7 +4625,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4588,6 +4671,16 @@ spec:
       name: PRIORITY
       priority: 1
       type: integer
+    - description: The key that it counts against
+      jsonPath: ".spec.key"
+      name: KEY
+      priority: 1
+      type: string
+    - description: The pause that it asks for
+      jsonPath: ".spec.pause"
+      name: PAUSE
+      priority: 1
+      type: string
     - jsonPath: ".metadata.creationTimestamp"
       name: AGE
       type: date
@@ -4629,6 +4722,18 @@ spec:
                 x-kubernetes-validations:
                 - message: "spec.holder cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
+              key:
+                description: key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed.
+                maxLength: 253
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: "spec.key cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
+                - message: spec.key must have from 1 to 253 bytes
+                  rule: "size(self) > 0 && size(bytes(self)) <= 253"
+                - message: spec.key must not begin or end with a blank or a line break
+                  rule: "self.trim() == self"
               lifetime:
                 description: "lifetime says what ends the claim. Pod: the end of its Pod. TTL: no renewal for its ttl. UntilReleased: only its deletion; this is for controllers. Default: the lifetime of the object that the claim asks. It can be changed only while the claim waits."
                 enum:
@@ -4644,6 +4749,15 @@ spec:
                 - message: the name of a namespace has lower-case letters, digits and -, and begins and ends with a letter or digit
                   rule: "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
                 - message: "spec.namespace cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
+              pause:
+                description: "pause is a duration of at most the RateLimit's maxPause. A claim with it takes no units. From its grant on, the RateLimit grants nothing for so long; with key, nothing to that key. It cannot be changed."
+                maxLength: 32
+                type: string
+                x-kubernetes-validations:
+                - message: pause is a duration from 1ms to 744h, such as 30s
+                  rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('744h')"
+                - message: "spec.pause cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
               pod:
                 description: pod is the Pod that this claim is for. It is absent outside of Pods.
@@ -4721,8 +4835,12 @@ spec:
             x-kubernetes-validations:
             - message: "spec.holder cannot be changed; delete this claim and create a new one"
               rule: "has(self.holder) == has(oldSelf.holder)"
+            - message: "spec.key cannot be changed; delete this claim and create a new one"
+              rule: "has(self.key) == has(oldSelf.key)"
             - message: "spec.namespace cannot be changed; delete this claim and create a new one"
               rule: "has(self.__namespace__) == has(oldSelf.__namespace__)"
+            - message: "spec.pause cannot be changed; delete this claim and create a new one"
+              rule: "has(self.pause) == has(oldSelf.pause)"
             - message: "spec.pod cannot be changed; delete this claim and create a new one"
               rule: "has(self.pod) == has(oldSelf.pod)"
             - message: "spec.requestedAt cannot be changed; delete this claim and create a new one"
@@ -4895,7 +5013,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5059,6 +5177,37 @@ spec:
               perKey:
                 description: "perKey also limits the permits of each key. Every new Permit must then have a key. Permits from before it was set count against permits only. Default: no keys."
                 properties:
+                  order:
+                    description: "order says which key is next among Permits of one priority. Age: the one with the oldest Permit. Turns: the one that was served the longest ago. Default: Age."
+                    enum:
+                    - Age
+                    - Turns
+                    type: string
+                  overrides:
+                    description: overrides gives at most 1000 keys another limit than permits. It lists each key once.
+                    items:
+                      description: The limit of one key.
+                      properties:
+                        key:
+                          description: key is the key, exactly as Permits have it.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        permits:
+                          description: "permits is how many permits this key may hold at once. 0 pauses the key; its holders keep their permits."
+                          format: int32
+                          maximum: 1000000
+                          minimum: 0
+                          type: integer
+                      required:
+                      - key
+                      - permits
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - key
+                    x-kubernetes-list-type: map
                   permits:
                     default: 1
                     description: "permits is how many permits one key may hold at once. Default: 1."
@@ -5327,6 +5476,11 @@ spec:
         x-kubernetes-validations:
         - message: "the Semaphore's name can have at most 63 characters and no dots, because claims refer to it"
           rule: "self.metadata.name.size() <= 63 && !self.metadata.name.contains('.')"
+        - message: "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it"
+          optionalOldSelf: true
+          rule: "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || oldSelf.hasValue()"
+        - message: "an override in perKey.overrides is above permits, which is the total of all keys; raise permits, or lower it"
+          rule: "!has(self.spec.perKey) || !has(self.spec.perKey.overrides) || self.spec.permits == 0 || self.spec.perKey.overrides.all(o, o.permits <= self.spec.permits) || (has(oldSelf.spec.perKey) && has(oldSelf.spec.perKey.overrides) && [self.spec.perKey.overrides.map(o, o.permits).max()].all(most, oldSelf.spec.perKey.overrides.exists(o, o.permits >= most)))"
     served: true
     storage: true
     subresources:
@@ -5342,7 +5496,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
