@@ -67,7 +67,7 @@ bool finish_holders(const Input& input, State& state, const Sink& sink) {
 }
 
 struct Served {
-  bool runs = false;  // a holder has not reported yet
+  std::int64_t running = 0;  // holders that have not reported yet
   std::int64_t waiting = 0;
 };
 
@@ -80,7 +80,7 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
   for (const Claim claim : input) {
     if (!claim.holds()) continue;
     --free;
-    served.runs = served.runs || claim.outcome().empty();
+    if (claim.outcome().empty()) ++served.running;
     has_unknown = has_unknown || !claim.is_known();
     if (claim.is_known()) taken.insert(key_of(claim));
   }
@@ -96,7 +96,7 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
       sink.grant(claim.index());
       ++grants;
       --free;
-      served.runs = true;
+      ++served.running;
       continue;
     }
     ++served.waiting;
@@ -118,7 +118,8 @@ void show(const Spec& spec, const State& state, const Served& served, const Sink
   const auto last = last_success(state);
   const char* at_rest = last ? "Done" : "Idle";
   sink.status(plugin::JsonWriter()
-                  .string("phase", served.runs ? "Running" : at_rest)
+                  .string("phase", served.running > 0 ? "Running" : at_rest)
+                  .json("running", spec.parallel > 1 || served.running > 1 ? std::to_string(served.running) : "null")
                   .integer("waiting", served.waiting)
                   .integer("successes", count_successes(state))
                   .json("lastKey", text_or_null(last ? last->key : ""))
@@ -147,11 +148,9 @@ void state_key_blockers(const Input& input, const plugin::Facts& facts) {
   }
 }
 
-/// Without claims only the lines of the first holders tell how many run.
 std::int64_t count_running(const plugin::Question& question) {
-  if (question.status().string("phase") != "Running") return question.held_units(0);
-  const auto lines = question.status().list("holders").value_or(std::vector<std::string_view>());
-  return question.held_units(std::max<std::int64_t>(static_cast<std::int64_t>(lines.size()), 1));
+  const bool runs = question.status().string("phase") == "Running";
+  return question.held_units(runs ? std::max<std::int64_t>(question.count("running"), 1) : 0);
 }
 
 }  // namespace

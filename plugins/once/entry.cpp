@@ -69,6 +69,7 @@ constexpr std::string_view spec_schema = R"({
 constexpr std::string_view status_schema = R"({
   "properties": {
     "phase": {"type": "string", "description": "phase is Running while a holder works. Otherwise it is Done if a success is remembered, and Idle if none is."},
+    "running": {"type": "integer", "format": "int64", "description": "running is how many holders work. It is absent if only one can."},
     "successes": {"type": "integer", "format": "int64", "description": "successes is how many keys are remembered as done, at most 1100. state lists the last 100."},
     "lastKey": {"type": "string", "description": "lastKey is the key of the last success, on one line and cut at 80 bytes."},
     "lastSuccess": {"type": "string", "format": "date-time", "description": "lastSuccess is when the last success was recorded."},

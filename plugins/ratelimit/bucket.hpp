@@ -28,7 +28,7 @@ struct Rate {
   [[nodiscard]] constexpr Wide parts(std::int64_t units) const { return Wide{units} * per; }
 };
 
-/// What is stored of a bucket.
+/// The stored part of a bucket.
 struct Level {
   Wide used = 0;                  // parts of the burst that have not come back
   std::int64_t paused_until = 0;  // 0: no pause has an effect

@@ -137,6 +137,7 @@ TEST_F(Once, runs_different_keys_side_by_side_and_records_their_reports_in_any_o
   EXPECT_EQ(decision.granted(), (Names{"a1", "b1"}));
   EXPECT_EQ(decision.of("a2").reason, "KeyBusy");
   EXPECT_EQ(decision.of("c1").reason, "Waiting");
+  EXPECT_EQ(world_.describe_stored().used, 2);
   EXPECT_EQ(world_.describe().blocked.at("a2").behind, Names{"a1"});
   for (const char* name : {"b1", "a1"}) {
     world_.claim(name).outcome = "Succeeded";
