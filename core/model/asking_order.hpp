@@ -2,6 +2,7 @@
 
 #include "core/model/kind.hpp"
 
+#include <algorithm>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -14,6 +15,14 @@ namespace konductor::core {
 [[nodiscard]] inline auto asking_rank(const KindDeclaration& kind, const std::string& ns, const std::string& name) {
   const int stage = kind.mode != Mode::granted ? 0 : kind.holders_report ? 1 : kind.consumes() ? 3 : 2;
   return std::pair(stage, std::tie(kind.names.singular, kind.group, ns, name));
+}
+
+/// Orders the consumed needs at the end of `needs`, which are sorted by asking_rank(): those with an identity come
+/// first. So work whose own key has to wait reserves nothing that other keys need. `facts_of` returns the kind of a
+/// need, and whether it has an identity.
+void put_identities_first(auto& needs, auto facts_of) {
+  const auto consumed = std::ranges::find_if(needs, [&](const auto& need) { return facts_of(need).first->consumes(); });
+  std::stable_partition(consumed, needs.end(), [&](const auto& need) { return facts_of(need).second; });
 }
 
 }  // namespace konductor::core

@@ -18,6 +18,10 @@ constexpr std::int64_t rounds_until_starved = 3;
 /// The operator refuses a claim for another namespace after 30 s. If one does so at once, the Job does not ask again.
 constexpr auto shortest_refused_claim = std::chrono::seconds{10};
 
+std::string primitive_path(const Job& job, const Need& need) {
+  return fmt::format("{}/{}/{}", need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
+}
+
 /// Drops what a suspended Job no longer asks for, and what it is asked to give back before it has started. A refused
 /// claim goes too: its successor is served as soon as the primitive allows the Job's namespace.
 Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kube::WallTime now) {
@@ -195,10 +199,22 @@ const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
   return found == claims.end() ? nullptr : &*found;
 }
 
+std::string queue_of(const Job& job, const Needs& needs) {
+  std::string queue = job.name.ns;
+  for (const auto& need : needs.all) {
+    if (need.kind->mode != Mode::granted || need.kind->consumes()) continue;
+    queue += fmt::format(" {}={}", primitive_path(job, need), need.units);
+    for (const auto& [name, value] : need.fields) queue += fmt::format(",{}={}", name, value);
+  }
+  return queue;
+}
+
 std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
   if (job == nullptr || !job->suspended || job->is_over()) return std::nullopt;
-  Demand demand{
-      .queue = job->name.ns, .primitives = {}, .priority = needs.terms.priority.value_or(0), .created = job->created};
+  Demand demand{.queue = queue_of(*job, needs),
+                .primitives = {},
+                .priority = needs.terms.priority.value_or(0),
+                .created = job->created};
   bool lacks_one = false;
   for (const auto& need : needs.all) {
     const bool met = is_met(need, claims);
@@ -208,10 +224,7 @@ std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& cl
     }
     if (need.kind->consumes()) continue;
     lacks_one = lacks_one || !met;
-    const auto& ns = need.ns.empty() ? job->name.ns : need.ns;
-    demand.primitives.push_back(fmt::format("{}/{}/{}", need.kind->word(), ns, need.primitive));
-    demand.queue += fmt::format(" {}={}", demand.primitives.back(), need.units);
-    for (const auto& [name, value] : need.fields) demand.queue += fmt::format(",{}={}", name, value);
+    demand.primitives.push_back(primitive_path(*job, need));
   }
   const auto others = std::ssize(demand.primitives) - 1;
   demand.is_starved = times_given_back(*job) >= rounds_until_starved * others;

@@ -75,6 +75,8 @@ enum class NeedStage {
 /// Returns the claim for a grant that the Job waits for, or null.
 [[nodiscard]] const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims);
 
+/// Returns a text that is equal for Jobs that ask for the same held grants.
+[[nodiscard]] std::string queue_of(const Job& job, const Needs& needs);
 /// Returns nothing unless the Job needs several grants, lacks one of them, and waits for nothing else.
 [[nodiscard]] std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs);
 

@@ -1,5 +1,6 @@
 #include "jobs/controller/job_view.hpp"
 
+#include "core/model/asking_order.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "kube/values/object_meta.hpp"
 
@@ -274,6 +275,9 @@ const KnownJob* JobView::find(const std::string& key) const {
 Needs JobView::needs_of(const Job& job) const {
   auto needs = jobs::needs_of(job, kinds_);
   if (const auto* known = find(job.key())) drop_unexpected_identities(needs, known->claims, known->refusing);
+  core::put_identities_first(needs.all, [](const Need& need) {
+    return std::pair(need.kind, need.fields.contains(need.kind->identity_field));
+  });
   for (auto& need : needs.all) {
     work_order_.describe(job, need);
     if (is_answered_on_claim(need)) continue;

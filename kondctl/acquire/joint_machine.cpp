@@ -1,5 +1,6 @@
 #include "kondctl/acquire/joint_machine.hpp"
 
+#include "core/model/asking_order.hpp"
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/acquire/run_machine.hpp"
 
@@ -25,6 +26,7 @@ std::optional<std::size_t> part_meant_by(const DialogueEvent& event) {
 }  // namespace
 
 JointMachine::JointMachine(std::vector<JointNeed> needs, MonoTime started) : started_(started) {
+  core::put_identities_first(needs, [](const JointNeed& need) { return std::pair(need.wish.kind, need.has_identity); });
   std::size_t consumed = 0;
   for (JointNeed& need : needs) {
     need.settings.ids_after = std::uint64_t{parts_.size()} << part_shift;

@@ -65,6 +65,9 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   const auto& state = decision.plan.state;
   if (state && core::changes_state(primitive, *state)) content.state = core::NewState{*state, decision.now};
   const bool must = decision.grants > 0 || content.state;
+  // Events follow a write. But the holder that they are about ends now, perhaps without any.
+  if (!must && std::ranges::count(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind) > 0)
+    use_.announcer.publish_new(states_[entry].events, subject_of(use_.kind, primitive), content.shown.events, now);
   const auto& refused = states_[entry].refused;
   if (refused && (must || now.mono < refused->try_again)) {
     core::leave_out_fields(content.shown, *refused);

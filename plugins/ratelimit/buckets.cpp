@@ -38,8 +38,9 @@ Bucket Buckets::of(KeyDigest key) const {
 }
 
 std::optional<std::int64_t> Buckets::pause_end(std::optional<KeyDigest> key) const {
-  const auto found = key ? state_.keys.find(*key) : state_.keys.end();
-  const auto end = std::max(state_.total.paused_until, found == state_.keys.end() ? 0 : found->second.paused_until);
+  std::int64_t end = key ? 0 : state_.total.paused_until;
+  if (const auto found = key ? state_.keys.find(*key) : state_.keys.end(); found != state_.keys.end())
+    end = found->second.paused_until;
   return end > state_.at ? std::optional(end) : std::nullopt;
 }
 

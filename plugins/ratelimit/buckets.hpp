@@ -16,7 +16,7 @@ class Buckets {
   [[nodiscard]] Bucket total() const { return {total_rate_, state_.total, state_.at}; }
   /// A pause of all keys counts only after its end. Until then the total is what every claim waits for.
   [[nodiscard]] Bucket of(KeyDigest key) const;
-  /// Returns when the pause of the RateLimit, or else of this key, ends. Returns nothing if there is none.
+  /// Returns when the pause of this key ends, or without a key that of the RateLimit. Returns nothing if there is none.
   [[nodiscard]] std::optional<std::int64_t> pause_end(std::optional<KeyDigest> key = std::nullopt) const;
   /// Returns whether the state has this key, or room for it.
   [[nodiscard]] bool has_room_for(KeyDigest key) const {

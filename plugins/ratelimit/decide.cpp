@@ -25,7 +25,8 @@ bool pauses(const Claim& claim) {
 
 /// A claim that waited before perKey was set or removed goes on waiting, and counts against the total only.
 bool was_accepted(const Claim& claim) {
-  return !plugin::one_of("Throttled KeyThrottled TooManyKeys Paused ExceedsLimit UnitsReserved", claim.reason())
+  return !plugin::one_of("Throttled KeyThrottled KeyPaused TooManyKeys Paused ExceedsLimit UnitsReserved",
+                         claim.reason())
               .empty();
 }
 
@@ -136,11 +137,15 @@ class Round {
     std::int64_t& before = lined_up_[key];
     const std::int64_t wanted = before + count_of(claim);
     if (bucket.has(wanted)) return true;
+    const bool is_paused = buckets_.pause_end(key).has_value();
+    const char* reason = is_paused ? "KeyPaused" : "KeyThrottled";
     if (claim.no_wait()) {
-      sink_.wait(claim.index(), "KeyThrottled", denial(key, bucket.time_of(wanted)));
+      sink_.wait(claim.index(), reason, denial(key, bucket.time_of(wanted)));
       return false;
     }
-    sink_.wait(claim.index(), "KeyThrottled", "the rate of its key does not allow it yet");
+    sink_.wait(claim.index(), reason,
+               is_paused ? "a claim has paused its key" : "the rate of its key does not allow it yet");
+    if (is_paused) sink_.look_again_at(*buckets_.pause_end(key));
     if (before == 0) sink_.look_again_at(bucket.time_of(wanted));
     before = wanted;
     return false;
@@ -150,7 +155,7 @@ class Round {
   [[nodiscard]] std::string denial(std::optional<KeyDigest> key, std::int64_t time) const {
     const std::string advice = "; try again in " + seconds_until(time, input_.now());
     if (buckets_.pause_end()) return "a claim has paused it" + advice;
-    if (buckets_.pause_end(key)) return "a claim has paused its key" + advice;
+    if (key && buckets_.pause_end(key)) return "a claim has paused its key" + advice;
     return (key ? "its key's rate of " + rate_text(*spec_.per_key, spec_)
                 : "the rate of " + rate_text(spec_.total, spec_)) +
            " is used up" + advice;

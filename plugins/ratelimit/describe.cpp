@@ -46,6 +46,11 @@ void state_usage(const Question& question, const Spec& spec, const Buckets& buck
   }
   summary += ", " + rate_text(spec.total, spec);
   if (spec.per_key) summary += ", " + std::to_string(spec.per_key->limit) + " for each key";
+  const auto& keys = buckets.state().keys;
+  const auto paused =
+      std::count_if(keys.begin(), keys.end(), [now](const auto& key) { return key.second.paused_until > now; });
+  if (paused > 0) summary += ", " + std::to_string(paused) + (paused == 1 ? " key is" : " keys are") + " paused";
+  if (paused > 0 && question.has_claims()) facts.changes_at(now + second);
   facts.usage(burst, burst - left, summary);
 }
 

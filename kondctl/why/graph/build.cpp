@@ -53,9 +53,13 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   });
   const NodeId stored = graph.nodes.size();
   add_claims(graph, cluster);
+  FirstWaits firsts;
+  inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source&, const auto&, const auto& facts) {
+    note_first_wait(graph, facts, firsts);
+  });
   inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source& source, const auto& name, const auto& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
-    add_waits(graph, cluster, facts);
+    add_waits(graph, cluster, facts, firsts);
     if (workers == Workers::all) check_claims(graph, cluster, facts);
   });
   cluster.each_pod([&](const auto& name, const PodFacts& facts) {

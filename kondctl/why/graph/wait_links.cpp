@@ -64,9 +64,36 @@ void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
   }
 }
 
+/// Links a workload without a claim to where the first one with its needs waits. Returns false if there is none.
+bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const FirstWaits& firsts) {
+  const auto first = firsts.empty() ? firsts.end() : firsts.find(jobs::queue_of(facts.job, facts.needs));
+  if (first == firsts.end() || graph.link_between(graph.links[first->second].to, id)) return false;
+  Link link = graph.links[first->second];
+  link.from = id;
+  link.since = waiting_since(facts.job);
+  link.claim = {};
+  link.place = 0;
+  link.message = "it has not asked yet";
+  link.is_plain = false;
+  link.until.reset();
+  graph.connect(std::move(link));
+  return true;
+}
+
 }  // namespace
 
-void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
+void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits& firsts) {
+  if (!facts.job.is_waiting() || facts.needs.all.size() < 2) return;
+  const auto id = graph.ids.find(id_of(incarnation_of(facts.job).ref));
+  if (id == graph.ids.end()) return;
+  for (const LinkId waits : graph.open_links(id->second, Link::Kind::waits)) {
+    const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind;
+    if (kind != nullptr && kind->mode == Mode::granted && !kind->consumes())
+      firsts.emplace(jobs::queue_of(facts.job, facts.needs), waits);
+  }
+}
+
+void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
   const jobs::Job& job = facts.job;
   if (!job.is_waiting()) return add_passed(graph, cluster, facts);
   if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
@@ -91,6 +118,9 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (graph.link_between(id, asked)) continue;
     if (const auto held = grants ? graph.link_between(asked, id) : std::nullopt) {
       if (stages[i] == jobs::NeedStage::out_of_order) graph.links[*held].may_end = true;
+    } else if (grants && !need->kind->consumes() && stages[i] == jobs::NeedStage::next &&
+               follow_first(graph, id, facts, firsts)) {
+      continue;
     } else if (!grants || stages[i] == jobs::NeedStage::next ||
                graph.nodes[asked].presence == Node::Presence::missing) {
       graph.connect({.from = id,

@@ -148,7 +148,7 @@ def test_a_pause_is_never_shortened_and_ends_by_itself_without_a_burst(world: Wo
 def test_the_pause_of_a_key_stops_no_other_and_ends_when_max_pause_is_removed(world: World, ns: str, operator: Operator) -> None:
     rate = Primitive(world, ns, RATE_LIMIT).create(limit=100, burst=10, perKey={"limit": 100}, maxPause="1h")
     answer(rate, "pause", "Granted", key="a", pause="1h")
-    answer(rate, "a", "Pending", "KeyThrottled", key="a")
+    answer(rate, "a", "Pending", "KeyPaused", key="a")
     answer(rate, "b", "Granted", key="b")
     rate.edit(maxPause=None)
     rate.until("a", "Granted")

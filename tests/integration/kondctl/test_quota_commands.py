@@ -119,6 +119,31 @@ def test_why_blames_no_holder_of_another_key(world, ns, operator):
     assert "held by holder/first" in answer and "beside" not in answer, answer
 
 
+def test_work_of_a_paused_key_delays_no_other_key_and_why_names_the_pause(world):
+    with starting_jobs(world, permits=9) as jobs:
+        make = lambda kind, name, **spec: Primitive(world, jobs.ns, kind, name).create(**spec)
+        common, hosts = make(RATE_LIMIT, "all", limit=100), make(RATE_LIMIT, "hosts", **KEYED, maxPause="1h")
+        make(SEMAPHORE, "tenants", permits=9, perKey={"overrides": [{"key": "off", "permits": 0}]})
+        hosts.kondctl("pause", "--key=a", "--for=1h")
+        jobs.create(needing("paused", "ratelimit/all, ratelimit/hosts", key="a"), needing("other", "semaphore/q"),
+                    *(needing(name, "semaphore/q, semaphore/tenants,key=off") for name in ("off1", "off2")))
+        until_reason(jobs, "paused", "has paused its key")
+        with hosts.run("command", "--key=a", "--wait", "--with=ratelimit/all"):
+            hosts.shows(waiting=2)
+            common.kondctl("take")
+        until_reason(jobs, "off2", "it waits behind other Jobs")
+        wait_for("why blames the key", lambda: "its key is paused" in why(world, jobs.ns, "job/off2"))
+        assert "job other" not in why(world, jobs.ns, "job/off2")
+
+
+def test_a_failure_beside_another_run_gets_its_warning(world, ns, operator):
+    once = Primitive(world, ns, ONCE).create(parallel=2)
+    once.ask("goes-on", key="a")
+    once.until("goes-on", "Granted")
+    once.kondctl("run", "--key=b", "--", "false", expect=1)
+    wait_for("the Warning", lambda: "RunFailed" in world.kubectl("get", "events", "-n", ns).stdout)
+
+
 def test_older_crds_drop_no_flag_in_silence(world, ns):
     crd = lambda plural: f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{plural}.sync.konductor.io"
     once, api = Primitive(world, ns, ONCE).create(), Primitive(world, ns, RATE_LIMIT, "api").create(**SLOW, maxPause="1h")

@@ -118,6 +118,10 @@ TEST_F(RateLimitKeys, a_pause_of_one_key_stops_no_other_and_ends_for_good_withou
   pause(30 * second, "a");
   EXPECT_EQ(answer_to(ask("take", "a")).message, "a claim has paused its key; try again in 30s");
   EXPECT_TRUE(takes("b"));
+  ask("waits", "a");
+  EXPECT_EQ(world_.step().of("waits").reason, "KeyPaused");
+  EXPECT_TRUE(world_.describe().summary.ends_with("1 key is paused"));
+  world_.release("waits");
   const std::string before = std::exchange(world_.spec, R"({"limit":10,"burst":3,"perKey":{"limit":1}})");
   world_.step();
   world_.spec = before;
