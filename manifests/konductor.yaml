@@ -2274,6 +2274,10 @@ spec:
               phase:
                 description: phase is Running while a holder works. Otherwise it is Done if a success is remembered, and Idle if none is.
                 type: string
+              running:
+                description: running is how many holders work. It is absent if only one can.
+                format: int64
+                type: integer
               state:
                 description: "state is what the plugin keeps from one decision to the next. Only the operator writes it; do not edit it."
                 type: object
