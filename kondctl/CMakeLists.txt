@@ -109,23 +109,23 @@ konductor_library(kondctl_terminal
     commands/completion.cpp
     commands/completion_script.cpp
     commands/example.cpp
-    commands/field_schema.cpp
     commands/flag_value.cpp
     commands/help_page.cpp
     commands/kind_words.cpp
     commands/man_page.cpp
     commands/missing_kinds.cpp
     commands/object_name.cpp
-    commands/primitive_edit.cpp
     commands/stdio_flags.cpp
     commands/suggestion.cpp
     commands/typed_names.cpp
     commands/typed_rate.cpp
     commands/typed_words.cpp
     commands/unknown_word.cpp
-    commands/value_reset.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
+    edits/field_schema.cpp
+    edits/primitive_edit.cpp
+    edits/value_reset.cpp
     tables/claim_order.cpp
     tables/claim_tables.cpp
     tables/colour.cpp
@@ -140,23 +140,23 @@ konductor_library(kondctl_terminal
     commands/command_tree_impl.hpp
     commands/completion.hpp
     commands/example.hpp
-    commands/field_schema.hpp
     commands/flag_value.hpp
     commands/help_page.hpp
     commands/man_page.hpp
     commands/missing_kinds.hpp
     commands/object_name.hpp
     commands/options.hpp
-    commands/primitive_edit.hpp
     commands/stdio_flags.hpp
     commands/suggestion.hpp
     commands/typed_names.hpp
     commands/typed_rate.hpp
     commands/typed_words.hpp
     commands/unknown_word.hpp
-    commands/value_reset.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
+    edits/field_schema.hpp
+    edits/primitive_edit.hpp
+    edits/value_reset.hpp
     tables/claim_order.hpp
     tables/claim_tables.hpp
     tables/colour.hpp

@@ -1,6 +1,6 @@
 #include "kondctl/commands/command_description.hpp"
 
-#include "kondctl/commands/field_schema.hpp"
+#include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <CLI/App.hpp>

@@ -1,9 +1,9 @@
 #include "kondctl/commands/flag_value.hpp"
 
 #include "core/model/identity.hpp"
-#include "kondctl/commands/field_schema.hpp"
 #include "kondctl/commands/typed_rate.hpp"
-#include "kondctl/commands/value_reset.hpp"
+#include "kondctl/edits/field_schema.hpp"
+#include "kondctl/edits/value_reset.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"

@@ -5,7 +5,7 @@
 #include "kondctl/client/evaluation_run.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/command_tree.hpp"
-#include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/wait/evaluation_machine.hpp"

@@ -2,7 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "kondctl/commands/command_line.hpp"
-#include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"

@@ -1,4 +1,4 @@
-#include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/edits/primitive_edit.hpp"
 
 #include "kondctl/commands/command_line.hpp"
 #include "widgets.hpp"

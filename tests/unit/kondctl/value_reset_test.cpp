@@ -1,4 +1,4 @@
-#include "kondctl/commands/value_reset.hpp"
+#include "kondctl/edits/value_reset.hpp"
 
 #include "core/loader/schema_check.hpp"
 #include "kondctl/commands/command_line.hpp"

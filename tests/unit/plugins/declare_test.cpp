@@ -88,12 +88,13 @@ TEST_P(DeclaredKind, has_schemas_with_a_description_and_a_type_on_every_field) {
   }
 }
 
-/// `path` is dotted, and may end with "[]".
+/// `path` is dotted, and one member may end with "[]".
 bool declared(konductor_str schema, std::string_view path) {
   std::string pointer;
   while (!path.empty()) {
     const std::string_view member = plugin::take_until('.', path);
     pointer.append("/properties/").append(member.substr(0, member.find('[')));
+    if (member.ends_with("[]")) pointer += "/items";
   }
   return schema.size > 0 && nlohmann::json::parse(view(schema)).contains(nlohmann::json::json_pointer(pointer));
 }
@@ -111,7 +112,8 @@ TEST_P(DeclaredKind, binds_flags_and_fields_to_declared_members) {
     EXPECT_EQ(command.struct_size, sizeof(command));
     EXPECT_TRUE(verbs.insert(view(command.verb)).second) << view(command.verb) << " twice";
     EXPECT_FALSE(view(command.summary).empty());
-    const bool of_primitive = command.action == KONDUCTOR_CREATE || command.action == KONDUCTOR_SET;
+    const bool of_primitive =
+        command.action == KONDUCTOR_CREATE || command.action == KONDUCTOR_SET || command.action == KONDUCTOR_RESET;
     for (std::size_t j = 0; j < command.flag_count; ++j) {
       const std::string_view path = view(command.flags[j].path);
       EXPECT_TRUE(of_primitive ? declared(kind_.spec_schema, path.substr(5)) : known_of_claim(path)) << path;

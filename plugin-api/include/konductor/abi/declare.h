@@ -197,5 +197,4 @@ typedef struct konductor_kind {
 #ifdef __cplusplus
 }
 #endif
-
 #endif

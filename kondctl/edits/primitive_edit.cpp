@@ -1,7 +1,7 @@
-#include "kondctl/commands/primitive_edit.hpp"
+#include "kondctl/edits/primitive_edit.hpp"
 
 #include "core/model/wait_verdict.hpp"
-#include "kondctl/commands/field_schema.hpp"
+#include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 

@@ -1,8 +1,8 @@
-#include "kondctl/commands/value_reset.hpp"
+#include "kondctl/edits/value_reset.hpp"
 
 #include "core/model/primitive.hpp"
 #include "core/model/readiness.hpp"
-#include "kondctl/commands/field_schema.hpp"
+#include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 

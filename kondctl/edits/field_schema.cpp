@@ -1,4 +1,4 @@
-#include "kondctl/commands/field_schema.hpp"
+#include "kondctl/edits/field_schema.hpp"
 
 #include "kube/values/json_fields.hpp"
 
