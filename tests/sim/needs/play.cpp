@@ -86,7 +86,10 @@ class Play {
     const auto has_ended = [](const Work& work) { return work.ended.has_value(); };
     while (!std::ranges::all_of(cast_.works, has_ended) && world_.step(longest)) {
     }
-    for (const Duration end = world_.elapsed() + seconds{5}; world_.step(end);) {
+    Duration last = world_.elapsed();
+    for (const Object& object : cast_.objects)
+      for (const Pause& pause : object.pauses) last = std::max(last, seconds{3} + pause.arrives);
+    while (world_.step(last + seconds{5})) {
     }
     outcome_.violations = broken_promises(cast_);
     outcome_.trace = (with_writes ? outcome_.trace : "") + story_of(cast_);
