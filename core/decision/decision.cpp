@@ -95,6 +95,7 @@ class Builder {
     if (claims.partitions().size() <= few_in_partitions)
       for (const auto& [value, partition] : claims.partitions()) partitions.insert(&partition);
     left_out_.held_units = claims.held_units();
+    // NOLINTNEXTLINE(bugprone-nondeterministic-pointer-iteration-order): both lists are sorted below
     for (const auto* partition : partitions) {
       if (partition->holders.size() > few_in_partitions) {
         sums_.push_back({partition->value, partition->held_units});

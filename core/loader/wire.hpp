@@ -61,7 +61,7 @@ class WireReader {
   void number(Integer& value) noexcept {
     std::uint64_t sum = 0;
     for (unsigned shift = 0; at_ != end_ && shift < 64; shift += 7) {
-      const auto byte = static_cast<unsigned char>(*at_++);
+      const auto byte = static_cast<unsigned char>(*at_++);  // NOLINT(clang-analyzer-core.NullDereference): not empty
       sum |= std::uint64_t{byte & 0x7fU} << shift;
       if (byte >= 0x80U) continue;
       value = static_cast<Integer>(sum);

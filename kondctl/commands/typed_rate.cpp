@@ -25,7 +25,7 @@ std::string as_duration(std::string_view period) {
                                        {" w week weeks ", 168, 'h'}}};
   std::uint32_t times = 1;
   const char* end = period.data() + period.size();
-  const auto [rest, error] = std::from_chars(period.data(), end, times);
+  const auto [rest, error] = std::from_chars(period.data(), period.data() + period.size(), times);
   const std::string word = fmt::format(" {} ", kube::trimmed(std::string_view(rest, end)));
   for (const Unit& unit : units) {
     if (error != std::errc::result_out_of_range && unit.words.find(word) != std::string_view::npos)

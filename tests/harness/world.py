@@ -150,6 +150,12 @@ def wait_for(what, condition, timeout=30.0, every=0.05):
         time.sleep(every)
 
 
+def until_established(kubectl):
+    """`kubectl wait` fails at once for a CRD that has no conditions yet, as on a busy server."""
+    wait_for("all CRDs are established",
+             lambda: kubectl("wait", "--for=condition=Established", "crd", "--all", "--timeout=30s", check=False).returncode == 0, 60)
+
+
 def create_all(world, ns, plural, objects):
     return list(POOL.map(lambda o: world.api.create(ns, plural, o), objects))
 
@@ -301,7 +307,7 @@ class World:
         manifests = self.run(str(BUILD / "bin/konductor"), "manifests", "--plugin-dir", str(plugin_dir or self.plugins)).stdout
         self.run("kubectl", "--kubeconfig", str(self.kubeconfig), "apply", "--server-side", "--force-conflicts", "-f", "-",
                  input=manifests)
-        self.run("kubectl", "--kubeconfig", str(self.kubeconfig), "wait", "--for=condition=Established", "crd", "--all", "--timeout=30s")
+        until_established(self.kubectl)
         return manifests
 
     def etcd_environment(self):

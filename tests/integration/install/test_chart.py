@@ -12,7 +12,7 @@ import pytest
 from harness.helm import KUBERNETES, SYSTEM, Helm, helms
 from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
 from harness.samples import by_name, pod_monitor
-from harness.world import ROOT, World, wait_for
+from harness.world import ROOT, World, until_established, wait_for
 
 CHART = ROOT / "packaging/helm/konductor"
 CRDS = CHART / "charts/konductor-crds"
@@ -181,7 +181,7 @@ class Cluster:
         return self.kubectl("-n", SYSTEM, "get", *name, "-o", f"jsonpath={{{path}}}").stdout
 
     def until_established(self) -> None:
-        self.kubectl("wait", "--for=condition=Established", "crd", "--all", "--timeout=30s")
+        until_established(self.kubectl)
 
     def create_semaphore(self) -> str:
         """Its UID."""
