@@ -95,7 +95,7 @@ std::optional<std::string> remember(State& state, std::string_view key, std::int
   }
   if (state.successes.size() + state.older.size() <= most_successes + most_older || state.older.empty())
     return std::nullopt;
-  const std::string forgotten = time_of(state.older.front());
+  std::string forgotten = time_of(state.older.front());
   state.older.erase(state.older.begin());
   return forgotten;
 }

@@ -18,6 +18,10 @@ Incarnation incarnation_of(const jobs::Job& job) {
   return {{job.type->singular, job.name.ns, job.name.name}, job.uid};
 }
 
+bool is_held(const core::KindDeclaration& kind) {
+  return kind.mode == Mode::granted && !kind.consumes();
+}
+
 ObjectRef primitive_of(const jobs::Need& need, const jobs::Job& job) {
   return {need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
 }
@@ -65,8 +69,10 @@ void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
 }
 
 /// Links a workload without a claim to where the first one with its needs waits. Returns false if there is none.
-bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const FirstWaits& firsts) {
-  const auto first = firsts.empty() ? firsts.end() : firsts.find(jobs::queue_of(facts.job, facts.needs));
+bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Need& next,
+                  const FirstWaits& firsts) {
+  if (firsts.empty() || !is_held(*next.kind)) return false;
+  const auto first = firsts.find(jobs::queue_of(facts.job, facts.needs));
   if (first == firsts.end() || graph.link_between(graph.links[first->second].to, id)) return false;
   Link link = graph.links[first->second];
   link.from = id;
@@ -88,8 +94,7 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   if (id == graph.ids.end()) return;
   for (const LinkId waits : graph.open_links(id->second, Link::Kind::waits)) {
     const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind;
-    if (kind != nullptr && kind->mode == Mode::granted && !kind->consumes())
-      firsts.emplace(jobs::queue_of(facts.job, facts.needs), waits);
+    if (kind != nullptr && is_held(*kind)) firsts.emplace(jobs::queue_of(facts.job, facts.needs), waits);
   }
 }
 
@@ -118,8 +123,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (graph.link_between(id, asked)) continue;
     if (const auto held = grants ? graph.link_between(asked, id) : std::nullopt) {
       if (stages[i] == jobs::NeedStage::out_of_order) graph.links[*held].may_end = true;
-    } else if (grants && !need->kind->consumes() && stages[i] == jobs::NeedStage::next &&
-               follow_first(graph, id, facts, firsts)) {
+    } else if (stages[i] == jobs::NeedStage::next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
     } else if (!grants || stages[i] == jobs::NeedStage::next ||
                graph.nodes[asked].presence == Node::Presence::missing) {
@@ -168,8 +172,7 @@ void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fa
   if (job.is_held || job.is_over()) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
   for (const jobs::Need& need : facts.needs.all) {
-    const bool is_held = need.kind->mode == Mode::granted && !need.kind->consumes();
-    if (!is_held ||
+    if (!is_held(*need.kind) ||
         cluster.inventory.listing_of(Source::Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
       continue;
     const auto primitive = graph.ids.find(id_of(primitive_of(need, job)));
