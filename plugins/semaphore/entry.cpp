@@ -172,6 +172,18 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
   return claims;
 }
 
+/// Gives all of a decision to the sink, but for its grants.
+void report(const Decision& decision, const Sink& sink) {
+  for (const Wait& wait : decision.waits)
+    (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
+  for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
+  for (const std::size_t claim : decision.replaced)
+    sink.revoke(claim, superseded, "a newer claim for its key replaces it", replace_grace);
+  if (decision.look_again_at) sink.look_again_at(*decision.look_again_at);
+  sink.status(to_json(decision.status));
+  sink.condition("Ready", KONDUCTOR_TRUE, decision.ready_reason, decision.ready_message);
+}
+
 Answer decide_semaphore(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   if (!spec) return Answer::not_understood;
@@ -205,14 +217,7 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
     served.write(next);
     sink.state(next.text());
   }
-  for (const Wait& wait : decision.waits)
-    (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
-  for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
-  for (const std::size_t claim : decision.replaced)
-    sink.revoke(claim, superseded, "a newer claim for its key replaces it", replace_grace);
-  if (decision.look_again_at) sink.look_again_at(*decision.look_again_at);
-  sink.status(to_json(decision.status));
-  sink.condition("Ready", KONDUCTOR_TRUE, decision.ready_reason, decision.ready_message);
+  report(decision, sink);
   return Answer::decided;
 }
 
