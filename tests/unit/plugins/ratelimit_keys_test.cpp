@@ -78,7 +78,7 @@ TEST_F(RateLimitKeys, the_most_keys_fit_a_state_and_a_new_one_gets_the_room_of_a
   world_.spec = R"({"limit":1000,"burst":1000,"perKey":{"limit":1,"burst":9}})";
   state.per = second;
   state.keys.erase(0);
-  for (auto& [key, level] : state.keys) level = {9 * second, 0};
+  for (auto& [key, level] : state.keys) level = {ratelimit::Wide{9} * second, 0};
   world_.state = ratelimit::to_json(state);
   EXPECT_TRUE(takes("busy"));
   ask("new", "new");
