@@ -321,7 +321,8 @@ ClaimFacts stored_facts(const Claim& claim) {
           .reason = waits && claim.status.acknowledged ? claim.status.reason : std::string_view{},
           .intent = waits ? claim.spec.intent : Intent::acquire,
           .work = claim.spec.work,
-          .is_overtaken = claim.spec.is_overtaken};
+          .is_overtaken = claim.spec.is_overtaken,
+          .is_irrevocable = claim.spec.is_irrevocable};
 }
 
 }  // namespace konductor::core

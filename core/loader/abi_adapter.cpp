@@ -91,7 +91,9 @@ konductor_claim c_claim(const ClaimFacts& claim) {
           .work_created = claim.work.created,
           .work_sequence = claim.work.sequence,
           .is_announced = claim.intent == Intent::announce ? 1 : 0,
-          .is_overtaken = claim.is_overtaken ? 1 : 0};
+          .is_overtaken = claim.is_overtaken ? 1 : 0,
+          .is_irrevocable = claim.is_irrevocable ? 1 : 0,
+          .reserved = 0};
 }
 
 /// The input of one decide in the structs of the ABI; its buffers are kept from one decide to the next.

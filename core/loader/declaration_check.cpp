@@ -244,7 +244,7 @@ std::string why_not_group(const std::string& group) {
 std::string why_not_grants(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool has_any = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||
-                       kind.has_outcomes() || kind.always_waits;
+                       kind.has_outcomes() || kind.always_waits || kind.limits_starts;
   if (has_any && kind.mode != Mode::granted)
     return "identity_field, given_word, use_within and traits are for kinds of mode KONDUCTOR_MODE_GRANTED";
   if (kind.use_within != 0 && (kind.use_within < 2 * second || kind.use_within > 3600 * second))

@@ -243,8 +243,9 @@ void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& read
   kind.always_waits = (from.traits & KONDUCTOR_ALWAYS_WAITS) != 0;
   kind.hears_unused = (from.traits & KONDUCTOR_HEARS_UNUSED) != 0;
   kind.orders_work = (from.traits & KONDUCTOR_ORDERS_WORK) != 0;
-  if (from.traits >
-      (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED | KONDUCTOR_ORDERS_WORK))
+  kind.limits_starts = (from.traits & KONDUCTOR_LIMITS_STARTS) != 0;
+  if (from.traits > (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED |
+                     KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS))
     reader.fail("traits: this host does not know " + std::to_string(from.traits));
 }
 

@@ -8,7 +8,7 @@ namespace {
 
 // Each of these lists serves both directions. A member that the ABI gains must be added to its list.
 static_assert(offsetof(konductor_input, partition_count) + sizeof(std::size_t) == sizeof(konductor_input));
-static_assert(offsetof(konductor_claim, is_overtaken) + sizeof(std::int32_t) == sizeof(konductor_claim));
+static_assert(offsetof(konductor_claim, reserved) + sizeof(std::int32_t) == sizeof(konductor_claim));
 static_assert(offsetof(konductor_observed, changes_at) + sizeof(std::int64_t) == sizeof(konductor_observed));
 
 template <class Wire, class Struct>
@@ -61,6 +61,7 @@ void carry_claim(Wire& wire, Struct& claim) {
   wire.number(claim.work_sequence);
   wire.number(claim.is_announced);
   wire.number(claim.is_overtaken);
+  wire.number(claim.is_irrevocable);
 }
 
 template <class Wire, class Struct>

@@ -107,8 +107,9 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
 
 /// Ignores what the kind does not take: such a claim simply asks for its grant.
 void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
-  if (!kind.consumes() && !kind.orders_work) return;
   const auto said = [&object](const char* key) { return kube::annotation_at(object, key); };
+  claim.spec.is_irrevocable = said(irrevocable_annotation) == "true";
+  if (!kind.consumes() && !kind.orders_work) return;
   const Intent intent = parse_intent(said(intent_annotation));
   if (intent == (kind.consumes() ? Intent::reserve : Intent::announce)) claim.spec.intent = intent;
   if (!kind.orders_work) return;

@@ -65,6 +65,7 @@ struct Claim {
     // These come from annotations.
     Intent intent = Intent::acquire;
     bool is_overtaken = false;
+    bool is_irrevocable = false;
     WorkAge work;
   };
   struct Status {

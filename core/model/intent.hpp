@@ -14,6 +14,8 @@ namespace konductor::core {
 inline constexpr const char* intent_annotation = "sync.konductor.io/intent";
 inline constexpr const char* work_annotation = "sync.konductor.io/work-created";
 inline constexpr const char* overtaken_annotation = "sync.konductor.io/overtaken";
+/// Says that nobody can end the claim's work. docs/decisions/0038 has the reasons.
+inline constexpr const char* irrevocable_annotation = "sync.konductor.io/irrevocable";
 
 enum class Intent {
   acquire,  // the claim asks for its grant

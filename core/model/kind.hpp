@@ -125,8 +125,9 @@ struct KindDeclaration {
   std::int64_t use_within = 0;  // microseconds after which a consumed grant is void; 0: grants are held
   bool holders_report = false;  // holders report how their work has ended
   bool always_waits = false;
-  bool hears_unused = false;  // owners report a grant that they give back before any work began
-  bool orders_work = false;   // claims with an identity say how old their work is, and can be announced
+  bool hears_unused = false;   // owners report a grant that they give back before any work began
+  bool orders_work = false;    // claims with an identity say how old their work is, and can be announced
+  bool limits_starts = false;  // a Pod may give its grant back when it is ready
   /// The host has had these fields since minor 1. Each flag is true if the plugin declares the field itself: then the
   /// host leaves it to the plugin.
   bool own_priority = false;    // spec.priority of the primitive

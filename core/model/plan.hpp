@@ -54,6 +54,7 @@ struct ClaimFacts {
   Intent intent = Intent::acquire;  // of a claim that waits
   WorkAge work = {};
   bool is_overtaken = false;
+  bool is_irrevocable = false;
 };
 
 enum class ObservedState { present, absent, unsynced, forbidden, not_installed, too_many, malformed, deleted };

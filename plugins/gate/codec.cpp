@@ -143,6 +143,7 @@ Spec parse_spec(std::string_view text) try {
   spec.latch = object.value("latch", true);
   spec.since = object.value("since", "");
   spec.is_for_one_job = object.contains("workload");
+  spec.forgets_failures = object.value("workload", "").starts_with("pod/");
   if (!spec.since.empty() && !parse_time(spec.since))
     spec.trouble = "since must be a time such as 2026-01-15T03:00:00Z";
   spec.timeout_text = object.value("timeout", "");

@@ -136,7 +136,9 @@ void conclude(const Spec& spec, bool over, Decision& decision) {
   decision.verdict = judge_all(spec, state.verdict, decision.findings, over);
   const bool waits = decision.verdict.phase == Phase::waiting;
   // A ring of Gates is no final failure: it ends when somebody changes the spec of one of them.
-  state.verdict = waits || decision.verdict.reason == waits_in_a_ring ? Verdict() : decision.verdict;
+  const bool may_recover =
+      decision.verdict.reason == waits_in_a_ring || (spec.forgets_failures && decision.verdict.phase == Phase::failed);
+  state.verdict = waits || may_recover ? Verdict() : decision.verdict;
   state.opened = state.opened || decision.verdict.phase == Phase::open;
   state.guesses = guesses_in(decision.findings);
   // Publish whom the Gate waits for only if it cannot open without them. Other Gates find rings by that.
@@ -182,7 +184,8 @@ Decision judge_conditions(const Spec& spec, const State& before, const plugin::I
     finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
     finding.since = plugin::one_line(std::move(finding.since), 32);
     if (known == reached.end() && condition.trouble.empty()) decision.needs.emplace(id, &condition);
-    if (spec.latch && !finding.uid.empty() && !is_read_elsewhere(condition, spec))
+    const bool is_kept = spec.latch && (!spec.forgets_failures || finding.standing == Standing::met);
+    if (is_kept && !finding.uid.empty() && !is_read_elsewhere(condition, spec))
       state.reached.emplace(condition.text, finding);
     if (deadline != 0) count_in_time(i, deadline, over, state, finding);
     decision.findings.push_back(std::move(finding));

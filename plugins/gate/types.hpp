@@ -52,7 +52,8 @@ struct Spec {
   std::string timeout_text;  // the spec's own text, for messages
   std::string since;         // as the spec has it
   bool is_for_one_job = false;
-  std::string trouble;  // why the spec is refused; empty: it is not
+  bool forgets_failures = false;  // it is for one Pod, which cannot fail and so waits for the next attempt
+  std::string trouble;            // why the spec is refused; empty: it is not
 };
 
 /// `unknown`: not known yet, which changes no verdict. `never`: final, as far as the object can tell.

@@ -112,7 +112,7 @@ ClaimIn read(const Claim& claim, std::string_view home) {
                     .ns = ns,
                     .last_served = claim.last_served()},
           .revoking = claim.revoking(),
-          .preemptible = known && claim.boolean(preemptible_field).value_or(true),
+          .preemptible = known && !claim.is_irrevocable() && claim.boolean(preemptible_field).value_or(true),
           .successor = std::move(successor),
           .granted_at = claim.granted_at(),
           .token = claim.raw().token};

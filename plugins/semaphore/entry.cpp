@@ -151,6 +151,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
                          reason == key_paused || reason == announced || reason == order_unknown,
          .is_announced = claim.is_announced(),
          .is_overtaken = claim.is_overtaken() || (claim.waits() && newest.overtake(claim.namespace_name(), key, work)),
+         .is_irrevocable = claim.is_irrevocable(),
          .work = work});
   }
   return keyed;
@@ -268,7 +269,7 @@ constexpr konductor_kind semaphore =
         .primitive_field("semaphore")
         .units_field("permits")
         .identity_field("key")
-        .traits(KONDUCTOR_ORDERS_WORK)
+        .traits(KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS)
         .sees(KONDUCTOR_SEES_FIRST)
         .spec(spec_schema)
         .status(status_schema)

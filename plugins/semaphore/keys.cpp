@@ -32,12 +32,18 @@ Keys::Keys(const Spec& spec, std::span<const ClaimIn> claims, std::span<const Ke
 
 /// A claim that waited before perKey was set or removed goes on waiting, and counts against spec.permits only.
 void Keys::check(std::size_t claim) {
-  if (claims_[claim].holds || keyed_[claim].was_accepted) return;
+  if (claims_[claim].holds) return;
+  if (keyed_[claim].is_irrevocable && spec_.per_key && spec_.per_key->when_busy != WhenBusy::queue) {
+    return deny(claim, "CannotBeDisplaced",
+                "KeepNewest and Replace end older work, and Konductor cannot end a Pod. Let a suspended Job wait "
+                "instead, or set perKey.whenBusy to Queue");
+  }
+  if (keyed_[claim].was_accepted) return;
   const bool has_key = !keyed_[claim].key.empty();
   if (spec_.per_key && !has_key) {
     deny(claim, "KeyMissing",
          "the semaphore has perKey, so each claim needs a key; name one with --key, spec.key, or the annotation "
-         "sync.konductor.io/key of a Job");
+         "sync.konductor.io/key of a Job or Pod");
   } else if (!spec_.per_key && has_key) {
     deny(claim, KONDUCTOR_KEY_UNEXPECTED,
          "the claim has a key, but the semaphore has no perKey; set spec.perKey, or leave the key out");

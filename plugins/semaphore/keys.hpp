@@ -19,6 +19,7 @@ struct KeyIn {
   bool was_accepted = false;  // it shows a reason of this plugin, so an earlier decision has let it wait
   bool is_announced = false;
   bool is_overtaken = false;
+  bool is_irrevocable = false;
   WorkAge work = {};  // created at 0: as old as the claim
 };
 

@@ -88,6 +88,12 @@ class Claim {
   [[nodiscard]] bool is_announced() const noexcept { return has_work() && claim_->is_announced != 0; }
   [[nodiscard]] bool is_overtaken() const noexcept { return has_work() && claim_->is_overtaken != 0; }
 
+  /// True: nobody can end this work, so it would ignore a revocation.
+  [[nodiscard]] bool is_irrevocable() const noexcept {
+    constexpr std::size_t end = offsetof(konductor_claim, is_irrevocable) + sizeof(std::int32_t);
+    return claim_->struct_size >= end && claim_->is_irrevocable != 0;
+  }
+
   /// The declared claim field of that number (from 0), empty where the object lacks it or it is of another type.
   [[nodiscard]] std::optional<std::string_view> string(std::size_t field) const noexcept {
     const konductor_value* value = typed(field, KONDUCTOR_STRING);

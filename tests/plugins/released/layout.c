@@ -62,7 +62,7 @@ MEMBER(observed, available_since, 152, 16);
 MEMBER(observed, phases, 168, 16);
 MEMBER(observed, changes_at, 184, 8);
 
-SIZE(claim, 280);
+SIZE(claim, 288);
 MEMBER(claim, struct_size, 0, 4);
 MEMBER(claim, state, 4, 4);
 MEMBER(claim, uid, 8, 16);
@@ -91,6 +91,8 @@ MEMBER(claim, work_created, 256, 8);
 MEMBER(claim, work_sequence, 264, 8);
 MEMBER(claim, is_announced, 272, 4);
 MEMBER(claim, is_overtaken, 276, 4);
+MEMBER(claim, is_irrevocable, 280, 4);
+MEMBER(claim, reserved, 284, 4);
 
 SIZE(partition, 24);
 MEMBER(partition, value, 0, 16);
@@ -382,6 +384,7 @@ VALUE(HOLDERS_REPORT, 1);
 VALUE(ALWAYS_WAITS, 2);
 VALUE(HEARS_UNUSED, 4);
 VALUE(ORDERS_WORK, 8);
+VALUE(LIMITS_STARTS, 16);
 VALUE(NO_SEQUENCE, -1);
 VALUE(NOT_ASKED, 0);
 VALUE(AVAILABLE, 1);

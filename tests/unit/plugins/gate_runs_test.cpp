@@ -123,6 +123,17 @@ TEST(GateRuns, wait_briefly_for_a_newer_job_if_the_gate_is_for_one_job) {
   EXPECT_EQ(decide(in_order).phase(), "Open") << "a Job that ends during the wait counts at once";
 }
 
+TEST(GateRuns, count_the_next_attempt_after_a_failure_only_for_a_pod) {
+  for (const auto& [workload, phase] : {std::pair("pod/web-1", "Open"), std::pair("job/report", "Failed")}) {
+    World world = waiting_for("job/load", {{"workload", workload}});
+    world.now = start + 60 * second;
+    world.objects["jobs/load"] = {whole(run_at("22:00", "Failed"))};
+    EXPECT_EQ(decide(world).phase(), "Failed") << workload;
+    world.objects["jobs/load"] = {whole(run_at("22:14", "Complete"))};
+    EXPECT_EQ(decide(world).phase(), phase) << workload;
+  }
+}
+
 TEST(GateRuns, say_what_is_wrong_with_a_duration) {
   const std::vector<std::pair<const char*, const char*>> cases = {
       {"cronjob/load", "write cronjob/NAME@2h"},     {"cronjob/load=Complete", "write cronjob/NAME@2h"},

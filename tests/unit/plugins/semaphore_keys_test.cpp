@@ -77,6 +77,19 @@ TEST_F(SemaphoreKeys, the_age_of_the_work_says_which_claim_is_newer) {
   }
 }
 
+TEST_F(SemaphoreKeys, work_that_nobody_can_end_only_queues_and_displaces_nobody) {
+  hold("holder", "a");
+  ask("older", "a");
+  ask("pod", "a").is_irrevocable = true;
+  EXPECT_EQ(world_.step().of("pod").reason, "KeyBusy");
+  for (const char* when_busy : {"KeepNewest", "Replace"}) {
+    world_.spec = keys_spec(10, 1, when_busy);
+    const Decision decision = world_.decide();
+    EXPECT_EQ(decision.with(KONDUCTOR_DENY), Names{"pod"}) << when_busy;
+    EXPECT_EQ(decision.of("pod").reason, "CannotBeDisplaced");
+  }
+}
+
 TEST_F(SemaphoreKeys, overtaken_work_is_denied_unless_it_queues) {
   ask("old", "a").is_overtaken = true;
   EXPECT_EQ(world_.decide().granted(), Names{"old"});

@@ -113,7 +113,9 @@ enum {
   /* Since minor 4; not with `use_within`. A grant that goes back before any work began has the outcome "Unused". */
   KONDUCTOR_HEARS_UNUSED = 4,
   /* Since minor 4. Claims with an `identity_field` have the members from `work_created` on, and can be announced. */
-  KONDUCTOR_ORDERS_WORK = 8
+  KONDUCTOR_ORDERS_WORK = 8,
+  /* Since minor 4. A grant only limits load. So a Pod may give it back when it is ready, and go on running. */
+  KONDUCTOR_LIMITS_STARTS = 16
 };
 
 /* FROZEN. Since minor 4. An optional ability of a kind. A host asks for those that it knows by their names, and ignores

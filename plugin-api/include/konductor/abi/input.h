@@ -81,6 +81,9 @@ typedef struct konductor_claim {
   int64_t work_sequence;
   int32_t is_announced; /* 1: the claim waits, but its work lacks another need. To grant it is a breach */
   int32_t is_overtaken; /* 1: newer work of its identity has started, and may have no claim any more */
+  /* Since minor 4. 1: nobody can end this work, as with a Pod behind a scheduling gate. It ignores a revocation. */
+  int32_t is_irrevocable;
+  int32_t reserved;
 } konductor_claim;
 
 #define KONDUCTOR_NO_SEQUENCE (-1)

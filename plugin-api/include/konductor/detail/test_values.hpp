@@ -39,6 +39,7 @@ struct TestClaim {
   std::int64_t work_sequence = 0;
   bool is_announced = false;
   bool is_overtaken = false;
+  bool is_irrevocable = false;
   konductor_pod_state pod_state = KONDUCTOR_POD_NONE;
   std::map<std::string, std::pair<std::string, std::int64_t>> fields;  // by path: the text, or the number
 
@@ -137,6 +138,7 @@ struct ShownClaim {
     raw.work_sequence = claim.work_sequence;
     raw.is_announced = claim.is_announced ? 1 : 0;
     raw.is_overtaken = claim.is_overtaken ? 1 : 0;
+    raw.is_irrevocable = claim.is_irrevocable ? 1 : 0;
     raw.granted_at = claim.granted_at;
     raw.successor = str(claim.successor);
     raw.given = str(claim.given);

@@ -392,7 +392,7 @@ TEST(Declarations, are_refused_with_what_this_host_would_drop_or_cannot_serve) {
       {[](Lamp& lamp) { lamp.kind.reserved = 1; }, "kind: a reserved or unknown member is not zero"},
       {[](Lamp& lamp) { lamp.fields[1].reserved = 1; }, "claim_fields[1].reserved"},
       {[](Lamp& lamp) { lamp.rules[0].reserved = 1; }, "rules[0].reserved"},
-      {[](Lamp& lamp) { lamp.kind.traits = 16; }, "traits: this host does not know"},
+      {[](Lamp& lamp) { lamp.kind.traits = 32; }, "traits: this host does not know"},
       {[](Lamp& lamp) { lamp.kind.traits = KONDUCTOR_ORDERS_WORK; }, "needs an identity_field"},
       {[](Lamp& lamp) { lamp.kind.group = str("apps"); }, "reserved for Kubernetes"},
       {[](Lamp& lamp) { lamp.kind.group = str("coordination.k8s.io"); }, "reserved for Kubernetes"},
