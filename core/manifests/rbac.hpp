@@ -11,8 +11,9 @@ namespace konductor::core {
 
 /// Name of the coordination.k8s.io Lease that elects the leading operator. The operator reads and writes no other one.
 inline constexpr const char* lock_name = "konductor";
-/// Name of the coordination.k8s.io Lease that elects the leading replica of `konductor jobs`.
+/// Names of the coordination.k8s.io Leases that elect the leading replicas of `konductor jobs` and `konductor pods`.
 inline constexpr const char* jobs_lock_name = "konductor-jobs";
+inline constexpr const char* pods_lock_name = "konductor-pods";
 /// Namespace of these Leases if neither --leader-elect-namespace, nor the kubeconfig, nor the Pod names one.
 inline constexpr const char* lock_namespace = "konductor-system";
 

@@ -3,9 +3,11 @@ konductor_library(jobs_claims
     claim_fields.cpp
     claim_step.cpp
     eligibility.cpp
+    idle_annotations.cpp
     kept_claim.cpp
     needs.cpp
     own_primitive.cpp
+    pod_rules.cpp
     terms.cpp
     wait_queues.cpp
     watched_primitive.cpp
@@ -14,9 +16,11 @@ konductor_library(jobs_claims
     claim_fields.hpp
     claim_step.hpp
     eligibility.hpp
+    idle_annotations.hpp
     kept_claim.hpp
     needs.hpp
     own_primitive.hpp
+    pod_rules.hpp
     terms.hpp
     wait_queues.hpp
     watched_primitive.hpp

@@ -33,6 +33,9 @@ Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kub
     const bool has_lapsed = kept.kind->consumes() && claim.status.phase == Phase::expired;  // it was reserved
     if (need == needs.all.end() || is_refused || has_lapsed || claim.status.phase == Phase::revoking)
       return drop_claim(kept);
+    // A Pod cannot fail. So it asks again when people may have corrected the primitive.
+    const bool is_useless = is_terminal(claim.status.phase) || kept.would_expire();
+    if (need->is_irrevocable && is_useless && kept.spec_version != need->spec_version()) return drop_claim(kept);
     if (need->is_overtaken && !claim.spec.is_overtaken && claim.status.phase == Phase::pending)
       return {Step::Kind::overtake, nullptr, &kept};
   }
@@ -77,7 +80,7 @@ Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& clai
   const auto stages = stages_of(met, true);
   for (std::size_t i = 0; i < stages.size(); ++i) {
     const Need& need = needs.all[i];
-    if (need.kind->mode != Mode::granted || need.kind->consumes()) continue;
+    if (!need.is_held()) continue;
     const auto* claim = claim_for(need, claims);
     if (claim != nullptr && claim->holds() && !(insists && stages[i] == NeedStage::met))
       return {Step::Kind::give_back, nullptr, claim};
@@ -202,7 +205,7 @@ const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
 std::string queue_of(const Job& job, const Needs& needs) {
   std::string queue = job.name.ns;
   for (const auto& need : needs.all) {
-    if (need.kind->mode != Mode::granted || need.kind->consumes()) continue;
+    if (!need.is_held()) continue;
     queue += fmt::format(" {}={}", primitive_path(job, need), need.units);
     for (const auto& [name, value] : need.fields) queue += fmt::format(",{}={}", name, value);
   }

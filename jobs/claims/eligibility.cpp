@@ -42,6 +42,7 @@ std::string why_it_cannot_wait(const Job& job) {
 }
 
 std::string why_pods_cannot_be_told(const Job& job) {
+  if (job.type->is_pod()) return {};
   if (!job.type->is_batch_job())
     return "a " + job.type->kind + " has no single Pod template. Use `kondctl` in its Pods";
   if (job.is_queued()) return "Kueue manages its Pod template. Use `kondctl` in its Pods";

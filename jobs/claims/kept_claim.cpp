@@ -1,6 +1,7 @@
 #include "jobs/claims/kept_claim.hpp"
 
 #include "jobs/workloads/typed_text.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 
@@ -41,6 +42,26 @@ const WorkloadType* type_named_in(const Texts& annotations, std::span<const Work
   return found == types.end() ? nullptr : &*found;
 }
 
+core::ClaimLifetime lifetime_for(const WorkloadType& type) {
+  return type.is_pod() ? core::ClaimLifetime::pod : core::ClaimLifetime::until_released;
+}
+
+/// Says on a new claim which workload it is for.
+void name_workload(json& claim, const Job& job, const Need& need) {
+  claim["metadata"]["labels"][uid_label_of(*job.type)] = job.uid;
+  json& annotations = claim["metadata"]["annotations"];
+  if (job.type->is_pod()) {
+    // The Pod is no owner: a deletion in the foreground would take the claim while the Pod still works.
+    claim["spec"]["pod"] = {{"name", job.name.name}, {"uid", job.uid}};
+    annotations[core::irrevocable_annotation] = "true";
+    annotations[spec_version_annotation] = need.spec_version();
+    return;
+  }
+  annotations[job_name_annotation] = job.name.name;
+  if (!job.type->is_batch_job()) annotations[job_kind_annotation] = name_on_claims(*job.type);
+  if (!need.kind->participant_field.empty()) claim["spec"][need.kind->participant_field] = job.uid;
+}
+
 /// The annotation tells the Job's priority from one that people have set on the claim.
 void set_priority(json& claim, std::optional<std::int64_t> priority) {
   claim["spec"]["priority"] = priority ? json(*priority) : json();
@@ -62,19 +83,26 @@ bool KeptClaim::is_void(kube::WallTime now) const {
   return !is_young && core::is_void(claim, *kind, now);
 }
 
+bool KeptClaim::would_expire() const {
+  return type->is_pod() && holds() && !kind->consumes() && claim.status.granted_lifetime != core::ClaimLifetime::pod;
+}
+
 std::optional<KeptClaim> parse_kept_claim(const json& object, const core::KindDeclaration& kind,
                                           std::span<const WorkloadType> types) {
   auto claim = core::parse_claim(object, kind);
   const json* labels = kube::find_path(object, "metadata.labels");
-  const json* uid = labels == nullptr ? nullptr : kube::member(*labels, job_uid_label);
+  const json* uid = labels == nullptr ? nullptr : kube::member(*labels, uid_label_of(types.front()));
   if (!claim || uid == nullptr || !uid->is_string()) return std::nullopt;
-  // Only controllers may create claims with this lifetime. So nobody else can make one that looks like ours.
-  if (kind.offers_lifetime() && claim->spec.lifetime != core::ClaimLifetime::until_released) return std::nullopt;
+  // Only controllers may create claims that last until they are released, or that name a Pod which does not run.
+  if (kind.offers_lifetime() && claim->spec.lifetime != lifetime_for(types.front())) return std::nullopt;
   KeptClaim kept{
       .kind = &kind, .claim = std::move(*claim), .job_uid = uid->get<std::string>(), .job_name = {}, .message = {}};
   const auto annotations = annotations_of(object);
-  kept.job_name = job_name_in(annotations);
-  if (kept.job_name.empty()) return std::nullopt;
+  const bool is_of_pod = types.front().is_pod();
+  if (is_of_pod && kept.claim.spec.pod_uid != kept.job_uid) return std::nullopt;
+  kept.job_name = is_of_pod ? kept.claim.spec.pod_name : job_name_in(annotations);
+  if (!kube::is_dns_subdomain(kept.job_name)) return std::nullopt;
+  kept.spec_version = kube::annotation_at(object, spec_version_annotation);
   if (const auto time = kube::parse_rfc3339(kube::text_at(object, "spec.requestedAt"))) kept.requested_at = *time;
   const auto& round = kind.wait.round_field;
   if (!round.empty()) kept.round = kube::integer_at(object, "spec." + round).value_or(0);
@@ -151,17 +179,13 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
   if (!need.ns.empty()) spec["namespace"] = need.ns;
   if (!kind.units_field.empty()) spec[kind.units_field] = need.units;
   if (need.round > 0) spec[kind.wait.round_field] = need.round;
-  if (!kind.participant_field.empty()) spec[kind.participant_field] = job.uid;
-  if (kind.offers_lifetime()) spec["lifetime"] = to_string(core::ClaimLifetime::until_released);
+  if (kind.offers_lifetime()) spec["lifetime"] = to_string(lifetime_for(*job.type));
   const std::string api_version = kind.group_version();
   json object = {{"apiVersion", api_version},
                  {"kind", kind.claim.kind},
-                 {"metadata",
-                  {{"name", claim_name(job, need)},
-                   {"namespace", job.name.ns},
-                   {"labels", {{job_uid_label, job.uid}}},
-                   {"annotations", {{job_name_annotation, job.name.name}}}}},
+                 {"metadata", {{"name", claim_name(job, need)}, {"namespace", job.name.ns}}},
                  {"spec", std::move(spec)}};
+  name_workload(object, job, need);
   if (terms.priority && kind.mode == core::Mode::granted) set_priority(object, terms.priority);
   if (!need.fields.empty()) {
     json fields = json::object();
@@ -171,7 +195,6 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
   }
   core::describe_work(object, intent, need.work);
   if (need.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
-  if (!job.type->is_batch_job()) object["metadata"]["annotations"][job_kind_annotation] = name_on_claims(*job.type);
   // Without an owner, a claim that is older than its primitive would count for an earlier one of that name.
   if (kind.claim_lifetime == core::Lifetime::with_primitive && !need.primitive_uid.empty()) {
     object["metadata"]["ownerReferences"] = json::array({{{"apiVersion", api_version},

@@ -29,6 +29,16 @@ inline constexpr const char* job_kind_annotation = "sync.konductor.io/job-kind";
 /// The annotation of such a claim that has the fields that it got from the Job's annotations, as JSON.
 inline constexpr const char* job_fields_annotation = "sync.konductor.io/job-fields";
 
+/// The label of a claim that `konductor pods` made. Its value is the UID in spec.pod.
+inline constexpr const char* pod_uid_label = "sync.konductor.io/gated-pod";
+/// The annotation of such a claim that has the Need::spec_version() of its creation.
+inline constexpr const char* spec_version_annotation = "sync.konductor.io/spec-version";
+
+/// Returns the label of the claims for workloads of this type.
+[[nodiscard]] inline const char* uid_label_of(const WorkloadType& type) {
+  return type.is_pod() ? pod_uid_label : job_uid_label;
+}
+
 /// A claim that this program keeps for a Job.
 struct KeptClaim {
   const core::KindDeclaration* kind = nullptr;
@@ -43,7 +53,10 @@ struct KeptClaim {
   std::uint64_t list = 0;                         // number of the list or watch that showed the claim last
   /// Its spec.requestedAt: when this program asked, by its own idea of the API server's time.
   std::optional<kube::WallTime> requested_at = {};
+  std::string spec_version = {};  // its spec_version_annotation
 
+  /// Returns whether it is a Pod's, and was granted only for a TTL. Nobody would renew it while the Pod runs.
+  [[nodiscard]] bool would_expire() const;
   /// Returns whether its grant is consumed, and too old to start a Job with.
   [[nodiscard]] bool is_void(kube::WallTime now) const;
   /// Returns Job::key() of its Job.
@@ -51,7 +64,7 @@ struct KeptClaim {
   [[nodiscard]] bool holds() const { return core::holds(claim.status.phase); }
   /// Returns whether the operator has answered on this claim that the Job may go on.
   [[nodiscard]] bool lets_pass() const {
-    return kind->mode == core::Mode::granted ? claim.status.phase == core::Phase::granted
+    return kind->mode == core::Mode::granted ? claim.status.phase == core::Phase::granted && !would_expire()
                                              : claim.status.served == "True";
   }
 };

@@ -3,14 +3,16 @@
 #include "core/model/asking_order.hpp"
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/eligibility.hpp"
+#include "jobs/claims/idle_annotations.hpp"
 #include "jobs/claims/own_primitive.hpp"
+#include "jobs/claims/pod_rules.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -45,6 +47,7 @@ std::optional<std::int64_t> parse_units(std::string_view text, const Job& job) {
 }
 
 std::string how_to_write_units(const Job& job) {
+  if (job.type->is_pod()) return how_to_write_number;
   if (!job.type->pods.count.product.empty()) return how_to_write_number + std::string(", or \"pods\"");
   return fmt::format("{}. Konductor cannot count the Pods of a {}", how_to_write_number, job.type->kind);
 }
@@ -69,20 +72,21 @@ std::string label_for(const Job& job, const KindDeclaration& kind) {
 }
 
 /// Returns why a claim of this kind could end while the Job still runs. Empty if it cannot.
-std::string why_not_kept(const KindDeclaration& kind) {
+std::string why_not_kept(const KindDeclaration& kind, const Job& job) {
   if (kind.mode != core::Mode::granted || kind.offers_lifetime()) return {};
-  return "a Job cannot hold the kind " + kind.names.singular +
-         ": its plugin has no claims that last until they are released";
+  return fmt::format("a {} cannot hold the kind {}: its plugin has no claims that last until they are released",
+                     job.type->noun(), kind.names.singular);
 }
 
-void add(Reading& reading, const std::string& where, Need need) {
+void add(const Job& job, Reading& reading, const std::string& where, Need need) {
   if (const auto why = kube::why_not_dns_label(need.primitive); !why.empty())
     return reading.refuse(where + ": the name of the " + need.kind->names.singular + " " + why);
-  if (const auto why = why_not_kept(*need.kind); !why.empty()) return reading.refuse(where + ": " + why);
+  if (const auto why = why_not_kept(*need.kind, job); !why.empty()) return reading.refuse(where + ": " + why);
   const bool is_double = std::ranges::any_of(reading.needs, [&need](const Need& other) {
     return other.kind == need.kind && other.ns == need.ns && other.primitive == need.primitive;
   });
   if (is_double) return reading.refuse(where + " names " + to_string(need) + " twice");
+  need.is_irrevocable = job.type->is_pod();
   reading.needs.push_back(std::move(need));
 }
 
@@ -90,6 +94,19 @@ void add(Reading& reading, const std::string& where, Need need) {
 void refuse_as_label(const Job& job, const std::string& name, Reading& reading) {
   if (job.labels.contains(name) && !job.annotations.contains(name))
     reading.refuse(name + " must be an annotation, not a label");
+}
+
+/// Adds the need of a label or a scheduling gate. An annotation has its units.
+void add_with_units(const Job& job, Reading& reading, const std::string& where, Need need) {
+  const std::string key = prefix + need.kind->units_field;
+  refuse_as_label(job, key, reading);
+  if (job.has_annotation(key)) {
+    const auto units = parse_units(job.annotation(key), job);
+    if (!units)
+      return reading.refuse("annotation " + key + " is " + kube::quoted(job.annotation(key)) + how_to_write_units(job));
+    need.units = *units;
+  }
+  add(job, reading, where, std::move(need));
 }
 
 void read_labels(const Job& job, Kinds kinds, Reading& reading) {
@@ -101,19 +118,26 @@ void read_labels(const Job& job, Kinds kinds, Reading& reading) {
       if (job.suspended && job.annotations.contains(name)) reading.refuse(name + " must be a label, not an annotation");
       continue;
     }
-    if (!kind.units_field.empty()) refuse_as_label(job, prefix + kind.units_field, reading);
-    Need need{.kind = &kind, .primitive = label->second, .units = 1};
-    const auto units =
-        kind.units_field.empty() ? job.annotations.end() : job.annotations.find(prefix + kind.units_field);
-    if (units != job.annotations.end()) {
-      const auto count = parse_units(units->second, job);
-      if (!count)
-        return reading.refuse("annotation " + units->first + " is " + kube::quoted(units->second) +
-                              how_to_write_units(job));
-      need.units = *count;
-    }
-    add(reading, "label " + label->first + " is " + kube::quoted(label->second), std::move(need));
+    add_with_units(job, reading, "label " + name + " is " + kube::quoted(label->second),
+                   {.kind = &kind, .primitive = label->second});
   }
+}
+
+/// A Pod's labels name no needs: a Job without labels inherits those of its template.
+void read_gates(const Job& pod, Kinds kinds, Reading& reading) {
+  for (const std::string& gate : pod.scheduling_gates) {
+    const auto parts = parse_gate_name(gate);
+    if (!parts || gate == wait_gate) continue;
+    const auto* kind = kind_called(parts->kind, kinds);
+    if (kind == nullptr) {
+      return reading.refuse(fmt::format(
+          "scheduling gate {} names no kind that `konductor pods` has loaded. Write KIND.{}NAME. The kinds are: {}. {}",
+          gate, prefix, names_of(kinds), gates_are_final));
+    }
+    add_with_units(pod, reading, "scheduling gate " + gate, {.kind = kind, .primitive = std::string(parts->name)});
+  }
+  for (const char* key : written_by_people) refuse_as_label(pod, key, reading);
+  for (const char* key : {until_annotation, ready_timeout_annotation}) refuse_as_label(pod, key, reading);
 }
 
 /// Refuses a label of Konductor that names nothing. The Job would stay suspended without a word, or start too early.
@@ -147,8 +171,8 @@ std::string read_path(std::string_view path, const Job& job, Need& need) {
   need.primitive = std::string(path.substr(slash + 1));
   if (ns == job.name.ns) return {};
   if (!need.kind->can_be_shared())
-    return "the " + need.kind->names.singular +
-           " must be in the Job's own namespace, because other namespaces cannot use this kind";
+    return fmt::format("the {} must be in the {}'s own namespace, because other namespaces cannot use this kind",
+                       need.kind->names.singular, job.type->noun());
   if (auto why = kube::why_not_dns_label(ns); !why.empty()) return "the namespace " + why;
   need.ns = ns;
   return {};
@@ -164,7 +188,9 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
   if (slash == std::string_view::npos || kind == nullptr) {
     return reading.refuse(
         where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds) +
-        (slash == std::string_view::npos ? "" : ". For another kind, give its plugin to `konductor jobs`"));
+        (slash == std::string_view::npos
+             ? ""
+             : fmt::format(". For another kind, give its plugin to `konductor {}`", job.type->program())));
   }
   Need need{.kind = kind, .primitive = {}, .units = 1};
   if (const auto why = read_path(path.substr(slash + 1), job, need); !why.empty())
@@ -175,7 +201,7 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
       return reading.refuse(where + (kind->units_field.empty() ? ": this kind has no units" : how_to_write_units(job)));
     need.units = *units;
   }
-  add(reading, where, std::move(need));
+  add(job, reading, where, std::move(need));
 }
 
 /// Reads "FIELD=VALUE", which belongs to the item before it.
@@ -189,6 +215,15 @@ void read_item_field(std::string_view item, bool has_item, Reading& reading) {
     reading.refuse(where + ": " + to_string(need) + " has one already");
 }
 
+/// Returns what makes a workload wait for the lists in its annotations, for messages.
+std::string wait_sign(const Job& job) {
+  return job.type->is_pod() ? fmt::format("scheduling gate {}", wait_gate) : fmt::format("label {}", wait_label);
+}
+
+bool has_wait_sign(const Job& job) {
+  return job.type->is_pod() ? std::ranges::count(job.scheduling_gates, wait_gate) > 0 : job.labels.contains(wait_label);
+}
+
 bool has_a_label(const Job& job, Kinds kinds) {
   return job.labels.contains(wait_label) ||
          std::ranges::any_of(kinds, [&job](const auto& kind) { return job.labels.contains(label_for(job, kind)); });
@@ -199,9 +234,10 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
   if (!job.has_annotation(key)) return {};
   auto items = split_list(job.annotation(key));
   if (!has_label) {
-    if (job.suspended) reading.refuse(fmt::format("it has the annotation {}, but no label {}", key, wait_label));
+    if (job.suspended) reading.refuse(fmt::format("it has the annotation {}, but no {}", key, wait_sign(job)));
   } else if (items.empty()) {
-    reading.refuse(fmt::format("annotation {} is empty: list what the Job waits for, as KIND/NAME", key));
+    reading.refuse(
+        fmt::format("annotation {} is empty: list what the {} waits for, as KIND/NAME", key, job.type->noun()));
   } else if (items.size() > most_items) {
     reading.refuse(fmt::format("annotation {} has {} items, and the limit is {}", key, items.size(), most_items));
   } else {
@@ -213,7 +249,7 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
 void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
   const std::size_t of_labels = reading.needs.size();
-  for (const auto& item : items_of(job, for_annotation, job.labels.contains(wait_label), reading)) {
+  for (const auto& item : items_of(job, for_annotation, has_wait_sign(job), reading)) {
     if (item.find('=') < item.find('/') && kind_called(item.substr(0, item.find('=')), kinds) == nullptr) {
       read_item_field(item, reading.needs.size() > of_labels, reading);
     } else {
@@ -229,8 +265,8 @@ void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
       reading.needs.push_back({.kind = &kind, .primitive = name_of_own_primitive(job), .items = std::move(items)});
   }
   const bool has_list = std::ranges::any_of(keys, [&job](const auto& key) { return job.has_annotation(key); });
-  if (job.labels.contains(wait_label) && !has_list)
-    reading.refuse(fmt::format("it has the label {}, but no annotation {}", wait_label, joined(keys, " or ")));
+  if (has_wait_sign(job) && !has_list)
+    reading.refuse(fmt::format("it has the {}, but no annotation {}", wait_sign(job), joined(keys, " or ")));
 }
 
 /// Kinds with rounds serve a claim in the round that it names.
@@ -274,28 +310,14 @@ void read_grants(const Job& job, Reading& reading) {
   }
 }
 
-/// Returns the keys of the annotations that a need of this kind reads.
-std::vector<std::string> annotations_for(const KindDeclaration& kind) {
-  auto keys = field_annotations(kind);
-  if (!kind.units_field.empty()) keys.push_back(prefix + kind.units_field);
-  return keys;
-}
-
-std::vector<std::string> idle_annotations(const Job& job, Kinds kinds, const std::vector<Need>& needs) {
-  std::set<std::string> idle;
-  if (needs.empty()) return {};
-  for (const auto& kind : kinds)
-    for (auto& key : annotations_for(kind))
-      if (job.has_annotation(key)) idle.insert(std::move(key));
-  for (const auto& need : needs)
-    for (const auto& key : annotations_for(*need.kind)) idle.erase(key);
-  return {idle.begin(), idle.end()};
-}
-
 }  // namespace
 
 bool Need::is_current() const {
   return watched != nullptr && (!is_own() || watched->state.items == joined(items));
+}
+
+std::string Need::spec_version() const {
+  return watched == nullptr ? "" : fmt::format("{}/{}", watched->state.uid, watched->state.observed_generation);
 }
 
 bool is_answered_on_claim(const Need& need) {
@@ -305,6 +327,10 @@ bool is_answered_on_claim(const Need& need) {
 
 bool is_seen_elsewhere(const KindDeclaration& kind) {
   return kind.mode == core::Mode::observed && kind.can_be_shared();
+}
+
+bool is_watched(const KindDeclaration& kind, const WorkloadType& type) {
+  return kind.mode != core::Mode::granted || (type.is_pod() && !kind.holders_report);
 }
 
 std::vector<std::string> words_of(const KindDeclaration& kind) {
@@ -317,20 +343,24 @@ std::string to_string(const Need& need) {
 }
 
 Needs needs_of(const Job& job, Kinds kinds) {
+  const bool is_pod = job.type->is_pod();
+  if (auto settled = is_pod ? needs_of_idle_pod(job) : std::nullopt) return std::move(*settled);
   if (job.has_annotation(stop_annotation) || job.is_child()) return {};
-  const bool has_label = has_a_label(job, kinds);
+  const bool has_label = is_pod || has_a_label(job, kinds);
   if (auto event = kueue_event(job, has_label)) return {{}, std::move(*event)};
   Reading reading;
-  read_labels(job, kinds, reading);
+  (is_pod ? read_gates : read_labels)(job, kinds, reading);
   read_lists(job, kinds, has_label, reading);
   read_rounds(job, reading);
   read_grants(job, reading);
-  if (job.suspended) refuse_misspelt_labels(job, kinds, reading);
+  if (job.suspended && !is_pod) refuse_misspelt_labels(job, kinds, reading);
   if (const auto why = why_it_cannot_wait(job); !reading.needs.empty() && !why.empty()) reading.refuse(why);
   const auto read_terms = has_label ? terms_of(job) : Terms{};
   if (!read_terms) reading.refuse(read_terms.error().detail);
   const Terms terms = read_terms ? *read_terms : Terms{};
+  if (is_pod) reading.refuse(why_pod_cannot_have(job, reading.needs, terms));
   if (!reading.mistake.empty()) return {{}, {true, invalid_request, reading.mistake}, terms};
+  if (auto event = other_gates_event(job)) return {{}, std::move(*event), terms};
   if (!reading.needs.empty() && !job.wants_pods)
     return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, terms};
   const auto rank = [&job](const Need& need) {

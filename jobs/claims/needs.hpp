@@ -24,6 +24,7 @@ struct Need {
   std::vector<std::string> items = {};  // not empty: the primitive is made for this Job, from this list
   Texts fields = {};                    // more members of the claim's spec, from the Job's annotations
   bool shares_identity = false;  // its identity comes from the annotation for all needs, and may be meant for another
+  bool is_irrevocable = false;   // it is a Pod's, and nobody can end the Pod
   // The state of the primitive, unless the Job's claim has the answer. needs_of() does not know it.
   std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
   bool is_open = false;
@@ -32,11 +33,17 @@ struct Need {
   core::WorkAge work = {};
   bool is_overtaken = false;  // a newer Job with this primitive and identity has started
 
+  /// Returns whether the work keeps this grant while it runs.
+  [[nodiscard]] bool is_held() const { return kind->mode == core::Mode::granted && !kind->consumes(); }
   [[nodiscard]] bool is_own() const { return !items.empty(); }
   /// Returns whether newer Jobs may displace this one.
-  [[nodiscard]] bool has_ordered_work() const { return kind->orders_work && fields.contains(kind->identity_field); }
+  [[nodiscard]] bool has_ordered_work() const {
+    return kind->orders_work && !is_irrevocable && fields.contains(kind->identity_field);
+  }
   /// Returns whether `watched` exists, and is not made from a former list of the Job.
   [[nodiscard]] bool is_current() const;
+  /// Returns a text that changes when the operator applies another spec of `watched`.
+  [[nodiscard]] std::string spec_version() const;
 };
 
 /// Returns whether the Job's claim says when the Job may go on. Otherwise this program looks at the primitive. The
@@ -46,6 +53,9 @@ struct Need {
 /// Returns whether this program looks at primitives of this kind in other namespaces. It then applies their
 /// spec.allowedNamespaces itself, because there is no claim that the operator could refuse.
 [[nodiscard]] bool is_seen_elsewhere(const core::KindDeclaration& kind);
+
+/// Returns whether the program that serves this type watches the primitives of this kind.
+[[nodiscard]] bool is_watched(const core::KindDeclaration& kind, const WorkloadType& type);
 
 /// Returns the names by which labels and annotations of Jobs can mean this kind.
 [[nodiscard]] std::vector<std::string> words_of(const core::KindDeclaration& kind);

@@ -1,6 +1,7 @@
 #include "jobs/claims/terms.hpp"
 
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
@@ -9,6 +10,10 @@
 namespace konductor::jobs {
 
 Result<Terms> terms_of(const Job& job) {
+  constexpr const char* only_jobs_fail =
+      "Konductor cannot end a Pod. Remove the annotation. Set activeDeadlineSeconds on the Pod's Job, or let a "
+      "suspended Job wait";
+  const bool is_pod = job.type->is_pod();
   Terms terms;
   for (const auto& [key, value] : job.annotations) {
     const auto wrong = [&](std::string_view cure) {
@@ -16,13 +21,18 @@ Result<Terms> terms_of(const Job& job) {
     };
     if (!key.starts_with(prefix)) continue;
     const std::string word = kube::in_lower_case(kube::trimmed(value));
+    if (is_pod && (key == timeout_annotation || (key == on_failure_annotation && word == "fail")))
+      return wrong(only_jobs_fail);
     if (key == priority_annotation) {
       terms.priority = parse_integer(word);
       if (!terms.priority) return wrong("write a whole number in quotes; a higher one is served first");
-    } else if (key == timeout_annotation) {
+    } else if (key == timeout_annotation || (is_pod && key == ready_timeout_annotation)) {
       const auto timeout = kube::parse_duration(word);
       if (!timeout || timeout->count() <= 0) return wrong("write a duration such as 90m or 6h; a day is 24h");
-      terms.timeout = *timeout;
+      (is_pod ? terms.ready_timeout : terms.timeout) = *timeout;
+    } else if (is_pod && key == until_annotation) {
+      if (word != "ready") return wrong("write Ready. Without the annotation, the Pod holds until it has ended");
+      terms.holds_until_ready = true;
     } else if (key == on_failure_annotation) {
       if (word != "fail" && word != "wait") return wrong("write Fail or Wait");
       terms.fails_with_its_need = word == "fail";
@@ -36,6 +46,9 @@ Result<Terms> terms_of(const Job& job) {
       terms.keeps_replacement_policy = word != "failed";
     }
   }
+  if (terms.ready_timeout && !terms.holds_until_ready)
+    return Error{Errc::invalid, fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation,
+                                            until_annotation)};
   return terms;
 }
 

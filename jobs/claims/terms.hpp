@@ -16,6 +16,9 @@ struct Terms {
   std::optional<bool> fails_with_its_need;  // absent: only if the primitive was made for the Job
   bool keeps_replacement_policy = false;    // the Job controller may replace a Pod that is still terminating
   bool ends_when_replaced = false;          // it is ended while it runs, if newer work asks it to leave
+  // Only Pods have these.
+  bool holds_until_ready = false;
+  std::optional<kube::Duration> ready_timeout = {};
 };
 
 /// The error is the message for people.

@@ -1,5 +1,6 @@
 #include "jobs/claims/watched_primitive.hpp"
 
+#include "core/model/claim_lifetime.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "jobs/workloads/job.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -20,19 +21,25 @@ WatchedPrimitive::Condition true_condition(const nlohmann::json& object, std::st
 
 WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const core::KindDeclaration& kind) {
   using Verdict = core::WaitVerdict::Kind;
-  const auto verdict = core::wait_verdict(object, kind.wait, {});
-  const auto& served = kind.wait.served_round_field;
   WatchedPrimitive watched;
-  watched.message = verdict.words;
   watched.resource_version = kube::text_at(object, "metadata.resourceVersion");
   auto& state = watched.state;
   state.uid = kube::text_at(object, "metadata.uid");
+  state.allowed = core::parse_allowed_namespaces(object);
+  if (kind.mode == core::Mode::granted) {
+    state.observed_generation = kube::integer_at(object, "status.observedGeneration").value_or(0);
+    state.needs_renewals =
+        core::parse_claim_lifetime(kube::text_at(object, "spec.lifetime")) == core::ClaimLifetime::ttl;
+    return watched;
+  }
+  const auto verdict = core::wait_verdict(object, kind.wait, {});
+  const auto& served = kind.wait.served_round_field;
+  watched.message = verdict.words;
   if (!kind.for_job.word.empty()) state.items = annotations_of(object)[prefix + kind.for_job.word];
   state.is_open = verdict.kind == Verdict::served;
   state.has_failed = verdict.kind == Verdict::failed;
   state.is_unanswered = !core::has_status(object) || core::has_former_phase(object, kind.wait);
   state.served_round = served.empty() ? 0 : kube::integer_at(object, "status." + served).value_or(0);
-  state.allowed = core::parse_allowed_namespaces(object);
   if (state.is_unanswered) return watched;
   state.stalled = true_condition(object, "Stalled");
   state.missing = true_condition(object, "Missing");

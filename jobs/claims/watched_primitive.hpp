@@ -11,7 +11,8 @@
 
 namespace konductor::jobs {
 
-/// A primitive of a kind that grants nothing. Jobs pass it by its state.
+/// A primitive of a kind that grants nothing. Jobs pass it by its state. `konductor pods` also watches those that
+/// grant: their state is `uid`, `allowed` and the last two members, so that a grant wakes no Pod.
 struct WatchedPrimitive {
   /// A condition of the primitive whose status is True. It has no reason otherwise.
   struct Condition {
@@ -32,6 +33,8 @@ struct WatchedPrimitive {
     Condition missing;
     Condition outdated;
     Condition guessed;
+    std::int64_t observed_generation = 0;
+    bool needs_renewals = false;  // its spec.lifetime is TTL
     bool operator==(const State&) const = default;
   };
 

@@ -12,6 +12,7 @@ konductor_library(jobs_controller
     outbox.cpp
     pod_lists.cpp
     reporter.cpp
+    running_pod.cpp
     termination_check.cpp
     workload_writer.cpp
   HEADERS
@@ -29,6 +30,7 @@ konductor_library(jobs_controller
     outbox.hpp
     pod_lists.hpp
     reporter.hpp
+    running_pod.hpp
     state_timer.hpp
     termination_check.hpp
     workload_writer.hpp

@@ -75,7 +75,8 @@ void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
 
 void ClaimAcquirer::create(const Job& job, const Step& step, const Terms& terms, Now now) {
   const Need& need = *step.need;
-  const auto doing = verb_on_claim("create", *need.kind, "for job " + to_string(job.name));
+  const auto doing =
+      verb_on_claim("create", *need.kind, fmt::format("for {} {}", job.type->singular, to_string(job.name)));
   auto take = [this, doing, kind = use_.view.index_of(*need.kind)](const Result<json>& answer,
                                                                    Now) -> Result<Answered> {
     if (!answer) return answer.error();
@@ -109,6 +110,7 @@ bool ClaimAcquirer::verify(const Job& job, const KeptClaim& claim) {
 void ClaimAcquirer::renew(const KnownJob& known, Now now) {
   for (const auto& kept : known.claims) {
     if (kept.kind->mode != core::Mode::granted || is_terminal(kept.claim.status.phase)) continue;
+    if (kept.type->is_pod() && !kept.claim.status.is_reserved) continue;  // it lasts as long as its Pod
     const auto age = unrenewed_for(kept, now);
     const auto pause = kept.claim.status.is_reserved ? core::reservation_ttl / 3 : use_.settings.renew;
     if (age >= pause) return send(kept, Verb::patch, renew_claim(kept, now.server));

@@ -2,7 +2,9 @@
 
 #include "core/model/readiness.hpp"
 #include "core/model/unknown_field.hpp"
+#include "jobs/claims/pod_rules.hpp"
 #include "jobs/controller/failure.hpp"
+#include "jobs/controller/running_pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
@@ -27,8 +29,7 @@ PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const
   const auto& type = *job.type;
   const auto cure = fmt::format("Create such {}s with {}: {}", type.kind, type.hold.path, to_string(type.hold.value));
   if (!was_started_with_any(job, claims)) {
-    const auto held = std::ranges::find_if(
-        needs.all, [](const Need& need) { return need.kind->mode == Mode::granted && !need.kind->consumes(); });
+    const auto held = std::ranges::find_if(needs.all, &Need::is_held);
     if (!claims.empty() || needs.all.empty()) return {};
     if (held == needs.all.end()) {
       if (job.has_annotation(started_annotation)) return {};
@@ -130,11 +131,13 @@ Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, con
       if (!is_met(need, claims)) return on_watched(job, need, claim);
       continue;
     }
+    if (claim != nullptr && claim->would_expire()) return {needs_renewal_event(need)};
     if (claim != nullptr && is_worth_telling(*claim)) return on_claim(need, *claim);
     grants.push_back(to_string(need));
   }
   if (is_first || std::ranges::any_of(claims, &KeptClaim::holds)) return {};
-  return {{false, waiting_reason, "it waits behind other Jobs that need " + joined(grants, " and ")}};
+  return {{false, waiting_reason,
+           fmt::format("it waits behind other {}s that need {}", job.type->noun(), joined(grants, " and "))}};
 }
 
 }  // namespace
@@ -148,6 +151,7 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   }
   if (const auto failure = failure_of(job, claims, needs, situation.now)) return {failure->why};
   if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
+  if (!job.suspended && job.type->is_pod()) return {event_of_running_pod(job, claims, needs.terms, situation.now)};
   if (!job.suspended) return {on_running(job, claims, needs)};
   return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }
@@ -158,12 +162,12 @@ PlanEvent deadlock_event(const std::vector<std::string>& cycle) {
                       cycle.front())};
 }
 
-std::vector<PlanEvent> warnings_about(const Needs& needs) {
+std::vector<PlanEvent> warnings_about(const Job& job, const Needs& needs) {
   std::vector<PlanEvent> warnings;
   if (!needs.idle.empty()) {
-    warnings.push_back(
-        {true, "AnnotationIgnored",
-         fmt::format("{} has no effect, because none of the kinds that the Job names reads it", joined(needs.idle))});
+    warnings.push_back({true, "AnnotationIgnored",
+                        fmt::format("{} has no effect, because none of the kinds that the {} names reads it",
+                                    joined(needs.idle), job.type->noun())});
   }
   for (const auto& need : needs.all) {
     if (!need.is_current()) continue;

@@ -25,7 +25,7 @@ struct Explanation {
 [[nodiscard]] core::PlanEvent deadlock_event(const std::vector<std::string>& cycle);
 
 /// Returns a Warning for each primitive whose verdict may be that of a former run.
-[[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Needs& needs);
+[[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Job& job, const Needs& needs);
 
 /// Returns the Event about the start of a Job with these claims.
 [[nodiscard]] core::PlanEvent start_event(const std::vector<KeptClaim>& claims);

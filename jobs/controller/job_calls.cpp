@@ -58,7 +58,7 @@ void look_up_job(JobView& view, Outbox& outbox, const KeptClaim& claim) {
       }
       return Answered::succeeded;
     }
-    if (answer.error().code != Errc::not_installed || type.is_batch_job())
+    if (answer.error().code != Errc::not_installed || type.is_native())
       return lose_job_if_gone(view, key, answer.error());
     if (is_always_on(type)) {
       view.miss_job(key);

@@ -27,6 +27,12 @@ std::string user_settings_of(const KnownJob& known) {
   return settings;
 }
 
+/// Returns whether no write can follow from what is known of this Job.
+bool is_idle(const KnownJob* known) {
+  if (known == nullptr) return true;
+  return known->claims.empty() && (!known->job || (known->job->is_over() && !known->job->must_be_held_again()));
+}
+
 }  // namespace
 
 JobMachine::JobMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings,
@@ -45,6 +51,7 @@ std::optional<kube::MonoTime> JobMachine::wake_at() const {
 }
 
 std::vector<Outgoing> JobMachine::work(Now now) {
+  if (!leading_) forget_idle();
   for (auto at = wake_at(); at && *at <= now.mono; at = wake_at()) reconcile(due_.take(), now);
   return outbox_.take_requests();
 }
@@ -53,12 +60,19 @@ void JobMachine::wake(const std::vector<std::string>& keys) {
   for (const auto& key : keys) due_.add(key);
 }
 
+/// A standby reconciles nothing, and must not keep each Job that has ended. lead() makes all others due again.
+void JobMachine::forget_idle() {
+  while (due_.next_time()) {
+    const std::string key = due_.take();
+    if (!outbox_.is_busy(key) && is_idle(view_.find(key))) forget(key);
+  }
+}
+
 void JobMachine::reconcile(const std::string& key, Now now) {
   if (outbox_.is_busy(key)) return;  // the answer wakes the Job again
   const auto* known = view_.find(key);
-  const bool may_ask = known != nullptr && known->job && !known->job->is_over();
-  const bool must_hold = known != nullptr && known->job && known->job->must_be_held_again();
-  if (known == nullptr || (known->claims.empty() && !may_ask && !must_hold)) return forget(key);
+  if (is_idle(known)) return forget(key);
+  const bool may_ask = known->job && !known->job->is_over();
   if (!may_ask) claims_.leave_queue(key);
   if (backs_off(key, *known, now)) return;
   if (!known->job && !known->is_gone) return look_up_job(view_, outbox_, known->claims.front());
@@ -67,7 +81,9 @@ void JobMachine::reconcile(const std::string& key, Now now) {
   if (missing.kind == nullptr) {
     take_step(key, *known, needs, now);
   } else if (!missing.trouble.empty() && known->job->suspended) {
-    const core::PlanEvent reason{false, waiting_reason, "konductor jobs cannot serve it: " + missing.trouble};
+    const core::PlanEvent reason{
+        false, waiting_reason,
+        fmt::format("konductor {} cannot serve it: {}", known->job->type->program(), missing.trouble)};
     reporter_.publish(key, reason, now);
     reporter_.annotate(*known->job, reason, now);
   }
@@ -142,7 +158,7 @@ void JobMachine::forget(const std::string& key) {
 
 void JobMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
   wake(view_.on_claim(kind, event));
-  if (event.kind != kube::ViewEvent::Kind::apply) return;
+  if (event.kind != kube::ViewEvent::Kind::apply || view_.types().front().is_pod()) return;
   const auto& declared = view_.kinds()[kind];
   if (const auto type = unserved_type_of(*event.object, view_.types()); !type.empty()) {
     reporter_.log_warning(fmt::format(

@@ -19,13 +19,14 @@ namespace konductor::jobs {
 
 /// Starts suspended Jobs when they have what their labels ask for: it creates claims for them, starts the Jobs
 /// when these are granted, and deletes them when no Pod of the Job runs any more. It does no I/O: events and answers
-/// come in as values, and requests go out as values.
+/// come in as values, and requests go out as values. With pod_types() it does the same for Pods behind scheduling
+/// gates.
 ///
 /// next_step() decides, and one of the parts sends the request. The parts remember nothing that another process needs
 /// in order to continue.
 class JobMachine {
  public:
-  /// `types` must outlive the machine, and begin with workload_types().
+  /// `types` must outlive the machine, and be pod_types() or begin with workload_types().
   explicit JobMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings = {},
                       std::span<const WorkloadType> types = workload_types());
 
@@ -55,6 +56,7 @@ class JobMachine {
   };
 
   void wake(const std::vector<std::string>& keys);
+  void forget_idle();
   void reconcile(const std::string& key, kube::Now now);
   bool backs_off(const std::string& key, const KnownJob& known, kube::Now now);
   void take_step(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);

@@ -18,6 +18,8 @@ struct JobSettings {
   /// A busy Job controller can create the first Pods of a Job this long after the start, also if the Job was suspended
   /// or deleted meanwhile.
   kube::Duration first_pod_delay = std::chrono::seconds{10};
+  /// The operator ends the claim of a Pod that has ended. It is deleted this much later, so that no write conflicts.
+  kube::Duration tidy_after = std::chrono::seconds{1};
   /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
   kube::Duration give_back_after = core::brief_wait;
   /// The watch may lack a primitive this long after it was written.

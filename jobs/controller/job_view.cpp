@@ -2,6 +2,8 @@
 
 #include "core/model/asking_order.hpp"
 #include "jobs/claims/own_primitive.hpp"
+#include "jobs/claims/pod_rules.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "kube/values/object_meta.hpp"
 
 #include <nlohmann/json.hpp>
@@ -18,6 +20,10 @@ using kube::ViewEvent;
 using nlohmann::json;
 using Keys = std::vector<std::string>;
 
+bool looks_at_primitive(const Need& need) {
+  return !is_answered_on_claim(need) || (need.is_irrevocable && need.kind->mode == Mode::granted);
+}
+
 }  // namespace
 
 JobView::JobView(std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types)
@@ -33,7 +39,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   if (event.kind == ViewEvent::Kind::failed) {
     // This does not show that the Jobs are gone: a type that is not served can come back, and its Jobs would then run
     // without their claims. Jobs of other types need not wait for them.
-    if (!workload.is_batch_job()) marks.do_without();
+    if (!workload.is_native()) marks.do_without();
     return {};
   }
   if (marks.take(event)) return lose_unlisted_jobs(workload, marks);
@@ -54,7 +60,8 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   const auto needs = needs_matter ? jobs::needs_of(*job, kinds_) : Needs{};
   Keys changed = work_order_.put(*job, needs.all, {marks.number(), event.is_added});
   // If claims are kept for a Job that is over, they lead to it.
-  const bool asks = !job->is_over() && !(needs.all.empty() && needs.event.reason.empty());
+  const bool may_hold = workload.is_pod() && job->has_annotation(opened_annotation);  // its needs went with its gates
+  const bool asks = !job->is_over() && (!needs.all.empty() || !needs.event.reason.empty() || may_hold);
   if (!is_known && !job->must_be_held_again() && !asks) return changed;
   see(std::move(*job), marks.number());
   changed.push_back(key);
@@ -143,7 +150,7 @@ void JobView::see(Job job, std::uint64_t list) {
 void JobView::index(const std::string& key, KnownJob& known) {
   if (!known.job || !known.job->suspended || known.job->is_over()) return;
   for (const auto& need : jobs::needs_of(*known.job, kinds_).all) {
-    if (is_answered_on_claim(need)) continue;
+    if (!looks_at_primitive(need)) continue;
     waits_.emplace(known.primitives.emplace_back(primitive_key(*known.job, need)), key);
     if (need.is_own() && known.job->type->is_batch_job())
       known.awaited_jobs = jobs_awaited_by(need, known.job->name.ns);
@@ -280,12 +287,13 @@ Needs JobView::needs_of(const Job& job) const {
   });
   for (auto& need : needs.all) {
     work_order_.describe(job, need);
-    if (is_answered_on_claim(need)) continue;
+    if (!looks_at_primitive(need)) continue;
     const auto watched = primitives_.find(primitive_key(job, need));
     if (watched == primitives_.end()) continue;
     const auto& state = watched->second.state;
     // A primitive that does not allow the Job's namespace must look as if it did not exist.
     if (!need.ns.empty() && !state.allowed.includes(namespaces_.labels_of(job.name.ns))) continue;
+    if (need.is_held() && state.needs_renewals) return {{}, needs_renewal_event(need), needs.terms};
     need.watched = &watched->second;
     need.primitive_uid = state.uid;
     need.is_open = need.is_current() && (need.round > 0 ? state.served_round >= need.round : state.is_open);
@@ -317,7 +325,7 @@ bool JobView::synced() const {
 const ListMarks* JobView::unlisted(std::size_t kind) const {
   const auto mode = kinds_[kind].mode;
   if (mode != Mode::observed && !claim_marks_[kind].synced()) return &claim_marks_[kind];
-  if (mode != Mode::granted && !primitive_marks_[kind].synced()) return &primitive_marks_[kind];
+  if (is_watched(kinds_[kind], types_.front()) && !primitive_marks_[kind].synced()) return &primitive_marks_[kind];
   return nullptr;
 }
 

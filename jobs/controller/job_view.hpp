@@ -19,7 +19,7 @@
 
 namespace konductor::jobs {
 
-/// The index of a kind that grants nothing, and the name of one of its primitives.
+/// The index of a kind that is_watched(), and the name of one of its primitives.
 using PrimitiveKey = std::pair<std::size_t, kube::NamespacedName>;
 
 /// A Job that waits for something, or that this program keeps claims for.
@@ -43,7 +43,7 @@ struct KnownJob {
 /// wait for a watch.
 class JobView {
  public:
-  /// `types` must outlive the view, and begin with workload_types().
+  /// `types` must outlive the view, and be pod_types() or begin with workload_types().
   explicit JobView(std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types = workload_types());
   JobView(const JobView&) = delete;
   JobView& operator=(const JobView&) = delete;

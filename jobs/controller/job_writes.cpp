@@ -1,6 +1,7 @@
 #include "jobs/controller/job_writes.hpp"
 
 #include "jobs/claims/claim_step.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 
@@ -61,28 +62,47 @@ kube::Request end_job(const Job& job, std::initializer_list<const char*> types, 
   return request;
 }
 
-}  // namespace
-
-kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms) {
+/// Returns the annotations of a workload that starts with these claims.
+json start_marks(const Job& job, const std::vector<KeptClaim>& claims) {
   std::string mark(job.annotation(started_annotation));
-  std::string tokens;
-  for (const auto& kept : claims) {
-    add_to_list(mark, kept.claim.metadata.uid);
-    if (kept.holds()) add_to_list(tokens, std::to_string(kept.claim.status.token));
-  }
+  for (const auto& kept : claims) add_to_list(mark, kept.claim.metadata.uid);
   // The mark differs at each start. The admission policy for Jobs tells by this who starts a Job.
   if (claims.empty()) add_to_list(mark, "at-" + job.resource_version);
-  json patch = letting_go(job);
-  patch["metadata"]["annotations"].update(
-      {{started_annotation, mark}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}});
-  if (!job.type->is_batch_job() || tokens.empty()) return patch_job(job, std::move(patch));
-  // At an eviction Kueue puts back the template that it saw first.
-  if (!job.was_started && !job.is_queued())
-    patch["spec"]["template"]["metadata"]["annotations"][token_annotation] = tokens;
+  return {{started_annotation, mark}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}};
+}
+
+/// Returns the annotations that tell a Pod of its grants. Their tokens follow `tokens`.
+json grant_annotations(const std::vector<KeptClaim>& claims, std::string tokens = {}) {
+  json annotations = json::object();
   for (const auto& kept : claims) {
-    const auto& given = kept.claim.status.given;
-    if (!given.empty()) patch["spec"]["template"]["metadata"]["annotations"][prefix + kept.kind->given_word] = given;
+    if (!kept.holds()) continue;
+    const auto& status = kept.claim.status;
+    add_to_list(tokens, std::to_string(status.token));
+    annotations[token_annotation] = tokens;
+    if (!status.given.empty()) annotations[prefix + kept.kind->given_word] = status.given;
   }
+  return annotations;
+}
+
+}  // namespace
+
+kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, kube::WallTime now) {
+  json patch;
+  patch["spec"]["schedulingGates"] = nullptr;
+  json& annotations = patch["metadata"]["annotations"] = start_marks(pod, claims);
+  annotations[opened_annotation] = kube::to_rfc3339_micro(now);
+  annotations.update(grant_annotations(claims, std::string(pod.is_of_job ? pod.annotation(token_annotation) : "")));
+  return patch_job(pod, std::move(patch));
+}
+
+kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms) {
+  json patch = letting_go(job);
+  patch["metadata"]["annotations"].update(start_marks(job, claims));
+  json for_pods = grant_annotations(claims);
+  if (!job.type->is_batch_job() || for_pods.empty()) return patch_job(job, std::move(patch));
+  // At an eviction Kueue puts back the template that it saw first.
+  if (job.was_started || job.is_queued()) for_pods.erase(token_annotation);
+  if (!for_pods.empty()) patch["spec"]["template"]["metadata"]["annotations"] = std::move(for_pods);
   // By default the Job controller replaces a Pod that is still terminating, and both would work under one claim.
   if (!terms.keeps_replacement_policy) patch["spec"]["podReplacementPolicy"] = "Failed";
   return patch_job(job, std::move(patch));

@@ -15,6 +15,8 @@ namespace konductor::jobs {
 /// Lets the Job controller create the Job's Pods. In the same write the Job gets the started_annotation, and its Pods
 /// the token and the values of its grants.
 [[nodiscard]] kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms = {});
+/// Removes the scheduling gates of a Pod that has no others than Konductor's, and writes the same annotations.
+[[nodiscard]] kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, kube::WallTime now);
 /// Suspends a Job whose run is over, and removes its running_annotation. Kueue alone suspends the Jobs in its queues.
 [[nodiscard]] kube::Request hold_job(const Job& job);
 

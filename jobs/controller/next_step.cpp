@@ -1,6 +1,7 @@
 #include "jobs/controller/next_step.hpp"
 
 #include "jobs/controller/failure.hpp"
+#include "jobs/controller/running_pod.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -36,6 +37,8 @@ bool was_started_with(const Job& job, const KeptClaim& claim) {
 Step next_step(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
   const bool is_over = job == nullptr || job->is_over();
   if (job != nullptr && job->must_be_held_again()) return {Step::Kind::hold, nullptr, nullptr};
+  if (!is_over && !job->suspended && job->type->is_pod())
+    return step_of_running_pod(*job, claims, needs.terms, situation.now);
   if (!is_over && !job->suspended)
     return {failure_of(*job, claims, needs, situation.now) ? Step::Kind::fail : Step::Kind::rest};
   const bool may_run_again = job != nullptr && !job->deleting && job->type->can_restart;

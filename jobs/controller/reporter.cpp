@@ -6,13 +6,12 @@
 #include "kube/values/text.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 
 namespace konductor::jobs {
 namespace {
 
 using core::PlanEvent;
-
-constexpr const char* component = "konductor-jobs";  // source of the Events
 
 /// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
 std::string place_in_line(const JobView& view, const KnownJob& known) {
@@ -22,7 +21,7 @@ std::string place_in_line(const JobView& view, const KnownJob& known) {
   });
   const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits);
   if (ahead == 0) return {};
-  return ahead == 1 ? "; 1 Job waits before it" : "; " + std::to_string(ahead) + " Jobs wait before it";
+  return fmt::format("; {} {}{} before it", ahead, waits->type->noun(), ahead == 1 ? " waits" : "s wait");
 }
 
 std::string annotation_text(const PlanEvent& reason) {
@@ -34,7 +33,7 @@ std::string annotation_text(const PlanEvent& reason) {
 PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now) {
   const std::string key = job.key();
   if (job.suspended && !job.is_over())
-    for (const auto& warning : warnings_about(needs)) publish(key, warning, now);
+    for (const auto& warning : warnings_about(job, needs)) publish(key, warning, now);
   if (const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
       !cycle.empty()) {
     auto warning = deadlock_event(cycle);
@@ -62,7 +61,8 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   const auto* known = use_.view.find(key);
   if (event.reason.empty() || known == nullptr || !known->job) return false;
   auto& published = jobs_[key].published;
-  if (published.contains(event.reason + event.message) || !events_.take(now.mono)) return false;
+  if (published.contains(event.reason + event.message) || !(event.warning ? warnings_ : events_).take(now.mono))
+    return false;
   published.insert(event.reason + event.message);
   const Job& job = *known->job;
   core::Announcement announcement{{job.type->kind, job.name, job.uid, job.resource_version, job.type->api_version()},
@@ -73,12 +73,14 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   message = kube::one_line(message);
   log_.push_back(
       {.is_warning = event.warning, .text = job.type->singular + " " + to_string(job.name) + ": " + message});
+  const std::string component = fmt::format("konductor-{}", job.type->program());
   auto request = core::event_write(announcement, component, use_.outbox.next_id(), now.server);
   use_.outbox.send({.job = key, .doing = "create events", .take = {}, .lane = Call::Lane::event}, std::move(request));
   return true;
 }
 
 bool Reporter::annotate(const Job& job, const PlanEvent& reason, kube::Now now) {
+  if (job.type->is_pod() && !job.suspended) return false;  // the admission policy would refuse it
   const std::string text = job.is_waiting() ? annotation_text(reason) : "";
   if (job.is_over() || job.is_cancelled || job.annotation(waiting_annotation) == text) return false;
   if (const auto not_before = use_.outbox.retry(job.key(), Call::Lane::annotation).not_before; now.mono < not_before) {

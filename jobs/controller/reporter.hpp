@@ -52,6 +52,7 @@ class Reporter {
   Uses use_;
   std::map<std::string, PerJob> jobs_;  // by their keys
   kube::Pacer events_{20, 200};         // Events are only for people, so some are dropped if there are too many
+  kube::Pacer warnings_{20, 200};       // so a crowd that waits displaces no Warning
   std::vector<LogLine> log_;
 };
 

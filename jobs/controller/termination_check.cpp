@@ -31,7 +31,18 @@ void TerminationCheck::reset(const std::string& key) {
   found->second.pages.clear();
 }
 
+/// The view shows the only Pod of these claims, so this needs no list.
+bool TerminationCheck::confirm_end_of_pod(const KnownJob& known, const std::string& key, Now now) {
+  if (known.job && !known.job->finished) return true;
+  auto& tidy_at = jobs_[key].progress.next_list;
+  if (!tidy_at) tidy_at = now.mono + use_.settings.tidy_after;
+  if (now.mono >= *tidy_at) return true;
+  use_.due.add(key, *tidy_at);
+  return false;
+}
+
 bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim, Now now) {
+  if (claim.type->is_pod()) return confirm_end_of_pod(known, claim.job_key(), now);
   if (!claim.holds()) return true;
   auto& state = jobs_[claim.job_key()];
   auto& progress = state.progress;

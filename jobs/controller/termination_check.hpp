@@ -56,6 +56,7 @@ class TerminationCheck {
   /// Takes a whole list. Returns whether the next list may follow at once.
   using TakeList = std::function<bool(Progress& progress, const KeptClaim& claim, const nlohmann::json& list)>;
 
+  bool confirm_end_of_pod(const KnownJob& known, const std::string& key, kube::Now now);
   void list_parts(const KeptClaim& claim, std::string doing, kube::Request request, bool is_paged, TakeList take);
   void list_pods(const KeptClaim& claim, const std::string& selector);
 

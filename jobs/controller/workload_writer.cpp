@@ -14,7 +14,8 @@ void WorkloadWriter::start(const Job& job, const std::vector<KeptClaim>& claims,
   const auto announce = [this, key = job.key()](kube::Now then) {
     if (const auto* known = use_.view.find(key)) use_.reporter.publish(key, start_event(known->claims), then);
   };
-  use_.outbox.send(job_write_call(use_.view, job, announce), start_job(job, claims, terms));
+  use_.outbox.send(job_write_call(use_.view, job, announce),
+                   job.type->is_pod() ? open_gates(job, claims, now.server) : start_job(job, claims, terms));
 }
 
 void WorkloadWriter::hold(const Job& job) {

@@ -1,5 +1,6 @@
 #include "jobs/program/job_runner.hpp"
 
+#include "core/decision/running_pods.hpp"
 #include "core/drivers/namespace_watch.hpp"
 #include "core/drivers/pacing.hpp"
 #include "jobs/program/workloads.hpp"
@@ -20,6 +21,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr auto answer_deadline = std::chrono::seconds{10};
+constexpr int pods_in_a_page = 200;  // a parsed Pod takes about 100 KB
 
 }  // namespace
 
@@ -37,8 +39,12 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
     kube::WatchSettings all_jobs;
     all_jobs.resource = types[type].resource;
     all_jobs.by_page = true;
+    if (types[type].is_pod()) {
+      all_jobs.field_selector = core::running_pods;  // no selector finds those with a gate, or those that had one
+      all_jobs.page = pods_in_a_page;
+    }
     add_watch(all_jobs, [this, type](const kube::ViewEvent& event) { machine_.on_job(event, type); });
-    watches_.back()->is_optional = !types[type].is_batch_job();
+    watches_.back()->is_optional = !types[type].is_native();
     watches_.back()->type = &types[type];
   }
   const auto& known = machine_.view().kinds();
@@ -46,17 +52,18 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
     if (known[kind].mode != core::Mode::observed) {
       kube::WatchSettings claims;
       claims.resource = known[kind].claim_resource();
-      claims.label_selector = job_uid_label;
+      claims.label_selector = uid_label_of(types.front());
       claims.by_page = true;
       add_watch(claims, [this, kind](const kube::ViewEvent& event) { machine_.on_claim(kind, event); });
     }
-    if (known[kind].mode != core::Mode::granted) {
+    if (is_watched(known[kind], types.front())) {
       kube::WatchSettings primitives;
       primitives.resource = known[kind].primitive_resource();
+      primitives.by_page = true;  // each waiting workload can have one
       add_watch(primitives, [this, kind](const kube::ViewEvent& event) { machine_.on_primitive(kind, event); });
     }
   }
-  if (std::ranges::any_of(known, is_seen_elsewhere)) watch_namespaces();
+  if (types.front().is_pod() || std::ranges::any_of(known, is_seen_elsewhere)) watch_namespaces();
 }
 
 void JobRunner::watch_namespaces() {

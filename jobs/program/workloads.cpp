@@ -43,7 +43,7 @@ Result<std::vector<WorkloadType>> read_workload_types(const std::vector<std::str
 }
 
 std::optional<kube::ViewEvent> with_advice(kube::ViewEvent event, const WorkloadType& type) {
-  if (event.kind != kube::ViewEvent::Kind::failed || type.is_batch_job()) return event;
+  if (event.kind != kube::ViewEvent::Kind::failed || type.is_native()) return event;
   if (event.code == Errc::not_installed) {
     if (is_always_on(type)) return std::nullopt;
     event.message = fmt::format(

@@ -1,6 +1,7 @@
 konductor_library(jobs_workloads
   SOURCES
     job.cpp
+    pod.cpp
     typed_text.cpp
     workload_rows.cpp
     workload_table.cpp
@@ -8,6 +9,7 @@ konductor_library(jobs_workloads
   HEADERS
     job.hpp
     keys.hpp
+    pod.hpp
     typed_text.hpp
     workload_rows.hpp
     workload_table.hpp

@@ -1,6 +1,7 @@
 #include "jobs/workloads/job.hpp"
 
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
@@ -108,11 +109,16 @@ Result<Job> parse_job(const json& object, const WorkloadType& type) {
   job.deleting = meta->deleting;
   job.labels = std::move(meta->labels);
   job.annotations = annotations_of(object);
-  read_state(object, job);
+  if (type.is_pod()) {
+    read_pod_state(object, job);
+  } else {
+    read_state(object, job);
+  }
   job.pods = pods_at_once(object, type.pods.count);
   if (type.is_batch_job()) {
     job.was_started = !kube::text_at(object, "status.startTime").empty();
-    job.wants_pods = job.pods != 0 && kube::integer_at(object, "spec.completions").value_or(1) != 0;
+    job.pods = std::clamp<std::int64_t>(kube::integer_at(object, "spec.completions").value_or(job.pods), 0, job.pods);
+    job.wants_pods = job.pods != 0;
     job.own_selector = kube::boolean_at(object, "spec.manualSelector").value_or(false);
   }
   job.scheduled = time_or(job.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);

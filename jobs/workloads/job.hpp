@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace konductor::jobs {
 
@@ -45,6 +46,10 @@ struct Job {
   const Sign* unmet = nullptr;  // the first of WorkloadType::required that it lacks
   Texts labels;
   Texts annotations;
+  // Only Pods have these. A Pod is `suspended` while it has a scheduling gate of Konductor.
+  std::vector<std::string> scheduling_gates;  // also those of other controllers
+  bool is_ready = false;
+  bool is_of_job = false;  // its template may have the token and the values of its Job's grants
 
   /// Returns "NAMESPACE/UID". In another namespace anybody can create claims that name this UID.
   [[nodiscard]] std::string key() const { return name.ns + "/" + uid; }

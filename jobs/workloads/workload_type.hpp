@@ -68,13 +68,21 @@ struct WorkloadType {
   bool can_restart = false;                // a finished object can run again
   bool started_by_kueue = true;            // false: Kueue's label on the object is for its Pods
 
-  /// Only a batch/v1 Job exists in every cluster, has a Pod template that this program writes, and can be ended by a
+  /// Only a batch/v1 Job has a Pod template that this program writes, and can be ended by a
   /// write of its status.
   [[nodiscard]] bool is_batch_job() const { return resource.group == "batch" && resource.plural == "jobs"; }
+  /// A Pod is held by its scheduling gates, so it has no `hold`, no signs and no `pods`.
+  [[nodiscard]] bool is_pod() const { return resource.group.empty() && resource.plural == "pods"; }
+  /// Returns whether every cluster has this type.
+  [[nodiscard]] bool is_native() const { return is_batch_job() || is_pod(); }
   [[nodiscard]] bool can_be_cancelled() const { return !std::holds_alternative<std::monostate>(hold.cancel); }
   /// Returns whether this program can make a waiting object fail.
   [[nodiscard]] bool can_be_failed() const { return is_batch_job() || can_be_cancelled(); }
-  [[nodiscard]] std::string api_version() const { return resource.group + "/" + resource.version; }
+  [[nodiscard]] std::string api_version() const { return (is_pod() ? "" : resource.group + "/") + resource.version; }
+  /// Returns the subcommand of `konductor` that serves this type.
+  [[nodiscard]] const char* program() const { return is_pod() ? "pods" : "jobs"; }
+  /// Returns what messages call any workload of that program.
+  [[nodiscard]] const char* noun() const { return is_pod() ? "Pod" : "Job"; }
   /// Returns "KIND.GROUP".
   [[nodiscard]] std::string full_kind() const { return kind + "." + resource.group; }
 };

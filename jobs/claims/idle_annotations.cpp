@@ -1,0 +1,47 @@
+#include "jobs/claims/idle_annotations.hpp"
+
+#include "jobs/claims/claim_fields.hpp"
+#include "jobs/workloads/pod.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace konductor::jobs {
+namespace {
+
+/// Returns the keys of the annotations that a need of this kind reads.
+std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
+  auto keys = field_annotations(kind);
+  if (!kind.units_field.empty()) keys.push_back(prefix + kind.units_field);
+  if (!kind.wait.round_field.empty()) keys.push_back(prefix + kind.wait.round_field);
+  return keys;
+}
+
+bool is_for_any_pod(const std::string& key, std::span<const core::KindDeclaration> kinds) {
+  if (key == until_annotation || key == ready_timeout_annotation || key == opened_annotation) return true;
+  if (is_reserved_key(key)) return key != replacement_annotation;
+  return std::ranges::any_of(
+      kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
+}
+
+}  // namespace
+
+std::vector<std::string> idle_annotations(const Job& job, std::span<const core::KindDeclaration> kinds,
+                                          const std::vector<Need>& needs) {
+  std::set<std::string> idle;
+  if (needs.empty()) return {};
+  if (job.type->is_pod()) {
+    for (const auto& [key, value] : job.annotations)
+      if (!is_for_any_pod(key, kinds)) idle.insert(key);
+  } else {
+    idle = {until_annotation, ready_timeout_annotation};
+    for (const auto& kind : kinds)
+      for (auto& key : annotations_for(kind)) idle.insert(std::move(key));
+    std::erase_if(idle, [&job](const std::string& key) { return !job.has_annotation(key); });
+  }
+  for (const auto& need : needs)
+    for (const auto& key : annotations_for(*need.kind)) idle.erase(key);
+  return {idle.begin(), idle.end()};
+}
+
+}  // namespace konductor::jobs

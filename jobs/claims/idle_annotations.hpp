@@ -1,0 +1,16 @@
+#pragma once
+
+#include "jobs/claims/needs.hpp"
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+/// Returns the keys of Konductor's annotations that have no effect on a Job with these needs. For a Pod these include
+/// misspelled ones.
+[[nodiscard]] std::vector<std::string> idle_annotations(const Job& job, std::span<const core::KindDeclaration> kinds,
+                                                        const std::vector<Need>& needs);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,70 @@
+#include "jobs/claims/pod_rules.hpp"
+
+#include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/typed_text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::jobs {
+
+std::optional<Needs> needs_of_idle_pod(const Job& pod) {
+  const auto wrong = [](std::string why) { return Needs{{}, {true, invalid_request, std::move(why)}}; };
+  for (const std::string& gate : pod.scheduling_gates) {
+    if (parse_gate_name(gate) || gate.find("konductor") >= gate.find('/')) continue;
+    return wrong(fmt::format("scheduling gate {} must be called KIND.{}NAME or {}. {}", gate, prefix, wait_gate,
+                             gates_are_final));
+  }
+  if (pod.suspended) {
+    if (!pod.has_annotation(stop_annotation)) return std::nullopt;
+    return Needs{{}, {false, waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
+  }
+  const auto terms = terms_of(pod);
+  if (terms) return Needs{{}, {}, *terms};
+  // A Pod that never had a gate may have copies of its workload's annotations.
+  return pod.has_annotation(opened_annotation) ? wrong(terms.error().detail) : Needs{};
+}
+
+std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, const Terms& terms) {
+  for (const Need& need : needs) {
+    const auto& kind = *need.kind;
+    if (kind.holders_report) {
+      return fmt::format(
+          "a Pod cannot hold {0}, because Konductor cannot end a Pod whose work is done already. Let a suspended Job "
+          "hold it, or use `kondctl {1} run` in the Pod. To wait until the work is done, write the gate {2} and the "
+          "annotation {3}after: {1}/{4}",
+          to_string(need), kind.word(), wait_gate, prefix, need.primitive);
+    }
+    if (terms.holds_until_ready && need.is_held() && !kind.limits_starts) {
+      return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
+                         until_annotation, to_string(need));
+    }
+    if (pod.is_of_job && !kind.given_word.empty() && !pod.annotation(prefix + kind.given_word).empty()) {
+      return fmt::format(
+          "it has the annotation {}{} from its Job, and {} would overwrite it. Let only the Job or only "
+          "its Pods wait for this kind",
+          prefix, kind.given_word, to_string(need));
+    }
+  }
+  if (terms.holds_until_ready && std::ranges::none_of(needs, &Need::is_held))
+    return fmt::format("annotation {} is Ready, but the Pod holds nothing. Remove the annotation", until_annotation);
+  return {};
+}
+
+std::optional<core::PlanEvent> other_gates_event(const Job& pod) {
+  auto others = pod.scheduling_gates;
+  std::erase_if(others, [](const std::string& gate) { return parse_gate_name(gate).has_value(); });
+  if (others.empty()) return std::nullopt;
+  return core::PlanEvent{
+      false, waiting_reason,
+      fmt::format("another controller must first remove the scheduling gate {}", joined(others, " and "))};
+}
+
+core::PlanEvent needs_renewal_event(const Need& need) {
+  return {true, needs_renewal,
+          fmt::format("{} has lifetime: TTL, and nobody would renew the claim of a gated Pod. Remove its "
+                      "spec.lifetime, or use `kondctl {} run` in the Pod instead of the gate",
+                      to_string(need), need.kind->word())};
+}
+
+}  // namespace konductor::jobs

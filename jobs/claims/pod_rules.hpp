@@ -1,0 +1,32 @@
+#pragma once
+
+#include "core/model/plan.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/workloads/job.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+/// A Pod cannot wait for all that a Job can: this program never ends a Pod, and renews no claim that a Pod holds.
+namespace konductor::jobs {
+
+/// The reason of an Event about a Pod whose primitive grants only for a TTL.
+inline constexpr const char* needs_renewal = "NeedsRenewal";
+/// Ends the message about a wrong scheduling gate.
+inline constexpr const char* gates_are_final = "Gates cannot be changed, so create the Pod again";
+
+/// Returns needs_of() a Pod that asks for nothing, whatever its gates name: they are open, one has a misspelled domain,
+/// or people have stopped the Pod. Returns nothing for other Pods.
+[[nodiscard]] std::optional<Needs> needs_of_idle_pod(const Job& pod);
+
+/// Returns why the Pod cannot have these needs on these terms, and what to write instead. Empty if it can.
+[[nodiscard]] std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, const Terms& terms);
+
+/// Returns nothing unless the Pod has a gate of another controller. It asks for nothing meanwhile: that controller may
+/// wait for the end of a Pod which waits for the same grant.
+[[nodiscard]] std::optional<core::PlanEvent> other_gates_event(const Job& pod);
+
+[[nodiscard]] core::PlanEvent needs_renewal_event(const Need& need);
+
+}  // namespace konductor::jobs

@@ -1,0 +1,64 @@
+#include "jobs/controller/running_pod.hpp"
+
+#include "jobs/workloads/pod.hpp"
+
+#include <chrono>
+#include <fmt/format.h>
+#include <optional>
+
+namespace konductor::jobs {
+namespace {
+
+constexpr auto clock_error = std::chrono::seconds{30};  // between two API servers, at worst
+
+/// Returns when a Pod that is not ready gives this claim back, or nothing.
+std::optional<kube::WallTime> ready_deadline(const Job& pod, const KeptClaim& kept, const Terms& terms) {
+  if (!terms.ready_timeout || !kept.kind->limits_starts || !kept.holds() || pod.is_ready) return std::nullopt;
+  const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
+  return (opened ? *opened : kube::WallTime{kube::Duration{kept.claim.status.granted_time}}) + *terms.ready_timeout;
+}
+
+}  // namespace
+
+Step step_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, const Terms& terms, kube::WallTime now) {
+  Step rest;
+  for (const auto& kept : claims) {
+    const auto deadline = ready_deadline(pod, kept, terms);
+    const bool has_started = terms.holds_until_ready && kept.kind->limits_starts && pod.is_ready;
+    // If people have removed the gates, the Pod's other claims stay: it counts against those limits from its turn on.
+    const bool comes_too_late = kept.kind->consumes() && kept.claim.status.phase == core::Phase::pending;
+    if (has_started || comes_too_late || (deadline && now >= *deadline)) return {Step::Kind::remove, nullptr, &kept};
+    if (deadline) rest.rest_for = *deadline - now;
+  }
+  return rest;
+}
+
+core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, const Terms& terms,
+                                     kube::WallTime now) {
+  for (const auto& kept : claims) {
+    if (const auto deadline = ready_deadline(pod, kept, terms); deadline && now >= *deadline) {
+      return {
+          true, "ReadyTimedOut",
+          fmt::format("the Pod is not ready after its ready-timeout of {}. It goes on, and no longer counts against {}",
+                      kube::to_string(terms.ready_timeout.value_or(kube::Duration{0})), primitive_of(kept))};
+    }
+    if (kept.claim.status.phase == core::Phase::revoking) {
+      return {
+          true, "RevocationIgnored",
+          fmt::format("{} asks the Pod to leave, but Konductor cannot end a Pod. Delete the Pod, or wait for its end",
+                      primitive_of(kept))};
+    }
+  }
+  const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
+  if (opened && *opened + clock_error < kube::WallTime{kube::Duration{pod.created}} && claims.empty()) {
+    return {true, "StartedWithoutWaiting",
+            "the Pod is a copy of one whose gates were open, as from a backup, so it counts against no limit. Create "
+            "it from its template"};
+  }
+  if (opened || !pod.has_annotation(waiting_annotation)) return {};
+  return {true, "StartedWithoutWaiting",
+          "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
+          "harm"};
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,47 @@
+#include "jobs/workloads/pod.hpp"
+
+#include "jobs/workloads/keys.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace konductor::jobs {
+
+const WorkloadType& pod_type() {
+  static const WorkloadType type = [] {
+    WorkloadType pod;
+    pod.kind = "Pod";
+    pod.singular = "pod";
+    pod.resource = {"", "v1", "pods"};
+    pod.started_by_kueue = false;  // Kueue has a scheduling gate of its own
+    return pod;
+  }();
+  return type;
+}
+
+std::optional<GateName> parse_gate_name(std::string_view gate) {
+  const auto at = gate.find(prefix);
+  if (at == std::string_view::npos || (at > 0 && gate[at - 1] != '.')) return std::nullopt;
+  return GateName{gate.substr(0, at > 0 ? at - 1 : 0), gate.substr(at + std::string_view(prefix).size())};
+}
+
+void read_pod_state(const nlohmann::json& object, Job& pod) {
+  pod.is_of_job = pod.labels.contains(workload_types().front().pods.uid_label);
+  for (Texts* texts : {&pod.labels, &pod.annotations})
+    std::erase_if(*texts, [](const auto& one) { return !one.first.starts_with(prefix); });
+  if (const auto* gates = kube::find_path(object, "spec.schedulingGates"))
+    for (const auto& gate : *gates) pod.scheduling_gates.push_back(kube::text_at(gate, "name"));
+  pod.suspended = pod.is_held =
+      std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
+  // The API server binds no Pod that is being deleted. A Pod on a node works until it has ended.
+  pod.deleting = pod.deleting && kube::text_at(object, "spec.nodeName").empty();
+  const std::string& phase = kube::text_at(object, "status.phase");
+  pod.succeeded = phase == "Succeeded";
+  pod.finished = pod.succeeded || phase == "Failed";
+  const auto* ready = kube::condition_of(object, "Ready");
+  pod.is_ready = ready != nullptr && kube::text_at(*ready, "status") == "True";
+}
+
+}  // namespace konductor::jobs

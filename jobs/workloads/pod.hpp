@@ -1,0 +1,40 @@
+#pragma once
+
+#include "jobs/workloads/job.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <optional>
+#include <span>
+#include <string_view>
+
+/// A Pod as a workload of `konductor pods`. It waits behind scheduling gates, and not by labels.
+namespace konductor::jobs {
+
+/// Makes a Pod wait for what its annotations list. All other gates are "KIND.sync.konductor.io/NAME".
+inline constexpr const char* wait_gate = "sync.konductor.io/wait";
+/// With the value "Ready", the Pod gives its grants back when it is ready.
+inline constexpr const char* until_annotation = "sync.konductor.io/until";
+/// Such a Pod also gives them back if it is not ready so long after its gates were opened.
+inline constexpr const char* ready_timeout_annotation = "sync.konductor.io/ready-timeout";
+/// Has the time at which the Pod's gates were opened.
+inline constexpr const char* opened_annotation = "sync.konductor.io/opened-at";
+
+[[nodiscard]] const WorkloadType& pod_type();
+/// Returns the types of `konductor pods`: only pod_type().
+[[nodiscard]] inline std::span<const WorkloadType> pod_types() {
+  return {&pod_type(), 1};
+}
+
+/// The parts of a scheduling gate of Konductor. They refer to the gate's text.
+struct GateName {
+  std::string_view kind;  // empty: the gate is "sync.konductor.io/NAME"
+  std::string_view name;
+};
+/// Returns nothing for a gate of another controller.
+[[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
+
+/// The part of parse_job() for Pods. It keeps only Konductor's labels and annotations.
+void read_pod_state(const nlohmann::json& object, Job& pod);
+
+}  // namespace konductor::jobs
