@@ -198,12 +198,22 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
     for_each_pod += " || " + old_note(name) + " == " + core::cel_text(one_for_each_pod);
   }
   if (!counts) return;
-  checks.push_back(job_check(
-      fmt::format("!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !({}) || "
-                  "{} <= {}",
-                  for_each_pod, cel_pod_count("variables.job", count), cel_pod_count(old_object, count)),
-      fmt::format("{} cannot be raised while this {} runs: it holds one unit for each Pod that it started with",
-                  fmt::join(count.product, " and "), type.kind)));
+  const auto keep = [&](const std::string& fields, const std::string& now, const std::string& before) {
+    checks.push_back(job_check(
+        fmt::format("!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !({}) || "
+                    "{} <= {}",
+                    for_each_pod, now, before),
+        fmt::format("{} cannot be raised while this {} runs: it holds one unit for each Pod that it started with",
+                    fields, type.kind)));
+  };
+  keep(fmt::format("{}", fmt::join(count.product, " and ")), cel_pod_count("variables.job", count),
+       cel_pod_count(old_object, count));
+  if (!type.is_batch_job()) return;
+  // A Job asks for no more units than it has completions, and those of an Indexed Job can change.
+  const auto at_once = [&count](const char* job) {
+    return fmt::format("[{0}, int({1}.spec.?completions.orValue({0}))].min()", cel_pod_count(job, count), job);
+  };
+  keep("spec.completions", at_once("variables.job"), at_once(old_object));
 }
 
 json suspending(const char* name, json operations, json conditions, const char* value) {

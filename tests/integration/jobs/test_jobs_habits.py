@@ -26,12 +26,18 @@ def test_a_pod_that_holds_is_replaced_only_after_it_has_ended(world: World) -> N
 
 
 def test_parallelism_cannot_be_raised_beyond_the_permits(world: World) -> None:
-    with starting_jobs(world, permits=2) as jobs:
+    with starting_jobs(world, permits=4) as jobs:
         jobs.create(job("label", annotations={PREFIX + "permits": "pods"}), job("list", WAIT, {PREFIX + "for": "semaphore/q=pods"}))
         for name in ("label", "list"):
             jobs.pod(name)
             status, said = world.api.patch(jobs.ns, "jobs", name, {"spec": {"parallelism": 6}}, expect_ok=False)
             assert status == 422 and "cannot be raised" in said["message"], said
+        jobs.create(job("elastic", annotations={PREFIX + "permits": "pods"}, completionMode="Indexed", parallelism=9, completions=2))
+        jobs.pod("elastic")
+        for size in (9, 3):
+            status, said = world.api.patch(jobs.ns, "jobs", "elastic", {"spec": {"parallelism": size, "completions": size}}, expect_ok=False)
+            assert status == 422 and "spec.completions cannot be raised" in said["message"], said
+        world.api.patch(jobs.ns, "jobs", "elastic", {"spec": {"parallelism": 1, "completions": 1}})
 
 
 def test_priorities_order_the_jobs_and_can_be_changed(world: World) -> None:

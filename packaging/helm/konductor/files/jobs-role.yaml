@@ -327,6 +327,8 @@ spec:
     message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
   - expression: "!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !(variables.oldNotes[?'sync.konductor.io/for'].orValue('').contains('=pods') || variables.oldNotes[?'sync.konductor.io/count'].orValue('') == 'pods' || variables.oldNotes[?'sync.konductor.io/permits'].orValue('') == 'pods') || int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1))) <= int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1)))"
     message: "spec.parallelism cannot be raised while this Job runs: it holds one unit for each Pod that it started with"
+  - expression: "!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !(variables.oldNotes[?'sync.konductor.io/for'].orValue('').contains('=pods') || variables.oldNotes[?'sync.konductor.io/count'].orValue('') == 'pods' || variables.oldNotes[?'sync.konductor.io/permits'].orValue('') == 'pods') || [int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1))), int(variables.job.spec.?completions.orValue(int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1)))))].min() <= [int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1))), int(dyn(oldObject).spec.?completions.orValue(int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1)))))].min()"
+    message: "spec.completions cannot be raised while this Job runs: it holds one unit for each Pod that it started with"
   variables:
   - expression: "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"
     name: job
