@@ -71,7 +71,12 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   context_.run();
   signals.clear();
   exit_at_termination();
-  return {};
+  return outcome_;
+}
+
+void ControllerProcess::refuse_start(Error error) {
+  outcome_ = std::move(error);
+  shut_down();
 }
 
 Result<void> ControllerProcess::serve_probes() {
@@ -130,6 +135,7 @@ kube::ProbeAnswer ControllerProcess::answer(std::string_view path) const {
 }
 
 void ControllerProcess::shut_down() {
+  if (stopping_) return;
   spdlog::info("stopping");
   stopping_ = true;
   stop();

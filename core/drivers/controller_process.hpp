@@ -25,9 +25,9 @@ namespace konductor::core {
 /// ControllerProcess::run(), when it holds nothing: the first process of a container would ignore these signals.
 void exit_at_termination();
 
-/// The parts that `konductor` and `konductor jobs` have in common: the event loop, the connections to the API server,
-/// the leader election, the probes, and the shutdown. A subclass adds the watches and the work. Its members may refer
-/// to client(), pacer() and executor(), because C++ destroys them before the members of this class.
+/// The parts that the operator, `konductor jobs` and `konductor pods` have in common: the event loop, the connections
+/// to the API server, the leader election, the probes, and the shutdown. A subclass adds the watches and the work. Its
+/// members may refer to client(), pacer() and executor(), because C++ destroys them before the members of this class.
 class ControllerProcess {
  public:
   struct Settings {
@@ -67,6 +67,8 @@ class ControllerProcess {
   [[nodiscard]] bool may_lead() const;
   /// Returns why requests are delayed, and why the last request of the election failed. Empty if all is well.
   [[nodiscard]] std::vector<std::string> connection_problems() const;
+  /// Shuts down, and lets run() return this error.
+  void refuse_start(Error error);
 
  private:
   Result<void> serve_probes();
@@ -83,6 +85,7 @@ class ControllerProcess {
   std::unique_ptr<kube::KubeClient> election_client_;
   std::unique_ptr<kube::ElectorDriver> elector_;  // null: this process leads without an election
   std::unique_ptr<kube::ProbeServer> probes_;
+  Result<void> outcome_;
   bool stopping_ = false;
 };
 

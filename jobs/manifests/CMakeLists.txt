@@ -1,17 +1,27 @@
 konductor_library(jobs_manifests
   SOURCES
+    confinement.cpp
+    hint_parts.cpp
     job_guards.cpp
     job_hints.cpp
     job_manifests.cpp
     job_roles.cpp
+    pod_hints.cpp
+    pod_manifests.cpp
+    pod_policy.cpp
     restore_rules.cpp
     template_hints.cpp
     workload_cel.cpp
   HEADERS
+    confinement.hpp
+    hint_parts.hpp
     job_guards.hpp
     job_hints.hpp
     job_manifests.hpp
     job_roles.hpp
+    pod_hints.hpp
+    pod_manifests.hpp
+    pod_policy.hpp
     restore_rules.hpp
     template_hints.hpp
     workload_cel.hpp

@@ -1,22 +1,18 @@
 #include "jobs/manifests/job_hints.hpp"
 
 #include "core/manifests/admission.hpp"
-#include "core/manifests/role_rules.hpp"
-#include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/needs.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
-#include "jobs/manifests/job_roles.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/workload_table.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>
 #include <string>
-#include <utility>
 
 namespace konductor::jobs {
 namespace {
@@ -26,39 +22,6 @@ using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
 
-// The resources in job_keys_role(). The API server has none of these names.
-constexpr const char* declared_labels = "job-labels";
-constexpr const char* declared_notes = "job-annotations";
-constexpr const char* declared_outputs = "job-outputs";
-
-Keys annotation_keys(std::span<const core::KindDeclaration> kinds) {
-  Keys keys(written_by_people.begin(), written_by_people.end());
-  for (const auto& kind : kinds)
-    for (const auto& word : {kind.units_field, kind.wait.round_field, kind.for_job.word})
-      if (!word.empty()) keys.insert(prefix + word);
-  for (const auto& kind : kinds) {
-    const auto of_fields = field_annotations(kind);
-    keys.insert(of_fields.begin(), of_fields.end());
-  }
-  return keys;
-}
-
-/// Returns the keys that `konductor jobs` writes.
-Keys output_keys(std::span<const core::KindDeclaration> kinds) {
-  Keys keys(written_by_program.begin(), written_by_program.end());
-  for (const auto& kind : kinds)
-    if (!kind.given_word.empty()) keys.insert(prefix + kind.given_word);
-  return keys;
-}
-
-/// CEL: these keys, and those that any job_keys_role() has for this resource.
-std::string with_declared(const Keys& keys, const char* resource) {
-  return fmt::format(
-      "{0} + variables.declared.filter(r, '{1}' in r.resources && !(r.resourceNames[0] in {0}))"
-      ".map(r, string(r.resourceNames[0]))",
-      core::cel_list(keys), resource);
-}
-
 /// CEL: the keys that are missing on the Job, but stand on the CronJob itself or on the Pod template.
 std::string astray(const char* field, const char* keys, const char* of_job) {
   return fmt::format(
@@ -67,40 +30,30 @@ std::string astray(const char* field, const char* keys, const char* of_job) {
       field, keys, of_job);
 }
 
-/// CEL: a role of `konductor jobs` lets it start objects of this type. It has this right only for types that are on.
-std::string may_start(const char* group, const char* plural) {
-  return fmt::format("variables.rules.exists(r, 'patch' in r.verbs && {} in r.apiGroups && {} in r.resources)", group,
-                     plural);
-}
-
-json hint_variables(std::span<const core::KindDeclaration> kinds) {
-  const auto labels = label_keys(kinds);
-  // Another prefix counts as a mistake only with one of our words.
+json hint_variables() {
+  // Another prefix counts as a mistake only with one of our words. pod_hints() says where a Pod's annotations belong.
   const std::string unknown = fmt::format(
-      "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/')"
-      " && !(k in variables.keys + {0}) && (k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
-      with_declared(output_keys(kinds), declared_outputs), prefix);
+      "(variables.labels.map(k, k) + variables.notes.filter(k, request.resource.group != 'batch' || !(k in {0})))"
+      ".filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + variables.outputKeys) && "
+      "(k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
+      core::cel_list(only_on_pods), prefix);
   return json::array(
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
        core::named("place", "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"),
-
-       // Kubernetes gives a Job without labels those of its Pod template.
-       core::named("labels",
-                   "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : "
-                   "variables.job.?spec.?template.?metadata.?labels.orValue({})"),
+       core::named("labels", cel_job_labels("variables.job")),
+       core::named("hasGate", fmt::format("request.resource.group == 'batch' && {}.exists(g, {})",
+                                          cel_gates("variables.job.?spec.?template"), cel_is_our_gate("g"))),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
-       core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
-       core::named("declared", "variables.rules.filter(r, r.verbs[0] == 'declare')"),
-       core::named("labelKeys", with_declared(Keys(labels.begin(), labels.end()), declared_labels)),
-       core::named("noteKeys", with_declared(annotation_keys(kinds), declared_notes)),
        core::named("keys", "variables.labelKeys + variables.noteKeys"),
        core::named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
        core::named("strayLabels",
                    astray("labels", "labelKeys", "labels") +
                        " + variables.labelKeys.filter(k, k in variables.notes && !(k in variables.labels))"),
-       core::named("strayNotes",
-                   astray("annotations", "noteKeys", "notes") +
-                       " + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"),
+       core::named(
+           "strayNotes",
+           astray("annotations", "noteKeys", "notes") +
+               ".filter(k, !variables.hasGate || variables.hasLabel && k in object.metadata.?annotations.orValue({}))"
+               " + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"),
        core::named("idle",
                    fmt::format("variables.noteKeys.filter(k, k in variables.notes && k != '{}')", stop_annotation)),
        core::named("installed", may_start("'batch'", "'jobs'")), core::named("unknown", unknown),
@@ -113,10 +66,6 @@ json hint_variables(std::span<const core::KindDeclaration> kinds) {
            "size(variables.same) > 0 || size(variables.word) < 3 ? variables.same : size(variables.begun) > 0 ? "
            "variables.begun : variables.keys.filter(k, k.endsWith(variables.word.substring(size(variables.word) - "
            "3)))")});
-}
-
-json hint(const std::string& all_is_well, const std::string& message) {
-  return {{"expression", all_is_well}, {"messageExpression", message}};
 }
 
 json hints() {
@@ -139,7 +88,7 @@ json hints() {
        hint("size(variables.strayNotes) == 0",
             "variables.strayNotes[0] + ' has no effect where it stands: move it to ' + variables.place + "
             "'.annotations'"),
-       hint("variables.hasLabel || size(variables.strayLabels) > 0 || size(variables.idle) == 0",
+       hint("variables.hasLabel || variables.hasGate || size(variables.strayLabels) > 0 || size(variables.idle) == 0",
             fmt::format("'the annotation ' + variables.idle[0] + ' has no effect without a label of Konductor, such as "
                         "{}: \"true\", in ' + variables.place + '.labels'",
                         wait_label)),
@@ -173,33 +122,10 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
                                      core::cel_text(type.kind), core::cel_list(type.skip_if_label)));
     }
   const json is_no_child = core::named("is-no-child", fmt::format("{}", fmt::join(of_children, " && ")));
-  return {
-      core::admission_object("ValidatingAdmissionPolicy", hints_policy,
-                             {{"failurePolicy", "Ignore"},
-                              {"paramKind", {{"apiVersion", "rbac.authorization.k8s.io/v1"}, {"kind", "ClusterRole"}}},
-                              {"matchConstraints", workload_rules(built_in_types())},
-                              {"matchConditions", json::array({is_new, is_no_child})},
-                              {"variables", hint_variables(kinds)},
-                              {"validations", hints()}}),
-      core::admission_object("ValidatingAdmissionPolicyBinding", hints_policy,
-                             {{"policyName", hints_policy},
-                              {"paramRef", {{"name", jobs_installed_name}, {"parameterNotFoundAction", "Allow"}}},
-                              {"validationActions", json::array({"Warn"})}})};
-}
-
-json job_keys_role(std::span<const core::KindDeclaration> kinds) {
-  json rules = json::array();
-  // Each key has its own rule, because the CEL of Kubernetes 1.31 cannot flatten a list.
-  const auto declare = [&](const char* resource, const auto& keys_of) {
-    const auto of_all_kinds = keys_of({});
-    for (const auto& key : keys_of(kinds))
-      if (std::ranges::count(of_all_kinds, key) == 0)
-        core::allow_named(rules, core::api_group, resource, json::array({key}), json::array({"declare"}));
-  };
-  declare(declared_labels, label_keys);
-  declare(declared_notes, annotation_keys);
-  declare(declared_outputs, output_keys);
-  return core::adding_to({jobs_installed_name}, core::cluster_role("konductor-job-keys", std::move(rules)));
+  return hint_policy(hints_policy, {{"matchConstraints", workload_rules(built_in_types())},
+                                    {"matchConditions", json::array({is_new, is_no_child})},
+                                    {"variables", with_key_variables(kinds, hint_variables())},
+                                    {"validations", hints()}});
 }
 
 }  // namespace konductor::jobs

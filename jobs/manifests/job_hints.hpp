@@ -13,7 +13,4 @@ namespace konductor::jobs {
 /// refuses nothing, and is installed also without `konductor jobs`.
 std::vector<nlohmann::json> job_hints(std::span<const core::KindDeclaration> kinds);
 
-/// Returns a ClusterRole that allows nothing. It tells job_hints() the labels and annotations of more kinds.
-nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
-
 }  // namespace konductor::jobs

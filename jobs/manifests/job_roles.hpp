@@ -24,6 +24,7 @@ nlohmann::json workload_role(const WorkloadType& type);
 
 inline constexpr const char* jobs_installed_name = "konductor-jobs-installed";
 /// Returns a role that is bound to nobody, and has the rules of konductor-jobs and of each workload_role() that exists.
+/// It also shows the right of `konductor pods` to patch Pods.
 /// An admission policy cannot ask whether an object is absent, but it can read this one.
 nlohmann::json jobs_installed_role();
 

@@ -24,7 +24,8 @@ struct Mistake {
   std::vector<kube::Resource> types;
   std::string is_made;  // CEL
   std::string warning;
-  bool only_new = false;  // a controller changes the object all the time, and nobody would read its warnings
+  bool only_new = false;           // a controller changes the object all the time, and nobody would read its warnings
+  std::string exact_warning = {};  // CEL; not empty: it replaces the warning
 };
 
 /// CEL: one of these maps has a label that makes a Job wait.
@@ -74,8 +75,8 @@ std::vector<Mistake> argo_mistakes() {
     return label_in({spec + ".podMetadata.labels", spec + ".templates[].metadata.labels"});
   };
   const std::string one_step =
-      "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in "
-      "the step's container: see docs/frameworks/argo.md";
+      "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step "
+      "the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md";
   const std::string scheduled = "(" + for_runs("spec") + " || " + for_runs("spec.workflowSpec") + ")";
   return {{templates, label_in({"metadata.labels"}) + " || " + for_runs("spec"),
            "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend "
@@ -105,9 +106,6 @@ std::vector<Mistake> argo_mistakes() {
 std::vector<Mistake> other_mistakes() {
   const kube::Resource spark{"sparkoperator.k8s.io", "v1beta2", "scheduledsparkapplications"};
   const std::string own_label = label_in({"metadata.labels"});
-  const std::string no_job =
-      "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use "
-      "kondctl in the Pod: see docs/run.md";
   return {
       {{{"batch", "v1", "cronjobs"}},
        label_in({"spec.jobTemplate.metadata.labels"}) + " && " +
@@ -127,12 +125,27 @@ std::vector<Mistake> other_mistakes() {
        "effect. Remove them, or create the applications with a CronJob"},
       {{{"keda.sh", "v1alpha1", "scaledjobs"}},
        "!" + own_label + " && " + label_in({"spec.jobTargetRef.template.metadata.labels"}),
-       "a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob"},
-      {{{"apps", "v1", "deployments"}, {"apps", "v1", "statefulsets"}, {"apps", "v1", "daemonsets"}},
-       label_in({"metadata.labels", "spec.template.metadata.labels"}),
-       no_job},
-      // A Pod with an owner has the label from that owner.
-      {{{"", "v1", "pods"}}, "!dyn(object).metadata.?ownerReferences.hasValue() && " + own_label, no_job, true}};
+       "a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob"}};
+}
+
+std::vector<Mistake> pod_mistakes() {
+  const auto lacks_gate = [](std::vector<kube::Resource> types, const std::string& place, const std::string& applies) {
+    const auto wanted = [](const std::string& at) {
+      return cel_gates_for_labels(fmt::format("dyn(object){}.?metadata.?labels.orValue({{}})", at));
+    };
+    const auto missing =
+        fmt::format("({}).filter(w, !(w in {}))", place.empty() ? wanted("") : wanted("") + " + " + wanted(place),
+                    cel_gates("dyn(object)" + place));
+    const std::string warning =
+        "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit";
+    return Mistake{std::move(types), fmt::format("{}size({}) > 0", applies, missing), warning, place.empty(),
+                   fmt::format("'{}. Write {}: [{{name: ' + {}[0] + '}}] instead: see docs/pods.md'", warning,
+                               (place + ".spec.schedulingGates").substr(1), missing)};
+  };
+  return {lacks_gate({{"apps", "v1", "deployments"}, {"apps", "v1", "statefulsets"}, {"apps", "v1", "daemonsets"}},
+                     ".spec.template", ""),
+          // A Pod with an owner has the label from that owner.
+          lacks_gate({kube::Resource{"", "v1", "pods"}}, "", "!dyn(object).metadata.?ownerReferences.hasValue() && ")};
 }
 
 }  // namespace
@@ -141,7 +154,7 @@ std::vector<json> template_hints() {
   json rules = json::array();
   json checks = json::array();
   std::set<std::string> matched;
-  for (const auto& mistakes : {tekton_mistakes(), argo_mistakes(), other_mistakes()}) {
+  for (const auto& mistakes : {tekton_mistakes(), argo_mistakes(), other_mistakes(), pod_mistakes()}) {
     for (const auto& mistake : mistakes) {
       std::vector<std::string> plurals;
       for (const auto& type : mistake.types) {
@@ -153,6 +166,7 @@ std::vector<json> template_hints() {
       const auto all_is_well =
           fmt::format("!(request.resource.resource in {}) || !({})", core::cel_list(plurals), mistake.is_made);
       checks.push_back({{"expression", all_is_well}, {"message", mistake.warning}});
+      if (!mistake.exact_warning.empty()) checks.back()["messageExpression"] = mistake.exact_warning;
     }
   }
   return core::with_binding(templates_policy,

@@ -3,6 +3,7 @@
 #include "core/manifests/admission.hpp"
 #include "core/manifests/guards.hpp"
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
 
 #include <array>
 #include <fmt/format.h>
@@ -48,6 +49,12 @@ std::string cel_shows(const std::string& object, const Sign& sign) {
                      cel_has_value("c", "type", sign.name), cel_is_one_of(cel_field("c", "status"), sign.values));
 }
 
+/// CEL: the label with the key `k` makes a workload wait.
+std::string cel_key_asks() {
+  return fmt::format("k.startsWith('{}') && !(k in {})", prefix,
+                     core::cel_list(std::array{run_label, core::guards_label}));
+}
+
 }  // namespace
 
 std::string cel_has_value(const std::string& object, const std::string& path, const FieldValue& value) {
@@ -62,8 +69,7 @@ std::string cel_ends_without_cleanup(const std::string& object, const WorkloadTy
 }
 
 std::string cel_asks(const std::string& labels) {
-  return fmt::format("{}.exists(k, k.startsWith('{}') && !(k in {}))", labels, prefix,
-                     core::cel_list(std::array{run_label, core::guards_label}));
+  return fmt::format("{}.exists(k, {})", labels, cel_key_asks());
 }
 
 std::string cel_asks_at(const std::string& object, const std::string& path) {
@@ -94,6 +100,26 @@ std::string cel_pod_count(const std::string& object, const WorkloadType::Count& 
 std::string cel_kueue_waits(const std::string& notes) {
   return fmt::format("{}[?{}].orValue('').split(',').exists(n, n.trim() == {})", notes,
                      core::cel_text(admission_annotation), core::cel_text(admission_name));
+}
+
+std::string cel_job_labels(const std::string& object) {
+  return fmt::format(
+      "size({0}.?metadata.?labels.orValue({{}})) > 0 ? {0}.metadata.labels : "
+      "{0}.?spec.?template.?metadata.?labels.orValue({{}})",
+      object);
+}
+
+std::string cel_gates(const std::string& object) {
+  return object + ".?spec.?schedulingGates.orValue([]).map(g, string(g.name))";
+}
+
+std::string cel_is_our_gate(const std::string& name) {
+  return fmt::format("('.' + {}).contains('.{}')", name, prefix);
+}
+
+std::string cel_gates_for_labels(const std::string& labels) {
+  return fmt::format("{0}.filter(k, {1}).map(k, k == '{2}' ? '{3}' : k.split('/')[1] + '.{4}' + string({0}[k]))",
+                     labels, cel_key_asks(), wait_label, wait_gate, prefix);
 }
 
 }  // namespace konductor::jobs

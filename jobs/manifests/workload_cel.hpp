@@ -32,4 +32,16 @@ std::string cel_pod_count(const std::string& object, const WorkloadType::Count& 
 /// CEL: these annotations make Kueue wait for `konductor jobs`.
 std::string cel_kueue_waits(const std::string& notes);
 
+/// CEL: the labels of a Job. Kubernetes gives a Job without labels those of its Pod template.
+std::string cel_job_labels(const std::string& object);
+
+/// CEL: the names of the scheduling gates of a Pod or a Pod template.
+std::string cel_gates(const std::string& object);
+
+/// CEL: parse_gate_name() accepts the name that this expression has.
+std::string cel_is_our_gate(const std::string& name);
+
+/// CEL: for each label that makes a Job wait, the scheduling gate that makes a Pod wait for the same.
+std::string cel_gates_for_labels(const std::string& labels);
+
 }  // namespace konductor::jobs

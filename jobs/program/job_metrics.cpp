@@ -3,6 +3,7 @@
 #include "core/drivers/exposition.hpp"
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <string_view>
 
 namespace konductor::jobs {
@@ -16,16 +17,19 @@ JobNumbers job_numbers(const JobView& view) {
   return numbers;
 }
 
-std::string render(const JobNumbers& numbers, bool leading, bool synced) {
+std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced) {
   std::string out;
-  const auto add = [&out](std::string_view name, std::string_view help, std::size_t value) {
+  const auto add = [&](std::string_view word, std::string_view help, std::size_t value) {
+    const auto name = fmt::format("konductor_{}_{}", type.program(), word);
     core::append_head(out, name, "gauge", help);
     out.append(name).append(" ").append(std::to_string(value)).append("\n");
   };
-  add("konductor_jobs_waiting", "Suspended Jobs that wait for their claims", numbers.waiting);
-  add("konductor_jobs_holding", "Jobs that hold a claim", numbers.holding);
-  add("konductor_jobs_leading", "1 if this replica is the leader", leading ? 1 : 0);
-  add("konductor_jobs_synced", "1 if /readyz returns ok", synced ? 1 : 0);
+  add("waiting",
+      type.is_pod() ? "Pods that wait behind a scheduling gate" : "Suspended Jobs that wait for their claims",
+      numbers.waiting);
+  add("holding", fmt::format("{}s that hold a claim", type.noun()), numbers.holding);
+  add("leading", "1 if this replica is the leader", leading ? 1 : 0);
+  add("synced", "1 if /readyz returns ok", synced ? 1 : 0);
   return out;
 }
 

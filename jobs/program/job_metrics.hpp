@@ -14,7 +14,7 @@ struct JobNumbers {
 
 [[nodiscard]] JobNumbers job_numbers(const JobView& view);
 
-/// Writes the metrics of `konductor jobs` in Prometheus' text exposition format 0.0.4.
-[[nodiscard]] std::string render(const JobNumbers& numbers, bool leading, bool synced);
+/// Writes the metrics of the program that serves this type, in Prometheus' text exposition format 0.0.4.
+[[nodiscard]] std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced);
 
 }  // namespace konductor::jobs

@@ -3,9 +3,12 @@
 #include "core/drivers/changed_files.hpp"
 #include "core/drivers/controller_process.hpp"
 #include "core/manifests/rbac.hpp"
+#include "jobs/program/confinement_check.hpp"
 #include "jobs/program/job_metrics.hpp"
 #include "jobs/program/job_runner.hpp"
 #include "kube/os/background.hpp"
+
+#include <spdlog/spdlog.h>
 
 #include <memory>
 #include <string>
@@ -14,19 +17,28 @@
 namespace konductor::jobs {
 namespace {
 
-/// The process of `konductor jobs`.
+/// The process of `konductor jobs` or `konductor pods`.
 class JobsApp final : public core::ControllerProcess {
  public:
   JobsApp(const core::ControllerOptions& options, Configuration configuration)
-      : core::ControllerProcess(options, {.lock = core::jobs_lock_name,
-                                          .connections = 2 * JobSettings{}.parallel,
-                                          .plugins = core::origins_of(configuration.kinds)}),
+      : core::ControllerProcess(
+            options, {.lock = configuration.types.front().is_pod() ? core::pods_lock_name : core::jobs_lock_name,
+                      .connections = 2 * JobSettings{}.parallel,
+                      .plugins = core::origins_of(configuration.kinds)}),
         configuration_(std::move(configuration)) {}
 
  private:
   void start() override {
     runner_ = std::make_unique<JobRunner>(executor(), client(), pacer(), configuration_.kinds, configuration_.types,
                                           [this] { return may_lead(); });
+    if (configuration_.types.front().is_pod() && !configuration_.allow_unconfined) {
+      confinement_ = std::make_unique<ConfinementCheck>(executor(), client());
+      return kube::run_in_background(executor(), start_if_confined());
+    }
+    if (configuration_.allow_unconfined)
+      spdlog::warn(
+          "--allow-unconfined: the admission policy is not checked. Without it, these credentials can change the image "
+          "of every Pod");
     runner_->start();
     kube::run_in_background(
         executor(),
@@ -34,21 +46,38 @@ class JobsApp final : public core::ControllerProcess {
             configuration_.type_files,
             "konductor jobs uses the former types until you restart it, so workloads of a new type do not start"));
   }
-  void stop() override { runner_->stop(); }
+
+  boost::asio::awaitable<void> start_if_confined() {
+    const Confinement found = co_await confinement_->at_start();
+    if (found.state == Confinement::State::unconfined)
+      refuse_start({Errc::bad_config,
+                    found.why + ". To start anyway, give --allow-unconfined: see docs/install.md#let-pods-wait"});
+    if (found.state != Confinement::State::confined) co_return;
+    runner_->start();
+    co_await confinement_->repeat();
+  }
+
+  void stop() override {
+    if (confinement_) confinement_->stop();
+    runner_->stop();
+  }
   void nudge() override { runner_->nudge(); }
 
   [[nodiscard]] std::string why_not_ready() const override {
+    if (confinement_ && !confinement_->problem().empty()) return confinement_->problem() + "\n";
     const auto problems = connection_problems();
     const auto why = problems.empty() ? runner_->problem() : problems.front();
     return why.empty() ? why : why + "\n";
   }
 
   [[nodiscard]] std::string metrics() const override {
-    return render(job_numbers(runner_->machine().view()), may_lead(), why_not_ready().empty());
+    return render(configuration_.types.front(), job_numbers(runner_->machine().view()), may_lead(),
+                  why_not_ready().empty());
   }
 
   const Configuration configuration_;
   std::unique_ptr<JobRunner> runner_;
+  std::unique_ptr<ConfinementCheck> confinement_;  // null: nothing is checked
 };
 
 }  // namespace

@@ -11,14 +11,15 @@
 
 namespace konductor::jobs {
 
-/// What `konductor jobs` has read at its start.
+/// What `konductor jobs` or `konductor pods` has read at its start.
 struct Configuration {
   std::vector<core::KindDeclaration> kinds;
-  std::vector<WorkloadType> types;
+  std::vector<WorkloadType> types;      // pod_types() for `konductor pods`
   std::vector<std::string> type_files;  // paths; a change of one of these files is logged
+  bool allow_unconfined = false;        // `konductor pods` does not check its admission policy
 };
 
-/// Runs `konductor jobs` until SIGTERM or SIGINT. Returns an error if it cannot start.
+/// Runs the program for these types until SIGTERM or SIGINT. Returns an error if it cannot start.
 Result<void> run_jobs(const core::ControllerOptions& options, Configuration configuration,
                       const kube::Environment& environment);
 

@@ -9,8 +9,10 @@
 #include "core/loader/plugin_process.hpp"
 #include "core/loader/plugin_registry.hpp"
 #include "core/manifests/rbac.hpp"
+#include "jobs/manifests/pod_manifests.hpp"
 #include "jobs/program/jobs_app.hpp"
 #include "jobs/program/workloads.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "kube/http/watch_driver.hpp"
 #include "kube/os/background.hpp"
 #include "kube/os/clock.hpp"
@@ -89,6 +91,7 @@ int print_manifests(const Options& options, const core::PluginRegistry& registry
                                            missing->file + ": correct or remove this file"});
   }
   const auto kinds = registry.kinds();
+  if (options.pods) return print_result(jobs::pod_manifests(kinds));
   return print_result(options.guards ? guard_manifests(kinds, *options.guards)
                       : options.jobs ? jobs::job_manifests(kinds, *options.jobs, types)
                                      : manifests(kinds));
@@ -257,7 +260,7 @@ int print_result(std::string_view text) {
 int run(const Options& options) {
   if (options.task == Task::stage_self) return exit_code_of(stage_self(options.stage_to));
   if (options.task == Task::stage_copy) return exit_code_of(stage_file(options.stage_from, options.stage_to));
-  const bool serves = options.task == Task::run || options.task == Task::jobs;
+  const bool serves = options.task == Task::run || options.task == Task::jobs || options.task == Task::pods;
   if (serves) core::exit_at_termination();
   // The other tasks print their result. So their log has only warnings and errors.
   core::start_log(serves ? options.log_level : "warning", options.log_format);
@@ -273,9 +276,12 @@ int run(const Options& options) {
   if (options.task == Task::stage_check) return exit_code_of(check_staged(*registry, options.trusted_plugin_dirs));
   const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
   core::decide_in_children(*registry, {warn, kube::mono_now});
+  if (options.task == Task::pods) types->assign(1, jobs::pod_type());
   const auto done =
-      options.task == Task::jobs
-          ? jobs::run_jobs(options, {registry->kinds(), std::move(*types), options.workload_files}, environment)
+      options.task != Task::run
+          ? jobs::run_jobs(options,
+                           {registry->kinds(), std::move(*types), options.workload_files, options.allow_unconfined},
+                           environment)
           : App(options, *registry).run(environment);
   return exit_code_of(done);
 }

@@ -4,9 +4,12 @@
 #include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/yaml_printer.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
 #include "jobs/manifests/job_hints.hpp"
 #include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/pod_hints.hpp"
+#include "jobs/manifests/pod_manifests.hpp"
 #include "jobs/manifests/template_hints.hpp"
 
 #include <nlohmann/json.hpp>
@@ -42,6 +45,7 @@ std::string manifests(std::span<const core::KindDeclaration> kinds) {
   objects.push_back(jobs::jobs_installed_role());
   core::append_objects(objects, core::standing_guards());
   core::append_objects(objects, jobs::job_hints(kinds));
+  core::append_objects(objects, jobs::pod_hints(kinds));
   core::append_objects(objects, jobs::template_hints());
   return core::to_yaml_documents(objects);
 }
@@ -72,7 +76,8 @@ Result<std::string> plugin_manifests(const std::string& name, std::span<const co
   auto objects = objects_of_kinds(kinds);
   for (const auto& own : core::by_plugin(kinds)) {
     if (level) core::append_objects(objects, core::plugin_guards(own, *level));
-    core::append_objects(objects, core::of_plugin(own.front(), {jobs::jobs_role(own), jobs::job_keys_role(own)}));
+    core::append_objects(
+        objects, core::of_plugin(own.front(), {jobs::jobs_role(own), jobs::pods_role(own), jobs::job_keys_role(own)}));
     for (const auto& type : types) core::append_objects(objects, jobs::plugin_job_guards(own, type));
   }
   return core::to_yaml_documents(objects);

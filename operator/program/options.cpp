@@ -110,6 +110,7 @@ CLI::Option* add_reports(CLI::App& app, Options& options) {
 struct ManifestFlags {
   std::string guards;
   std::string jobs;
+  bool pods = false;
   std::optional<std::string> plugin;
 };
 
@@ -121,7 +122,7 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
                      ->add_option_function<std::string>(
                          "--plugin", [&flags](const std::string& name) { flags.plugin = name; },
                          "Print all that this plugin needs, and nothing of the others: CRDs, roles, guards, and the "
-                         "rights and policies of `konductor jobs`")
+                         "rights and policies of `konductor jobs` and `konductor pods`")
                      ->type_name("NAME");
   auto* guards = manifests
                      ->add_option("--guards", flags.guards,
@@ -129,21 +130,30 @@ CLI::App* add_manifests(CLI::App& app, ManifestFlags& flags) {
                                   "change it. refuse: deny other requests. warn: only warn. With --plugin: the level "
                                   "of its guards, or off (default: refuse)")
                      ->check(CLI::IsMember({"refuse", "warn", "off"}));
+  auto* jobs =
+      manifests
+          ->add_option("--jobs", flags.jobs,
+                       "Print what `konductor jobs` needs instead. role: its role, and a policy for each type. "
+                       "workloads: a role and a policy for each type that you add to an installation. "
+                       "suspension: policies that suspend new Jobs, from Kubernetes 1.36 on. "
+                       "velero: resource modifiers that restore running Jobs as waiting ones")
+          ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
+          ->excludes(guards)
+          ->excludes(plugin);
   manifests
-      ->add_option("--jobs", flags.jobs,
-                   "Print what `konductor jobs` needs instead. role: its role, and a policy for each type. "
-                   "workloads: a role and a policy for each type that you add to an installation. "
-                   "suspension: policies that suspend new Jobs, from Kubernetes 1.36 on. "
-                   "velero: resource modifiers that restore running Jobs as waiting ones")
-      ->check(CLI::IsMember({"role", "workloads", "suspension", "velero"}))
+      ->add_flag("--pods", flags.pods,
+                 "Print what `konductor pods` needs instead: its service account, its role, and the admission policy "
+                 "that confines it")
       ->excludes(guards)
-      ->excludes(plugin);
+      ->excludes(plugin)
+      ->excludes(jobs);
   return manifests;
 }
 
 Result<void> read(const ManifestFlags& flags, Options& options) {
   if (flags.guards == "off" && !flags.plugin) return wrong("--guards: off needs --plugin");
   options.plugin = flags.plugin;
+  options.pods = flags.pods;
   if (flags.plugin ? flags.guards != "off" : !flags.guards.empty())
     options.guards = flags.guards == "warn" ? core::GuardLevel::warn : core::GuardLevel::refuse;
   if (flags.jobs == "role") options.jobs = jobs::JobManifests::role;
@@ -151,6 +161,18 @@ Result<void> read(const ManifestFlags& flags, Options& options) {
   if (flags.jobs == "suspension") options.jobs = jobs::JobManifests::suspension;
   if (flags.jobs == "velero") options.jobs = jobs::JobManifests::velero;
   return {};
+}
+
+void add_pods(CLI::App& app, Options& options, const CLI::Option* metrics) {
+  auto* pods = app.add_subcommand("pods",
+                                  "Open the scheduling gates of Pods when the claims that these gates ask for are "
+                                  "granted. Runs beside the operator, with the same flags");
+  pods->fallthrough()->callback([&options, metrics] {
+    options.task = Task::pods;
+    if (metrics->count() == 0) options.metrics_address = default_pods_metrics_address;
+  });
+  pods->add_flag("--allow-unconfined", options.allow_unconfined,
+                 "Start even if no admission policy confines this user's right to patch Pods");
 }
 
 void add_stage(CLI::App& app, Options& options) {
@@ -221,6 +243,7 @@ Result<Options> parse_options(int argc, const char* const* argv) {
   auto* jobs = app.add_subcommand("jobs",
                                   "Start suspended Jobs when the claims that their labels ask for are granted. Runs "
                                   "beside the operator, with the same flags");
+  add_pods(app, options, metrics);
   add_stage(app, options);
   const auto* version = app.add_subcommand("version", "Print the version");
   jobs->fallthrough();

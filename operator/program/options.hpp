@@ -13,10 +13,11 @@
 
 namespace konductor::engine {
 
-enum class Task { run, jobs, manifests, stage_self, stage_copy, stage_check, version, help };
+enum class Task { run, jobs, pods, manifests, stage_self, stage_copy, stage_check, version, help };
 
-/// Not the operator's port, so that the operator and `konductor jobs` can run on one host.
+/// Not the operator's port, so that all three programs can run on one host.
 inline constexpr const char* default_jobs_metrics_address = "127.0.0.1:9473";
+inline constexpr const char* default_pods_metrics_address = "127.0.0.1:9475";
 
 /// The options on the operator's command line.
 struct Options : core::ControllerOptions {
@@ -31,9 +32,11 @@ struct Options : core::ControllerOptions {
   std::vector<std::string> cluster_types;   // the cluster-scoped types that decisions may see
   std::vector<std::string> workloads;       // each is a list of built-in types, as it was typed
   std::vector<std::string> workload_files;  // paths of files with more types
+  bool allow_unconfined = false;            // for Task::pods
   // For Task::manifests: print these, and not the CRDs and roles.
   std::optional<core::GuardLevel> guards;
   std::optional<jobs::JobManifests> jobs;
+  bool pods = false;
   std::optional<std::string> plugin;  // print all that this plugin needs, with `guards` if there are any
   // For `konductor stage`.
   std::string stage_from;

@@ -31,7 +31,7 @@ USES = {
     "jobs/claims": ["jobs/workloads", "core/decision"],
     "jobs/controller": ["jobs/claims"],
     "jobs/manifests": ["jobs/claims", "core/manifests"],
-    "jobs/program": ["jobs/controller", "core/drivers"],
+    "jobs/program": ["jobs/controller", "jobs/manifests", "core/drivers"],
     "operator/claims": ["core/decision"],
     "operator/primitives": ["operator/claims", "core/observe"],
     "operator/policies": ["operator/primitives"],

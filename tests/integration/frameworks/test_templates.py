@@ -7,7 +7,7 @@ from harness.jobs import LABEL, Object, job
 from harness.workloads import Workload, install, merged, nested, uninstall
 from harness.world import World, wait_for
 
-OURS = {LABEL: "q"}
+OURS, GATE = {LABEL: "q"}, "semaphore.sync.konductor.io/q"
 VERSIONS = {"tekton.dev/v1": ("Task", "Pipeline", "PipelineRun"), "keda.sh/v1alpha1": ("ScaledJob",),
             "argoproj.io/v1alpha1": ("Workflow", "WorkflowTemplate", "ClusterWorkflowTemplate", "CronWorkflow"),
             "sparkoperator.k8s.io/v1beta2": ("ScheduledSparkApplication",)}
@@ -50,9 +50,10 @@ CASES: list[tuple[str, Object, str]] = [
     ("ScheduledSparkApplication", {"metadata.annotations": {"sync.konductor.io/permits": "2"}}, "copies no annotations"),
     ("ScaledJob", {"spec.jobTargetRef.template.metadata.labels": OURS}, "metadata.labels of the ScaledJob"),
     ("ScaledJob", OWN, ""),
-    ("Deployment", {"spec.template.metadata.labels": OURS}, "Use kondctl in the Pod"),
-    ("StatefulSet", OWN, "Use kondctl in the Pod"),
-    ("Pod", OWN, "Use kondctl in the Pod"),
+    ("Deployment", {"spec.template.metadata.labels": OURS}, f"Write spec.template.spec.schedulingGates: [{{name: {GATE}}}]"),
+    ("StatefulSet", OWN, GATE),
+    ("StatefulSet", {**OWN, "spec.template.spec.schedulingGates": [{"name": GATE}]}, ""),
+    ("Pod", OWN, f"Write spec.schedulingGates: [{{name: {GATE}}}]"),
     ("Pod", {**OWN, "metadata.ownerReferences": [{"apiVersion": "batch/v1", "kind": "Job", "name": "a", "uid": "a"}]}, ""),
 ]
 

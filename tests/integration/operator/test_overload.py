@@ -106,7 +106,7 @@ def test_the_flow_schemas_are_those_of_the_operator(world):
     file = ROOT / "manifests/deploy/flow-control.yaml"
     world.kubectl("apply", "--server-side", "-f", str(file))
     try:
-        world.kubectl("create", "namespace", "konductor-system")
+        world.kubectl("create", "namespace", "konductor-system", check=False)  # an earlier test may have left it
         wait_for("the namespace takes accounts", lambda: world.api.list("konductor-system", "serviceaccounts"))
         for name in ("konductor", "another"):
             world.kubectl("create", "serviceaccount", name, "-n", "konductor-system")

@@ -5,6 +5,7 @@
 #include "core/manifests/rbac.hpp"
 #include "jobs/manifests/job_manifests.hpp"
 #include "jobs/manifests/job_roles.hpp"
+#include "jobs/manifests/pod_manifests.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "operator/program/installation.hpp"
 #include "tests/unit/core/lamp.hpp"
@@ -66,13 +67,14 @@ TEST(Manifests, of_a_plugin_share_no_object_with_konductor_or_another_plugin) {
     const auto text = plugin_manifests("lamps", given, GuardLevel::refuse, types).value();
     EXPECT_EQ(text, plugin_manifests("lamps", std::span(given).first(1), GuardLevel::refuse, types).value());
     const auto rest = std::span(given).last(1);
-    const auto others = objects_in(manifests(rest) + guard_manifests(rest, GuardLevel::refuse) +
-                                   jobs::job_manifests(rest, jobs::JobManifests::role, types) +
-                                   plugin_manifests("bells", given, GuardLevel::refuse, types).value());
+    const auto others =
+        objects_in(manifests(rest) + guard_manifests(rest, GuardLevel::refuse) +
+                   jobs::job_manifests(rest, jobs::JobManifests::role, types) + jobs::pod_manifests(rest) +
+                   plugin_manifests("bells", given, GuardLevel::refuse, types).value());
     const auto own = objects_in(text);
     for (const auto& [name, object] : own) EXPECT_FALSE(others.contains(name)) << name;
     for (const auto& [name, object] : objects_in(manifests(given) + guard_manifests(given, GuardLevel::refuse))) {
-      if (name == "ValidatingAdmissionPolicy konductor-job-hints") continue;  // it also reads the keys from a role
+      if (object.find("paramKind") != std::string::npos) continue;  // such a policy also reads the keys from a role
       EXPECT_EQ((own.contains(name) ? own : others).at(name), object);
     }
   }

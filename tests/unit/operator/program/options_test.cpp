@@ -84,6 +84,20 @@ TEST(Options, of_the_program_for_jobs_are_those_of_the_operator) {
   EXPECT_EQ(parse({"manifests", "--jobs=suspension"})->jobs, jobs::JobManifests::suspension);
 }
 
+TEST(Options, of_the_program_for_pods_have_their_own_port_and_flag) {
+  const auto options = parse({"pods", "--leader-elect"});
+  ASSERT_TRUE(options);
+  EXPECT_EQ(options->task, Task::pods);
+  EXPECT_FALSE(options->allow_unconfined);
+  EXPECT_NE(options->metrics_address, parse({})->metrics_address);
+  EXPECT_NE(options->metrics_address, parse({"jobs"})->metrics_address);
+  EXPECT_EQ(parse({"pods", "--metrics-address=:1"})->metrics_address, ":1");
+  EXPECT_TRUE(parse({"pods", "--allow-unconfined"})->allow_unconfined);
+  EXPECT_FALSE(parse({"jobs", "--allow-unconfined"}));
+  EXPECT_TRUE(parse({"manifests", "--pods"})->pods);
+  EXPECT_FALSE(parse({"manifests", "--pods", "--jobs=role"}));
+}
+
 TEST(Options, take_folders_of_plugins) {
   const auto options = parse({"--plugin-dir", "/a", "--trust-plugin-dir=/open", "--plugin-dir=/b"});
   ASSERT_TRUE(options);

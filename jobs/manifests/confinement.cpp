@@ -1,0 +1,107 @@
+#include "jobs/manifests/confinement.hpp"
+
+#include "jobs/manifests/pod_policy.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <string_view>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* apply_policy = "Run `konductor manifests --pods | kubectl apply -f -`";
+// `kubectl apply` keeps the fields that somebody has added.
+constexpr const char* replace_policy = "Run `konductor manifests --pods | kubectl replace -f -`";
+
+/// Returns JSON's null, which is empty, if the value is absent.
+const json& value_at(const json& object, std::string_view path) {
+  static const json absent;
+  const json* value = kube::find_path(object, path);
+  return value == nullptr ? absent : *value;
+}
+
+bool list_covers(const json& object, std::string_view path, const char* word) {
+  const json& list = value_at(object, path);
+  return std::any_of(list.begin(), list.end(), [word](const json& one) { return one == word || one == "*"; });
+}
+
+bool covers_pod_updates(const json& rules) {
+  return std::any_of(rules.begin(), rules.end(), [](const json& rule) {
+    return list_covers(rule, "apiGroups", "") && list_covers(rule, "apiVersions", "v1") &&
+           list_covers(rule, "resources", "pods") && list_covers(rule, "operations", "UPDATE") &&
+           value_at(rule, "resourceNames").empty() && kube::text_at(rule, "scope") != "Cluster";
+  });
+}
+
+bool has_exceptions(const json& match) {
+  return !value_at(match, "namespaceSelector").empty() || !value_at(match, "objectSelector").empty() ||
+         !value_at(match, "excludeResourceRules").empty();
+}
+
+/// Returns the rest of a sentence about the policy. Empty: all is well.
+std::string_view flaw_of_policy(const json& policy) {
+  const json& match = value_at(policy, "spec.matchConstraints");
+  if (has_exceptions(match) || !covers_pod_updates(value_at(match, "resourceRules")))
+    return "leaves out some Pods in spec.matchConstraints";
+  if (kube::text_at(policy, "spec.failurePolicy") != "Fail") return "lacks spec.failurePolicy: Fail";
+  if (!value_at(policy, "spec.paramKind").empty()) return "depends on a parameter";
+  if (value_at(policy, "spec.matchConditions").size() != 1) return "has other spec.matchConditions than the user name";
+  const json* checksum = kube::member(value_at(policy, "metadata.annotations"), checksum_annotation);
+  if (checksum == nullptr || *checksum != checksum_of_rules(policy)) return "has rules that were edited";
+  return {};
+}
+
+/// Returns the rest of a sentence about the binding. Empty: all is well.
+std::string_view flaw_of_binding(const json& binding) {
+  if (kube::text_at(binding, "spec.policyName") != pods_name) return "binds another policy";
+  if (!list_covers(binding, "spec.validationActions", "Deny")) return "lacks Deny in spec.validationActions";
+  const json& match = value_at(binding, "spec.matchResources");
+  const json& rules = value_at(match, "resourceRules");
+  if (has_exceptions(match) || (!rules.empty() && !covers_pod_updates(rules)))
+    return "leaves out some Pods in spec.matchResources";
+  return {};
+}
+
+Confinement unconfined(const std::string& cause, std::string_view cure) {
+  return {Confinement::State::unconfined, fmt::format("the right to patch Pods is not confined: {}. {}", cause, cure)};
+}
+
+}  // namespace
+
+Confinement confinement_of(const ConfinementAnswers& answers) {
+  const auto the_policy = fmt::format("the ValidatingAdmissionPolicy {}", pods_name);
+  const auto the_binding = fmt::format("the ValidatingAdmissionPolicyBinding {}", pods_name);
+  const auto review = kube::read_answer(answers.user, "create a SelfSubjectReview");
+  const auto policy = kube::read_answer(answers.policy, "get " + the_policy);
+  const auto binding = kube::read_answer(answers.binding, "get " + the_binding);
+  for (const auto* answer : {&review, &policy, &binding}) {
+    if (answer->has_value()) continue;
+    const Error error = answer->error();
+    if (error.code == Errc::not_found && answer != &review)
+      return unconfined(fmt::format("{} does not exist", answer == &policy ? the_policy : the_binding), apply_policy);
+    const auto why = fmt::format("cannot check that the right to patch Pods is confined: {}", error.detail);
+    const bool is_refusal = error.code == Errc::forbidden || error.code == Errc::not_installed;
+    if (!is_refusal || !answers.server_is_ready) return {Confinement::State::unknown, why};
+    return {Confinement::State::unconfined,
+            fmt::format("{}. {}, and use the service account {}", why, apply_policy, pods_name)};
+  }
+  if (const auto flaw = flaw_of_policy(*policy); !flaw.empty())
+    return unconfined(fmt::format("{} {}", the_policy, flaw), replace_policy);
+  if (const auto flaw = flaw_of_binding(*binding); !flaw.empty())
+    return unconfined(fmt::format("{} {}", the_binding, flaw), replace_policy);
+  const std::string user = kube::text_at(*review, "status.userInfo.username");
+  const std::string condition = kube::text_at(value_at(*policy, "spec.matchConditions").front(), "expression");
+  if (condition != cel_is_from(user)) {
+    return unconfined(
+        fmt::format("this process is the user {}, but {} applies only if {}", user, the_policy, condition),
+        "Use that account, or write this user's name into the policy's spec.matchConditions");
+  }
+  return {Confinement::State::confined, {}};
+}
+
+}  // namespace konductor::jobs

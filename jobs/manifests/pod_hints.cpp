@@ -1,0 +1,135 @@
+#include "jobs/manifests/pod_hints.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <string>
+#include <utility>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+// CEL: the object that has the Pod template, and that template. A Pod is both.
+constexpr const char* requested_owner = "(object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object))";
+constexpr const char* requested_pod =
+    "(object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : "
+    "dyn(object).spec.template)";
+
+json types_with_pods() {
+  // Controllers change Pods and Jobs all the time, and nobody would read their warnings.
+  const json created = json::array({"CREATE"});
+  const json written = json::array({"CREATE", "UPDATE"});
+  json rules = json::array({core::resource_rule(pod_type().resource, created),
+                            core::resource_rule({"batch", "v1", "jobs"}, created),
+                            core::resource_rule({"batch", "v1", "cronjobs"}, written)});
+  for (const char* plural : {"deployments", "statefulsets", "daemonsets"})
+    rules.push_back(core::resource_rule({"apps", "v1", plural}, written));
+  return {{"resourceRules", std::move(rules)}};
+}
+
+/// The API server evaluates nothing else for an ordinary Pod. A Pod with an owner is made from a template.
+json may_mean_to_wait() {
+  return core::named("has-a-gate-or-our-annotation",
+                     fmt::format("!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && "
+                                 "(has({0}.spec.schedulingGates) || [dyn(object), {1}, {0}].exists(o, "
+                                 "o.?metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{2}'))))",
+                                 requested_pod, requested_owner, prefix));
+}
+
+json pod_hint_variables() {
+  const auto pod_keys = core::cel_list(only_on_pods);
+  const std::string is_ours = cel_is_our_gate("g");
+  return json::array({
+      core::named("owner", requested_owner),
+      core::named("pod", requested_pod),
+      core::named("place",
+                  "object.kind == 'Pod' ? '' : object.kind == 'CronJob' ? 'spec.jobTemplate.spec.template.' : "
+                  "'spec.template.'"),
+      core::named("notes", "variables.pod.?metadata.?annotations.orValue({})"),
+      core::named("ownerNotes", "variables.owner.?metadata.?annotations.orValue({})"),
+      core::named("isJob", "request.resource.group == 'batch'"),
+      core::named("jobLabels", cel_job_labels("variables.owner")),
+      core::named("jobAsks", "variables.isJob && " + cel_asks("variables.jobLabels")),
+      core::named("kinds", fmt::format("variables.labelKeys.filter(k, k != '{}').map(k, k.split('/')[1])", wait_label)),
+      core::named("gates", cel_gates("variables.pod")),
+      core::named("ours", fmt::format("variables.gates.filter(g, {})", is_ours)),
+      core::named("misspelled",
+                  fmt::format("variables.gates.filter(g, {} ? g.startsWith('{}') && g != '{}' : "
+                              "g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || "
+                              "variables.kinds.exists(k, g.startsWith(k + '.sync.')))",
+                              is_ours, prefix, wait_gate)),
+      core::named("unknown", fmt::format("variables.ours.filter(g, !g.startsWith('{0}') && "
+                                         "!(g.split('.{0}')[0] in variables.kinds))",
+                                         prefix)),
+      core::named("isGated", "size(variables.ours) + size(variables.misspelled) > 0"),
+      // The warnings for Jobs judge the annotations that may be meant for the Job.
+      core::named("keys", fmt::format("variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? {0} : "
+                                      "{0} + variables.noteKeys",
+                                      pod_keys)),
+      core::named("idle", "variables.keys.filter(k, k in variables.notes)"),
+      core::named("stray",
+                  "variables.keys.filter(k, !(k in variables.notes) && (k in variables.ownerNotes || "
+                  "k in dyn(object).metadata.?annotations.orValue({})))"),
+      core::named("unknownNotes",
+                  fmt::format("variables.notes.filter(k, k.startsWith('{}') && k != '{}' && "
+                              "!(k in {} + variables.noteKeys + variables.outputKeys)).map(k, string(k))",
+                              prefix, opened_annotation, pod_keys)),
+      core::named("twice", fmt::format("variables.ours.filter(g, g != '{}' && (g in {} || "
+                                       "variables.ownerNotes[?'{}'].orValue('').split(',').exists(i, "
+                                       "i.trim().split('=')[0].replace('/', '.{}') == g)))",
+                                       wait_gate, cel_gates_for_labels("variables.jobLabels"), for_annotation, prefix)),
+  });
+}
+
+json pod_hint_checks() {
+  const auto add_gate =
+      fmt::format("KIND.{}NAME or {} to ' + variables.place + 'spec.schedulingGates'", prefix, wait_gate);
+  return json::array({
+      hint("size(variables.misspelled) == 0",
+           fmt::format("'Konductor never opens the scheduling gate ' + variables.misspelled[0] + ': write KIND.{}NAME "
+                       "or {}. The kinds are ' + variables.kinds.join(', ')",
+                       prefix, wait_gate)),
+      hint("size(variables.unknown) == 0",
+           "'the scheduling gate ' + variables.unknown[0] + ' names no kind that is installed, so it stays closed. "
+           "The kinds are ' + variables.kinds.join(', ')"),
+      hint("size(variables.ours) == 0 || " + may_start("''", "'pods'"),
+           "'konductor pods is not installed, so the scheduling gate ' + variables.ours[0] + ' stays closed. To "
+           "install it, see docs/install.md#let-pods-wait'"),
+      hint("variables.isGated || size(variables.idle) == 0",
+           "'the annotation ' + variables.idle[0] + ' has no effect on a Pod without a scheduling gate: add " +
+               add_gate),
+      hint(fmt::format("size(variables.ours) == 0 || !('{}' in variables.notes) || '{}' in variables.ours",
+                       for_annotation, wait_gate),
+           fmt::format("'the annotation {} needs its own scheduling gate: add {} to ' + variables.place + "
+                       "'spec.schedulingGates'",
+                       for_annotation, wait_gate)),
+      hint("size(variables.stray) == 0",
+           fmt::format("variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + "
+                       "'metadata.annotations' + (variables.isGated ? '' : ', and add {})",
+                       add_gate)),
+      hint("!variables.isGated || size(variables.unknownNotes) == 0",
+           "'Konductor does not know the annotation ' + variables.unknownNotes[0] + ' of a Pod: see docs/pods.md'"),
+      hint("!variables.jobAsks || size(variables.twice) == 0",
+           "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they "
+           "may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"),
+  });
+}
+
+}  // namespace
+
+std::vector<json> pod_hints(std::span<const core::KindDeclaration> kinds) {
+  return hint_policy("konductor-pod-hints", {{"matchConstraints", types_with_pods()},
+                                             {"matchConditions", json::array({may_mean_to_wait()})},
+                                             {"variables", with_key_variables(kinds, pod_hint_variables())},
+                                             {"validations", pod_hint_checks()}});
+}
+
+}  // namespace konductor::jobs

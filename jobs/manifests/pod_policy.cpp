@@ -1,0 +1,106 @@
+#include "jobs/manifests/pod_policy.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "core/manifests/rbac.hpp"
+#include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <boost/crc.hpp>
+#include <nlohmann/json.hpp>
+
+#include <array>
+#include <fmt/format.h>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::array written_on_pods = {waiting_annotation, started_annotation, gave_back_annotation, opened_annotation,
+                                        token_annotation};
+constexpr int most_given_words = 4;  // of one Pod
+
+/// CEL: the keys in which two maps or objects differ. So it also covers the fields of later Kubernetes releases.
+std::string changed_keys(const char* before, const char* after) {
+  return fmt::format("({1}.filter(k, !(k in {0}) || {1}[k] != {0}[k]) + {0}.filter(k, !(k in {1})))", before, after);
+}
+
+json confining_variables() {
+  return json::array({core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
+                      core::named("oldGates", cel_gates("variables.was")),
+                      core::named("gates", cel_gates("variables.now")),
+                      core::named("oldNotes", "variables.was.metadata.?annotations.orValue({})"),
+                      core::named("notes", "variables.now.metadata.?annotations.orValue({})"),
+                      core::named("given", fmt::format("{}.filter(k, !(k in {}))",
+                                                       changed_keys("variables.oldNotes", "variables.notes"),
+                                                       core::cel_list(written_on_pods)))});
+}
+
+json confining_checks() {
+  json checks = json::array();
+  const auto add = [&checks](const std::string& all_is_well, const std::string& message) {
+    checks.push_back({{"expression", all_is_well}, {"message", message}});
+  };
+  add(fmt::format("variables.oldGates.exists(g, {})", cel_is_our_gate("g")),
+      "konductor pods may change only Pods that wait behind one of its scheduling gates");
+  // The API server itself lets nobody add a gate.
+  add(fmt::format("variables.oldGates.all(g, g in variables.gates || {})", cel_is_our_gate("g")),
+      "konductor pods may remove only its own scheduling gates");
+  add(changed_keys("variables.was.spec", "variables.now.spec") + ".all(k, k == 'schedulingGates')",
+      "konductor pods may change nothing in the spec of a Pod but its scheduling gates");
+  // The API server writes the first two itself.
+  add(changed_keys("variables.was.metadata", "variables.now.metadata") +
+          ".all(k, k in ['managedFields', 'generation', 'annotations'])",
+      "konductor pods may change no label, owner or finalizer of a Pod");
+  const std::string own_notes = "konductor pods may write only its own annotations";
+  add(fmt::format("variables.given.all(k, k.startsWith('{}'))", prefix), own_notes);
+  // A loop over calls of the authorizer would exceed the cost limit of one expression. A parameter is no alternative:
+  // if it is missing, the API server either skips the policy, or refuses the Pod updates of all users.
+  for (int index = 0; index < most_given_words; ++index) {
+    add(fmt::format("size(variables.given) <= {0} || authorizer.group('{1}').resource('{2}')"
+                    ".name(string(variables.given[{0}]).split('/')[1]).check('{3}').allowed()",
+                    index, core::api_group, given_resource, given_verb),
+        own_notes);
+  }
+  add(fmt::format("size(variables.given) <= {}", most_given_words),
+      fmt::format("konductor pods may give a Pod the values of at most {} kinds", most_given_words));
+  return checks;
+}
+
+}  // namespace
+
+std::vector<json> pod_policy() {
+  const auto user = fmt::format("system:serviceaccount:{}:{}", core::lock_namespace, pods_name);
+  const json updates = json::array({core::resource_rule(pod_type().resource, json::array({"UPDATE"}))});
+  auto objects =
+      core::with_binding(pods_name,
+                         {{"failurePolicy", "Fail"},
+                          {"matchConstraints", {{"resourceRules", updates}}},
+                          {"matchConditions", json::array({core::named("from-konductor-pods", cel_is_from(user))})},
+                          {"variables", confining_variables()},
+                          {"validations", confining_checks()}},
+                         "Deny");
+  objects.front()["metadata"]["annotations"][checksum_annotation] = checksum_of_rules(objects.front());
+  return objects;
+}
+
+std::string cel_is_from(const std::string& user) {
+  return "request.userInfo.username == " + core::cel_text(user);
+}
+
+std::string checksum_of_rules(const json& policy) {
+  std::string text;
+  for (const char* path : {"spec.variables", "spec.validations"}) {
+    const json* rules = kube::find_path(policy, path);
+    if (rules == nullptr) continue;
+    for (const json& rule : *rules)
+      text += fmt::format("{}={}\n", kube::text_at(rule, "name"), kube::text_at(rule, "expression"));
+  }
+  boost::crc_32_type crc;
+  crc.process_bytes(text.data(), text.size());
+  return fmt::format("crc32-{:08x}", crc.checksum());
+}
+
+}  // namespace konductor::jobs

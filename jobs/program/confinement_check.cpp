@@ -1,0 +1,95 @@
+#include "jobs/program/confinement_check.hpp"
+
+#include "jobs/manifests/pod_policy.hpp"
+#include "kube/values/request.hpp"
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <nlohmann/json.hpp>
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+
+namespace konductor::jobs {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr auto check_deadline = std::chrono::seconds{10};
+constexpr auto between_attempts = std::chrono::seconds{1};
+constexpr auto between_checks = std::chrono::seconds{30};
+// Helm and kustomize apply the policy after the Deployment, and Kubernetes fills an aggregated role a moment later.
+constexpr int refusals_at_start = 4;
+
+kube::Request get_admission(const char* plural) {
+  return kube::get({"admissionregistration.k8s.io", "v1", plural}, {"", pods_name});
+}
+
+kube::Request who_am_i() {
+  return kube::create({"authentication.k8s.io", "v1", "selfsubjectreviews"}, "",
+                      {{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "SelfSubjectReview"}});
+}
+
+bool is_success(const Result<kube::Response>& answer) {
+  return answer && answer->status / 100 == 2;
+}
+
+}  // namespace
+
+ConfinementCheck::ConfinementCheck(const asio::any_io_executor& executor, kube::KubeClient& client)
+    : client_(client), timer_(executor) {}
+
+asio::awaitable<Confinement> ConfinementCheck::at_start() {
+  for (int refusals = 0; !stopped_;) {
+    const Confinement found = co_await ask();
+    if (stopped_) break;
+    if (found.state == Confinement::State::unknown && found.why != problem_) spdlog::warn("{}", found.why);
+    problem_ = found.why;
+    refusals = found.state == Confinement::State::unconfined ? refusals + 1 : 0;
+    if (found.state == Confinement::State::confined || refusals == refusals_at_start) co_return found;
+    co_await pause(between_attempts);
+  }
+  co_return Confinement();
+}
+
+asio::awaitable<void> ConfinementCheck::repeat() {
+  while (!stopped_) {
+    co_await pause(between_checks);
+    if (stopped_) break;
+    const Confinement found = co_await ask();
+    if (found.state == Confinement::State::unknown || found.why == problem_) continue;
+    problem_ = found.why;
+    if (problem_.empty()) {
+      spdlog::info("the right to patch Pods is confined again");
+    } else {
+      spdlog::error("{}", problem_);
+    }
+  }
+}
+
+void ConfinementCheck::stop() {
+  stopped_ = true;
+  timer_.cancel();
+}
+
+asio::awaitable<Confinement> ConfinementCheck::ask() {
+  kube::Request request;
+  request.target = "/readyz";
+  const auto readiness = co_await client_.send(request, check_deadline);
+  answers_.server_is_ready = is_success(readiness);
+  request = who_am_i();
+  if (!is_success(answers_.user)) answers_.user = co_await client_.send(request, check_deadline);
+  request = get_admission("validatingadmissionpolicies");
+  answers_.policy = co_await client_.send(request, check_deadline);
+  request = get_admission("validatingadmissionpolicybindings");
+  answers_.binding = co_await client_.send(request, check_deadline);
+  co_return confinement_of(answers_);
+}
+
+asio::awaitable<void> ConfinementCheck::pause(kube::Duration time) {
+  const auto waiting = asio::as_tuple(asio::use_awaitable);
+  timer_.expires_after(time);
+  co_await timer_.async_wait(waiting);
+}
+
+}  // namespace konductor::jobs

@@ -1,0 +1,78 @@
+"""kubectl warns of a Pod or a Pod template that would not wait as its author means."""
+from __future__ import annotations
+
+import json
+
+from harness.credentials import default_token
+from harness.gated_pods import gated_pod, pods_account
+from harness.jobs import LABEL, Object
+from harness.pipelines import PREFIX
+from harness.workloads import merged, nested
+from harness.world import World, wait_for
+
+GATE, WAIT = f"semaphore.{PREFIX}q", f"{PREFIX}wait"
+UNTIL, AFTER, FOR, PERMITS = ({PREFIX + word: value} for word, value in (
+    ("until", "Ready"), ("after", "job/a"), ("for", "lease/a, semaphore/q=2"), ("permits", "2")))
+APPS, JOBS = ("Deployment", "StatefulSet", "DaemonSet"), ("Job", "CronJob")
+KINDS = ("Pod", *APPS, *JOBS)
+
+
+def workload(kind: str, *gates: str, on_pod: Object | None = None, **metadata: Object) -> Object:
+    """`metadata` is for the object that has the Pod template."""
+    pod = gated_pod("case", *gates, annotations=on_pod, restartPolicy="Always" if kind in APPS else "Never")
+    if kind == "Pod":
+        return pod
+    owner = {"metadata": metadata, "spec": {"template": {"metadata": {"labels": {"a": "a"}, "annotations": on_pod}, "spec": pod["spec"]}}}
+    if kind in APPS:
+        owner["spec"]["selector"] = {"matchLabels": {"a": "a"}}
+    if kind == "CronJob":
+        owner = {"spec": {"schedule": "@daily", "jobTemplate": owner}}
+    return merged(owner, {"apiVersion": "apps/v1" if kind in APPS else "batch/v1", "kind": kind, "metadata": {"name": "case"}})
+
+
+RIGHT = [
+    *(workload(kind) for kind in KINDS),
+    *(workload(kind, "kueue.x-k8s.io/admission", "example.com/konductor") for kind in KINDS),
+    *(workload(kind, GATE, on_pod={**UNTIL, **AFTER, **PERMITS, PREFIX + "ready-timeout": "1m"}) for kind in KINDS),
+    *(workload(kind, WAIT, on_pod=FOR) for kind in KINDS),
+    *(workload(kind, GATE, on_pod=AFTER, labels={LABEL: "other"}, annotations=PERMITS) for kind in JOBS),
+]
+# An object, and words of its only warning.
+WRONG = [
+    *((workload(kind, "semaphore.konductor.io/q"), "never opens the scheduling gate semaphore.konductor.io/q") for kind in KINDS),
+    (workload("Pod", "semaphore.sync.conductor.io/q", on_pod=UNTIL), "write KIND.sync.konductor.io/NAME"),
+    (workload("Pod", LABEL), "write KIND.sync.konductor.io/NAME"),
+    (workload("Pod", f"semafore.{PREFIX}q"), "names no kind that is installed"),
+    (workload("Pod", GATE, on_pod={PREFIX + "untill": "Ready"}), f"does not know the annotation {PREFIX}untill"),
+    (workload("Pod", GATE, on_pod=FOR), f"add {WAIT} to spec.schedulingGates"),
+    (workload("Pod", on_pod=FOR), "for has no effect on a Pod without a scheduling gate"),
+    (workload("Deployment", on_pod=AFTER), "to spec.template.spec.schedulingGates"),
+    (workload("CronJob", on_pod=UNTIL), "to spec.jobTemplate.spec.template.spec.schedulingGates"),
+    (workload("Job", on_pod=AFTER), "move it to metadata.annotations"),
+    (workload("Deployment", GATE, annotations=UNTIL), "move it to spec.template.metadata.annotations"),
+    (workload("Deployment", annotations=AFTER), "spec.template.metadata.annotations, and add KIND"),
+    (workload("Job", GATE, annotations=PERMITS), "move it to spec.template.metadata.annotations"),
+    (workload("Job", GATE, annotations=UNTIL, labels={LABEL: "other"}), "move it to spec.template.metadata.annotations"),
+    (merged(workload("CronJob", GATE), nested("metadata.annotations", PERMITS)), "move it to spec.jobTemplate.spec.template.metadata"),
+    (workload("CronJob", GATE, labels={LABEL: "q"}), "the same object"),
+    (workload("Job", GATE, labels={WAIT: "true"}, annotations=FOR), "the same object"),
+    (merged(workload("Job", GATE), nested("spec.template.metadata.labels", {LABEL: "q"})), "the same object"),
+]
+
+
+def test_kubectl_warns_of_a_pod_that_would_not_wait_as_meant(world: World, ns: str) -> None:
+    def warnings(*bodies: Object) -> list[str]:
+        said = world.kubectl("-n", ns, "create", "--dry-run=server", "--validate=false", "-f", "-", input="\n".join(map(json.dumps, bodies))).stderr
+        return [line for line in said.splitlines() if "-hints" in line and "konductor jobs is not installed" not in line]
+
+    default_token(world, ns)
+    wait_for("it warns of the missing program", lambda: "konductor pods is not installed" in "".join(warnings(workload("Pod", GATE))))
+    with pods_account(world):
+        wait_for("it knows of the program", lambda: not warnings(workload("Pod", GATE)))
+        assert warnings(*RIGHT) == []
+        for body, words in WRONG:
+            said = warnings(body)
+            assert len(said) == 1 and words in said[0], (body, said)
+        for name in ("pods", "pod-hints", "job-hints", "template-hints"):
+            policy = world.api.request("GET", f"/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/konductor-{name}")
+            assert not policy["status"].get("typeChecking"), name
