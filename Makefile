@@ -83,7 +83,7 @@ image: build ## container images of the release build, without a shell: build/ko
 	@packaging/spdx build/konductor-image.tar
 	@cd build && sha256sum konductor-image.* >SHA256SUMS
 
-manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs, WORKLOADS=LIST
+manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs,pods, WORKLOADS=LIST
 	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)'
 
 package: $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin

@@ -976,7 +976,7 @@ spec:
                 - message: "timeout is a duration from 1s to 8760h, such as 90s, 30m or 1h30m; d is no unit, and a day is 24h. Leave it out to wait without end"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8760h')"
               workload:
-                description: "workload is the Job for which konductor jobs has made this Gate, as in job/report. Default: none."
+                description: "workload is the Job or Pod for which Konductor has made this Gate, as in job/report. The failure of a Pod's Gate is not final. Default: none."
                 maxLength: 320
                 type: string
             required:
@@ -7983,7 +7983,7 @@ spec:
     messageExpression: "variables.strayLabels[0] + ' has no effect where it stands: move it to ' + variables.place + '.labels'"
   - expression: "size(variables.strayNotes) == 0"
     messageExpression: "variables.strayNotes[0] + ' has no effect where it stands: move it to ' + variables.place + '.annotations'"
-  - expression: "variables.hasLabel || size(variables.strayLabels) > 0 || size(variables.idle) == 0"
+  - expression: "variables.hasLabel || variables.hasGate || size(variables.strayLabels) > 0 || size(variables.idle) == 0"
     messageExpression: "'the annotation ' + variables.idle[0] + ' has no effect without a label of Konductor, such as sync.konductor.io/wait: \"true\", in ' + variables.place + '.labels'"
   - expression: "size(variables.unknown) == 0"
     messageExpression: "'Konductor does not know the key ' + variables.unknown[0] + (size(variables.similar) > 0 ? ': did you mean ' + variables.similar.join(' or ') + '?' : '. Its keys are ' + variables.keys.join(', '))"
@@ -7992,14 +7992,6 @@ spec:
   - expression: "!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || variables.rules.exists(r, 'patch' in r.verbs && request.resource.group in r.apiGroups && request.resource.resource in r.resources)"
     messageExpression: "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on. It never starts, or runs without a limit. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see docs/install.md'"
   variables:
-  - expression: "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"
-    name: job
-  - expression: "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"
-    name: place
-  - expression: "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : variables.job.?spec.?template.?metadata.?labels.orValue({})"
-    name: labels
-  - expression: "variables.job.?metadata.?annotations.orValue({})"
-    name: notes
   - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
     name: rules
   - expression: "variables.rules.filter(r, r.verbs[0] == 'declare')"
@@ -8008,19 +8000,31 @@ spec:
     name: labelKeys
   - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+    name: outputKeys
+  - expression: "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"
+    name: job
+  - expression: "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"
+    name: place
+  - expression: "size(variables.job.?metadata.?labels.orValue({})) > 0 ? variables.job.metadata.labels : variables.job.?spec.?template.?metadata.?labels.orValue({})"
+    name: labels
+  - expression: "request.resource.group == 'batch' && variables.job.?spec.?template.?spec.?schedulingGates.orValue([]).map(g, string(g.name)).exists(g, ('.' + g).contains('.sync.konductor.io/'))"
+    name: hasGate
+  - expression: "variables.job.?metadata.?annotations.orValue({})"
+    name: notes
   - expression: "variables.labelKeys + variables.noteKeys"
     name: keys
   - expression: variables.labelKeys.exists(k, k in variables.labels)
     name: hasLabel
   - expression: "variables.labelKeys.filter(k, !(k in variables.labels) && (k in object.metadata.?labels.orValue({}) || k in variables.job.?spec.?template.?metadata.?labels.orValue({}))) + variables.labelKeys.filter(k, k in variables.notes && !(k in variables.labels))"
     name: strayLabels
-  - expression: "variables.noteKeys.filter(k, !(k in variables.notes) && (k in object.metadata.?annotations.orValue({}) || k in variables.job.?spec.?template.?metadata.?annotations.orValue({}))) + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"
+  - expression: "variables.noteKeys.filter(k, !(k in variables.notes) && (k in object.metadata.?annotations.orValue({}) || k in variables.job.?spec.?template.?metadata.?annotations.orValue({}))).filter(k, !variables.hasGate || variables.hasLabel && k in object.metadata.?annotations.orValue({})) + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"
     name: strayNotes
   - expression: "variables.noteKeys.filter(k, k in variables.notes && k != 'sync.konductor.io/stop')"
     name: idle
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
-  - expression: "(variables.labels.map(k, k) + variables.notes.map(k, k)).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
+  - expression: "(variables.labels.map(k, k) + variables.notes.filter(k, request.resource.group != 'batch' || !(k in ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout']))).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + variables.outputKeys) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
     name: unknown
   - expression: "variables.unknown[0].split('/')[1].lowerAscii()"
     name: word
@@ -8042,6 +8046,164 @@ spec:
     name: konductor-jobs-installed
     parameterNotFoundAction: Allow
   policyName: konductor-job-hints
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-pod-hints
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && (has((object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template).spec.schedulingGates) || [dyn(object), (object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)), (object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template)].exists(o, o.?metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/'))))"
+    name: has-a-gate-or-our-annotation
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pods
+      scope: "*"
+    - apiGroups:
+      - batch
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - jobs
+      scope: "*"
+    - apiGroups:
+      - batch
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - cronjobs
+      scope: "*"
+    - apiGroups:
+      - apps
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - deployments
+      scope: "*"
+    - apiGroups:
+      - apps
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - statefulsets
+      scope: "*"
+    - apiGroups:
+      - apps
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - daemonsets
+      scope: "*"
+  paramKind:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+  validations:
+  - expression: "size(variables.misspelled) == 0"
+    messageExpression: "'Konductor never opens the scheduling gate ' + variables.misspelled[0] + ': write KIND.sync.konductor.io/NAME or sync.konductor.io/wait. The kinds are ' + variables.kinds.join(', ')"
+  - expression: "size(variables.unknown) == 0"
+    messageExpression: "'the scheduling gate ' + variables.unknown[0] + ' names no kind that is installed, so it stays closed. The kinds are ' + variables.kinds.join(', ')"
+  - expression: "size(variables.ours) == 0 || variables.rules.exists(r, 'patch' in r.verbs && '' in r.apiGroups && 'pods' in r.resources)"
+    messageExpression: "'konductor pods is not installed, so the scheduling gate ' + variables.ours[0] + ' stays closed. To install it, see docs/install.md#let-pods-wait'"
+  - expression: "variables.isGated || size(variables.idle) == 0"
+    messageExpression: "'the annotation ' + variables.idle[0] + ' has no effect on a Pod without a scheduling gate: add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
+  - expression: "size(variables.ours) == 0 || !('sync.konductor.io/for' in variables.notes) || 'sync.konductor.io/wait' in variables.ours"
+    messageExpression: "'the annotation sync.konductor.io/for needs its own scheduling gate: add sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
+  - expression: "size(variables.stray) == 0"
+    messageExpression: "variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + 'metadata.annotations' + (variables.isGated ? '' : ', and add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates')"
+  - expression: "!variables.isGated || size(variables.unknownNotes) == 0"
+    messageExpression: "'Konductor does not know the annotation ' + variables.unknownNotes[0] + ' of a Pod: see docs/pods.md'"
+  - expression: "!variables.jobAsks || size(variables.twice) == 0"
+    messageExpression: "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"
+  variables:
+  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
+    name: rules
+  - expression: "variables.rules.filter(r, r.verbs[0] == 'declare')"
+    name: declared
+  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'] + variables.declared.filter(r, 'job-labels' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'])).map(r, string(r.resourceNames[0]))"
+    name: labelKeys
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
+    name: noteKeys
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+    name: outputKeys
+  - expression: "(object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object))"
+    name: owner
+  - expression: "(object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template)"
+    name: pod
+  - expression: "object.kind == 'Pod' ? '' : object.kind == 'CronJob' ? 'spec.jobTemplate.spec.template.' : 'spec.template.'"
+    name: place
+  - expression: "variables.pod.?metadata.?annotations.orValue({})"
+    name: notes
+  - expression: "variables.owner.?metadata.?annotations.orValue({})"
+    name: ownerNotes
+  - expression: "request.resource.group == 'batch'"
+    name: isJob
+  - expression: "size(variables.owner.?metadata.?labels.orValue({})) > 0 ? variables.owner.metadata.labels : variables.owner.?spec.?template.?metadata.?labels.orValue({})"
+    name: jobLabels
+  - expression: "variables.isJob && variables.jobLabels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
+    name: jobAsks
+  - expression: "variables.labelKeys.filter(k, k != 'sync.konductor.io/wait').map(k, k.split('/')[1])"
+    name: kinds
+  - expression: "variables.pod.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
+    name: gates
+  - expression: "variables.gates.filter(g, ('.' + g).contains('.sync.konductor.io/'))"
+    name: ours
+  - expression: "variables.gates.filter(g, ('.' + g).contains('.sync.konductor.io/') ? g.startsWith('sync.konductor.io/') && g != 'sync.konductor.io/wait' : g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || variables.kinds.exists(k, g.startsWith(k + '.sync.')))"
+    name: misspelled
+  - expression: "variables.ours.filter(g, !g.startsWith('sync.konductor.io/') && !(g.split('.sync.konductor.io/')[0] in variables.kinds))"
+    name: unknown
+  - expression: "size(variables.ours) + size(variables.misspelled) > 0"
+    name: isGated
+  - expression: "variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] : ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] + variables.noteKeys"
+    name: keys
+  - expression: variables.keys.filter(k, k in variables.notes)
+    name: idle
+  - expression: "variables.keys.filter(k, !(k in variables.notes) && (k in variables.ownerNotes || k in dyn(object).metadata.?annotations.orValue({})))"
+    name: stray
+  - expression: "variables.notes.filter(k, k.startsWith('sync.konductor.io/') && k != 'sync.konductor.io/opened-at' && !(k in ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] + variables.noteKeys + variables.outputKeys)).map(k, string(k))"
+    name: unknownNotes
+  - expression: "variables.ours.filter(g, g != 'sync.konductor.io/wait' && (g in variables.jobLabels.filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(variables.jobLabels[k])) || variables.ownerNotes[?'sync.konductor.io/for'].orValue('').split(',').exists(i, i.trim().split('=')[0].replace('/', '.sync.konductor.io/') == g)))"
+    name: twice
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-pod-hints
+spec:
+  paramRef:
+    name: konductor-jobs-installed
+    parameterNotFoundAction: Allow
+  policyName: konductor-pod-hints
   validationActions:
   - Warn
 ---
@@ -8207,11 +8369,11 @@ spec:
   - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see docs/frameworks/argo.md"
   - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
-    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
+    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
   - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
-    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
+    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
   - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
-    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or use kondctl in the step's container: see docs/frameworks/argo.md"
+    message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
   - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
     message: "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to metadata.labels, and set spec.suspend: true"
   - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
@@ -8230,10 +8392,12 @@ spec:
     message: the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no effect. Remove them, or create the applications with a CronJob
   - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
     message: a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob
-  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
-    message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
-  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && (dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
-    message: "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Use kondctl in the Pod: see docs/run.md"
+  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !(size((dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k])) + dyn(object).spec.template.?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).spec.template.?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).spec.template.?spec.?schedulingGates.orValue([]).map(g, string(g.name))))) > 0)"
+    message: a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit
+    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write spec.template.spec.schedulingGates: [{name: ' + (dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k])) + dyn(object).spec.template.?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).spec.template.?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).spec.template.?spec.?schedulingGates.orValue([]).map(g, string(g.name))))[0] + '}] instead: see docs/pods.md'"
+  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && size((dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).?spec.?schedulingGates.orValue([]).map(g, string(g.name))))) > 0)"
+    message: a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit
+    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write spec.schedulingGates: [{name: ' + (dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).?spec.?schedulingGates.orValue([]).map(g, string(g.name))))[0] + '}] instead: see docs/pods.md'"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -1,5 +1,5 @@
-# API Priority and Fairness for the operator and `konductor jobs`: other clients cannot delay their requests, nor be delayed by them.
-# If their service accounts are not `konductor` and `konductor-jobs` in the namespace `konductor-system`, change the subjects of both FlowSchemas.
+# API Priority and Fairness for the operator, `konductor jobs` and `konductor pods`: other clients cannot delay their requests, nor be delayed by them.
+# If their service accounts are not `konductor`, `konductor-jobs` and `konductor-pods` in the namespace `konductor-system`, change the subjects of both FlowSchemas.
 apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: PriorityLevelConfiguration
 metadata:
@@ -29,6 +29,8 @@ spec:
       serviceAccount: {namespace: konductor-system, name: konductor}
     - kind: ServiceAccount
       serviceAccount: {namespace: konductor-system, name: konductor-jobs}
+    - kind: ServiceAccount
+      serviceAccount: {namespace: konductor-system, name: konductor-pods}
     resourceRules:
     - apiGroups: [coordination.k8s.io]
       resources: [leases]
@@ -50,6 +52,8 @@ spec:
       serviceAccount: {namespace: konductor-system, name: konductor}
     - kind: ServiceAccount
       serviceAccount: {namespace: konductor-system, name: konductor-jobs}
+    - kind: ServiceAccount
+      serviceAccount: {namespace: konductor-system, name: konductor-pods}
     resourceRules:
     - apiGroups: ["*"]
       resources: ["*"]

@@ -32,7 +32,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konducto
 subjects:
 - {kind: ServiceAccount, name: konductor, namespace: konductor-system}
 ---
-# Lets each user's kondctl say whether an operator and `konductor jobs` lead. Nothing else needs it.
+# Lets each user's kondctl say whether an operator, `konductor jobs` and `konductor pods` lead. Nothing else needs it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -42,7 +42,7 @@ metadata:
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  resourceNames: [konductor, konductor-jobs]
+  resourceNames: [konductor, konductor-jobs, konductor-pods]
   verbs: [get, list, watch] # list and watch only with a field selector on one of these names
 ---
 apiVersion: rbac.authorization.k8s.io/v1

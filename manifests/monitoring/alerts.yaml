@@ -44,6 +44,21 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: Not exactly one replica of `konductor jobs` is active. Without one no suspended Job starts, and Jobs that end keep their places.
+    - alert: KonductorPodsNoLeader
+      # `konductor pods` is optional. So this fires only if Prometheus has scraped it within the last day.
+      expr: |-
+        sum(konductor_pods_leading) != 1
+        or absent(konductor_pods_leading) and on () present_over_time(konductor_pods_leading[1d])
+      for: 1m
+      labels: {severity: critical}
+      annotations:
+        summary: Not exactly one replica of `konductor pods` is active. Without one no scheduling gate of Konductor opens.
+    - alert: KonductorPodsNotReady
+      expr: min(konductor_pods_synced) == 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: A replica of `konductor pods` is not ready. Its admission policy may be gone, or it lacks a right. Its /readyz says why.
     - alert: KonductorControllerSilent
       expr: max by (kind) (konductor_unattended_claims) > 0 # the operator counts a claim after ten minutes without a renewal
       labels: {severity: warning}

@@ -1,11 +1,11 @@
-# Brings the plugin Lantern into the operator and into `konductor jobs`: docs/using-plugins.md.
-# Copy this directory for each of your plugins. List it after the component `jobs`.
+# Brings the plugin Lantern into the operator, `konductor jobs` and `konductor pods`: docs/using-plugins.md.
+# Copy this directory for each of your plugins. List it after the components `jobs` and `pods`.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [manifests.yaml] # konductor manifests --plugin lantern > manifests.yaml
 patches:
-- target: {kind: Deployment, name: konductor|konductor-jobs}
+- target: {kind: Deployment, name: konductor|konductor-jobs|konductor-pods}
   path: pods.yaml
-- target: {kind: Deployment, name: konductor|konductor-jobs}
+- target: {kind: Deployment, name: konductor|konductor-jobs|konductor-pods}
   patch: |
     - {op: add, path: /spec/template/spec/containers/0/command/-, value: --trust-plugin-dir=/mnt/konductor/plugins}

@@ -22,7 +22,7 @@ guards: refuse
 # One replica is active, the others are ready to take over.
 replicas: 2
 
-# All authenticated users may read the two Leases of the leader elections, so that kondctl can say when no operator leads.
+# All authenticated users may read the Leases of the leader elections, so that kondctl can say when no operator leads.
 readableElections: true
 
 # A node drain evicts one ready replica at a time. With one replica there is none: it would block every drain.
@@ -48,7 +48,10 @@ workloads: []
 # Helm cannot generate their roles and policies. `helm get notes` shows the command that applies them.
 workloadTypes: ""
 
-# More plugins for the operator and for `konductor jobs`. docs/using-plugins.md has all steps.
+# Also runs `konductor pods`, which opens the scheduling gates of Pods when they have what these gates ask for. It has as many replicas.
+pods: false
+
+# More plugins for the operator, `konductor jobs` and `konductor pods`. docs/using-plugins.md has all steps.
 # - image: registry.example.com/lantern:1.0.0 # it needs no shell and no other program
 #   file: /lantern.so # the plugin's path in that image
 #   manifests: "" # the text of `konductor manifests --plugin NAME`, by --set-file. Or apply it with kubectl

@@ -71,7 +71,7 @@ def test_guards_have_three_levels(world: World) -> None:
             policies = {name.partition(".")[0] for kind, name in helm.objects(CHART, off) if kind == "ValidatingAdmissionPolicy"}
             # These are no guards that anybody chooses.
             assert policies == {"konductor-kept-claims", "konductor-held-claims", "konductor-keys", "konductor-job-hints",
-                                "konductor-template-hints"}, policies
+                                "konductor-pod-hints", "konductor-template-hints"}, policies
 
 
 @pytest.mark.long
@@ -85,6 +85,20 @@ def test_jobs_is_the_component_of_that_name(world: World) -> None:
         assert not {*added} & {*helm.objects(CHART)}
         suspending = helm.template(CHART, "--set=jobs=true", "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy")
         assert "konductor-jobs-suspend" in suspending
+
+
+@pytest.mark.long
+def test_pods_is_the_component_of_that_name_in_any_namespace_and_with_plugins(world: World) -> None:
+    wanted = objects(world, kustomized(world, "pods"))
+    del wanted["Namespace", SYSTEM]
+    for helm in helms(world):
+        assert helm.objects(CHART, "--set=pods=true") == wanted
+        elsewhere = helm.template(CHART, "--set=pods=true", namespace="other")
+        assert SYSTEM not in elsewhere and "'system:serviceaccount:other:konductor-pods'" in elsewhere
+        shown = helm.objects(CHART, "--set=pods=true,jobs=true,workloads={workflow},workloadTypes=x,plugins[0].image=i,plugins[0].file=/a.so")
+        operator, pods = (shown["Deployment", name]["spec"]["template"]["spec"] for name in ("konductor", "konductor-pods"))
+        assert (pods["initContainers"], pods["volumes"]) == (operator["initContainers"], operator["volumes"])
+        assert "workload" not in json.dumps(pods) and "--trust-plugin-dir=/mnt/konductor/plugins" in pods["containers"][0]["args"]
 
 
 @pytest.mark.long

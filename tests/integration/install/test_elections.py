@@ -4,10 +4,10 @@ from harness.credentials import user
 from harness.manifests import MANIFESTS
 from harness.world import Api, World, wait_for
 
-OURS, OTHER = ("konductor", "konductor-jobs"), "another-controller"
+OURS, OTHER = ("konductor", "konductor-jobs", "konductor-pods"), "another-controller"
 
 
-def test_a_user_without_roles_reads_the_two_elections_and_no_other_lease(world: World, ns: str) -> None:
+def test_a_user_without_roles_reads_our_elections_and_no_other_lease(world: World, ns: str) -> None:
     leases = f"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases"
     for name in (*OURS, OTHER):
         world.api.request("POST", leases, {"metadata": {"name": name}})

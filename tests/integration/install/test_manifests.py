@@ -24,6 +24,7 @@ def test_the_registry_is_one_value_of_install_yaml(world: World) -> None:
 
 def test_each_wrong_value_of_install_yaml_is_refused(world: World) -> None:
     for values in (("https://registry.example.com",), ("registry.example.com/",), ("two words",), ("", "deny"), ("", "", "cronjobs"),
+                   ("", "", "pods", "workflow"), ("", "", "jobs,pod"),
                    ("", "", "", "workflow"), ("", "", "jobs", "rayjob"), ("", "", "jobs", "*"), ("", "", "jobs", "../suspension")):
         refused = world.run(str(ROOT / "packaging/manifests"), str(world.dir / "refused"), *values, check=False)
         assert refused.returncode == 2 and values[-1] in refused.stderr and not (world.dir / "refused").exists(), refused
@@ -37,8 +38,14 @@ def test_components_change_what_their_names_say(world: World) -> None:
     assert available == plain
 
 
-def test_jobs_is_a_component_and_a_value_of_install_yaml(world: World) -> None:
-    assert objects(world, install_yaml(world, component="jobs")) == objects(world, kustomized(world, "jobs"))
+def test_jobs_and_pods_are_components_and_values_of_install_yaml(world: World) -> None:
+    for value in ("jobs", "pods", "jobs,pods"):
+        assert objects(world, install_yaml(world, component=value)) == objects(world, kustomized(world, *value.split(",")))
+
+
+def test_the_policy_of_pods_is_applied_before_any_right() -> None:
+    kinds = re.findall(r"^kind: (\w+)", (MANIFESTS / "pods/role.yaml").read_text(), re.MULTILINE)
+    assert kinds[:4] == ["ServiceAccount", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ClusterRole"]
 
 
 def test_scraped_metrics_keep_the_namespace_of_their_object(world: World) -> None:
@@ -49,6 +56,6 @@ def test_scraped_metrics_keep_the_namespace_of_their_object(world: World) -> Non
 
 def test_prometheus_scrapes_the_pods_of_all_deployments(world: World) -> None:
     selected, = pod_monitor(world, kustomized(world, "metrics"))["spec"]["selector"]["matchExpressions"]
-    deployments = [one for (kind, _), one in objects(world, kustomized(world, "jobs")).items() if kind == "Deployment"]
-    assert len(deployments) == 2
+    deployments = [one for (kind, _), one in objects(world, kustomized(world, "jobs", "pods")).items() if kind == "Deployment"]
+    assert len(deployments) == 3
     assert {one["spec"]["template"]["metadata"]["labels"][selected["key"]] for one in deployments} == {*selected["values"]}

@@ -67,6 +67,26 @@ tests:
   - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 23h, exp_samples: [{value: 1}]}
   - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 25h, exp_samples: []}
 
+- name: no `konductor pods` leads, then none is scraped, and a day later it counts as uninstalled
+  interval: 1m
+  input_series:
+  - {series: 'konductor_pods_leading{pod="a"}', values: '1+0x10 0+0x10'}
+  - {series: 'konductor_pods_leading{pod="b"}', values: '0+0x20'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 10m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 23h, exp_samples: [{value: 1}]}
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 25h, exp_samples: []}
+
+- name: one replica of `konductor pods` takes three minutes to start, and later stops being ready
+  interval: 1m
+  input_series:
+  - {series: 'konductor_pods_synced{pod="a"}', values: '0+0x3 1+0x6 0+0x10'}
+  - {series: 'konductor_pods_synced{pod="b"}', values: '1+0x21'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNotReady", alertstate="firing"})', eval_time: 3m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="KonductorPodsNotReady", alertstate="firing"})', eval_time: 20m, exp_samples: [{value: 1}]}
+
 - name: controllers are silent for ten minutes, and then renew again; those of another kind always renew
   interval: 1m
   input_series:

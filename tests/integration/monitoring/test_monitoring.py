@@ -91,7 +91,8 @@ def test_each_alert_fires_and_stays_quiet(world: World) -> None:
 @pytest.mark.long
 def test_every_query_of_the_dashboard_returns_data(world: World) -> None:
     with (world.operator() as operator, world.operator("jobs", log_name="jobs.log") as jobs, world.namespace() as ns,
-          prometheus(world, {"konductor": operator, "konductor-jobs": jobs}) as server):
+          world.operator("pods", "--allow-unconfined", log_name="pods.log") as pods,
+          prometheus(world, {"konductor": operator, "konductor-jobs": jobs, "konductor-pods": pods}) as server):
         world.api.create(ns, "semaphores", semaphore("q", 1))
         world.api.create(ns, "semaphores", semaphore("full", 1))
         for name in ("holds", "waits"):
@@ -113,4 +114,4 @@ def test_every_query_of_the_dashboard_returns_data(world: World) -> None:
             raise AssertionError(f"{error}: nothing for {empty}") from error
         waiting = server.query(f'konductor_object_waiting{{kind="Semaphore",namespace="{ns}",name="full"}}')
         assert [row["value"][1] for row in waiting] == ["1"], "the object's namespace, not the operator's"
-        assert {row["metric"]["job"] for row in server.query("up")} == {"konductor-system/konductor", "konductor-jobs"}
+        assert {row["metric"]["job"] for row in server.query("up")} == {"konductor-system/konductor", "konductor-jobs", "konductor-pods"}

@@ -9,7 +9,7 @@ metadata:
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
-  resourceNames: [konductor, konductor-jobs]
+  resourceNames: [konductor, konductor-jobs, konductor-pods]
   verbs: [get, list, watch] # list and watch only with a field selector on one of these names
 ---
 apiVersion: rbac.authorization.k8s.io/v1

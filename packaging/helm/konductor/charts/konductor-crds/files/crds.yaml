@@ -976,7 +976,7 @@ spec:
                 - message: "timeout is a duration from 1s to 8760h, such as 90s, 30m or 1h30m; d is no unit, and a day is 24h. Leave it out to wait without end"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8760h')"
               workload:
-                description: "workload is the Job for which konductor jobs has made this Gate, as in job/report. Default: none."
+                description: "workload is the Job or Pod for which Konductor has made this Gate, as in job/report. The failure of a Pod's Gate is not final. Default: none."
                 maxLength: 320
                 type: string
             required:
