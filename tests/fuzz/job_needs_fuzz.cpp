@@ -1,11 +1,12 @@
 #include "fuzz/fuzz.hpp"
 #include "jobs/claims/needs.hpp"
 #include "jobs/claims/terms.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
 #include <string>
 
-/// The bytes are the value of each annotation of a Job.
+/// The bytes are the value of each annotation of a Job, and the scheduling gate of a Pod.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace konductor;
   const std::string text(fuzz::text_of(data, size));
@@ -33,5 +34,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   job.annotations[jobs::for_annotation] = "w/a," + text;
   const auto needs = jobs::needs_of(job, {&kind, 1});
   fuzz::expect(needs.all.empty() == needs.event.warning, "a list is read, or refused with a Warning");
+
+  jobs::Job pod;
+  pod.type = &jobs::pod_type();
+  pod.suspended = true;
+  for (const std::string& gate : {text, text + ".sync.konductor.io/a", "w.sync.konductor.io/" + text}) {
+    pod.scheduling_gates = {gate};
+    const auto of_pod = jobs::needs_of(pod, {&kind, 1});
+    fuzz::expect(of_pod.all.empty() != of_pod.event.reason.empty(), "a gate is read, or the Pod says why it waits");
+  }
   return 0;
 }

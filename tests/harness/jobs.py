@@ -47,7 +47,7 @@ class Jobs:
     def pods(self, name: str = "") -> list[Object]:
         """Those that have not ended, also if they are being deleted."""
         return [one for one in self.api.list(self.ns, "pods") if one["status"]["phase"] not in ("Succeeded", "Failed")
-                and name in ("", one["metadata"]["labels"].get(FOR_JOB))]
+                and name in ("", one["metadata"].get("labels", {}).get(FOR_JOB))]
 
     def running(self) -> set[str]:
         return {one["metadata"]["labels"][FOR_JOB] for one in self.pods()}

@@ -17,10 +17,12 @@ konductor_test(NAME unit_jobs
     several_needs_test.cpp
     workload_table_test.cpp
     workloads_test.cpp
+    pods_test.cpp
   LINK konductor::jobs_controller nlohmann_json::nlohmann_json)
 
 konductor_test(NAME unit_jobs_program
   SOURCES
+    confinement_test.cpp
     watch_advice_test.cpp
     job_manifests_test.cpp
   LINK konductor::jobs_program konductor::jobs_manifests konductor::core_loader nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp)

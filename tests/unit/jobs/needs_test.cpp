@@ -160,6 +160,16 @@ TEST(Needs, name_the_round_if_the_kind_has_rounds) {
   EXPECT_THAT(wrong.event.message, HasSubstr("annotation sync.konductor.io/lap is \"last\""));
 }
 
+TEST(Needs, count_no_more_pods_than_a_job_has_completions) {
+  const auto kind = widgets();
+  auto job = JobObject{.annotations = {{units_annotation, "pods"}}}.object();
+  job["spec"]["parallelism"] = 10;
+  for (const auto& [completions, units] : {std::pair(3, 3), std::pair(10, 10), std::pair(50, 10)}) {
+    job["spec"]["completions"] = completions;
+    EXPECT_EQ(jobs::needs_of(*jobs::parse_job(job), {&kind, 1}).all.at(0).units, units);
+  }
+}
+
 TEST(Needs, are_refused_for_a_job_whose_pods_cannot_be_found) {
   const std::vector kinds = {widgets()};
   auto object = JobObject{}.object();

@@ -1,0 +1,167 @@
+"""Pods behind scheduling gates, with the role and the policy of `konductor pods`. The tests play the kubelet."""
+import pytest
+from harness import kinds
+from harness.gated_pods import gated_pod, opening_gates
+from harness.gates import gate
+from harness.jobs import NODE, Jobs, job, node_exists
+from harness.pods import pod_exists
+from harness.teams import ALL
+from harness.world import wait_for
+
+OURS, WAIT = "sync.konductor.io/", "sync.konductor.io/wait"
+
+
+class Pods:
+    def __init__(self, world, ns):
+        self.api, self.ns = world.api, ns
+
+    def primitive(self, kind, name, **spec):
+        self.api.create(self.ns, kind.plural, kind.primitive(name, **spec))
+
+    def create(self, name, *needs, **notes):
+        """A need is KIND/NAME, or the full name of a gate."""
+        gates = [need if "." in need else need.replace("/", f".{OURS}") for need in needs]
+        annotations = {OURS + key.strip("_").replace("_", "-"): value for key, value in notes.items()}
+        self.api.create(self.ns, "pods", gated_pod(name, *gates, annotations=annotations))
+
+    def note(self, name, key):
+        return self.api.get(self.ns, "pods", name)["metadata"].get("annotations", {}).get(OURS + key, "")
+
+    def is_open(self, name):
+        return "schedulingGates" not in self.api.get(self.ns, "pods", name)["spec"]
+
+    def opens(self, *names):
+        wait_for(f"the gates of {names} are open", lambda: all(map(self.is_open, names)))
+
+    def waits(self, name, words):
+        wait_for(f"pod {name} says {words!r}", lambda: words in self.note(name, "waiting"))
+        assert not self.is_open(name)
+
+    def has_event(self, name, words):
+        wait_for(f"an Event on pod {name} says {words!r}", lambda: any(
+            one["involvedObject"]["name"] == name and words in f"{one['reason']}: {one['message']}" for one in self.api.list(self.ns, "events")))
+
+    def end(self, name):
+        self.api.end_pod(self.ns, name)
+
+    def holders(self, plural="permits"):
+        return sorted(one["spec"]["holder"] for one in self.api.list(self.ns, plural) if kinds.phase(one) == "Granted")
+
+
+@pytest.fixture
+def pods(world, ns, operator):
+    with opening_gates(world) as process:
+        pod_exists(world, ns)
+        yield Pods(world, ns)
+        assert not [line for line in process.lines if "forbidden" in line and f"{ns}/" in line]
+
+
+@pytest.mark.main
+def test_pods_take_turns_and_hold_until_they_have_ended(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "q")
+    pods.create("first", "semaphore/q")
+    pods.opens("first")
+    for name, priority in (("plain", "0"), ("urgent", "5")):
+        pods.create(name, "semaphore/q", priority=priority)
+        pods.waits(name, "Waiting: semaphore q")
+    node_exists(world)
+    world.api.request("POST", world.api.path(ns, "pods", "first", "binding"), {"metadata": {"name": "first"}, "target": {"name": NODE}})
+    world.kubectl("delete", "pod/first", "-n", ns, "--cascade=foreground", "--wait=false")
+    wait_for("the collector has done its part", lambda: not world.api.get(ns, "pods", "first")["metadata"].get("finalizers"))
+    assert pods.holders() == ["pod/first"]
+    pods.end("first")
+    pods.opens("urgent")
+    assert not pods.is_open("plain") and not pods.note("urgent", "waiting")
+    pods.end("urgent")
+    pods.opens("plain")
+    assert int(pods.note("plain", "token")) > int(pods.note("urgent", "token"))
+    pods.end("plain")
+    wait_for("no claim is left", lambda: not world.api.list(ns, "permits"))
+
+
+def test_a_pod_waits_for_all_kinds_at_once_and_keeps_nothing_meanwhile(world, ns, pods):
+    for kind in (kinds.LEASE, kinds.POOL, kinds.RW_LOCK, kinds.RATE_LIMIT):
+        pods.primitive(kind, "x")
+    pods.primitive(kinds.RATE_LIMIT, "y")
+    world.api.create(ns, "barriers", kinds.barrier("x", 2))
+    world.api.create(ns, "gates", gate("x", {"for": "lease/sign=Exists"}))
+    with world.namespace() as far:
+        world.api.create(far, "semaphores", kinds.semaphore("x", 0, perKey={}, allowedNamespaces=ALL))
+        pods.create("all", "barrier/x", "gate/x", "lease/x", "pool/x", "rwlock/x", "ratelimit/x", "ratelimit/y", WAIT,
+                    for_=f"semaphore/{far}/x", key="tenant", mode="read")
+        pods.waits("all", "barrier x")
+        pods.create("peer", "barrier/x")
+        pods.waits("all", "gate x")
+        pods.primitive(kinds.LEASE, "sign")
+        pods.waits("all", f"semaphore {far}/x")
+        wait_for("it gives the others back", lambda: not any(map(pods.holders, ("leaserequests", "poolclaims", "rwlockclaims"))))
+        world.api.patch(far, "semaphores", "x", {"spec": {"permits": 1}})
+        pods.opens("all", "peer")
+        assert pods.note("all", "item") == "x"
+        pods.create("reader", "rwlock/x", mode="Read")
+        pods.opens("reader")
+
+
+def test_a_pod_holds_until_it_is_ready_or_its_time_is_over(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "q")
+    pods.create("quick", "semaphore/q", until="Ready")
+    pods.opens("quick")
+    for name, timeout in (("broken", "1s"), ("last", "1h")):
+        pods.create(name, "semaphore/q", until="Ready", ready_timeout=timeout)
+        pods.waits(name, "Waiting")
+    world.api.patch(ns, "pods", "quick", {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}, "status")
+    pods.opens("broken", "last")
+    pods.has_event("broken", "ReadyTimedOut")
+    assert pods.holders() == ["pod/last"]
+
+
+def test_each_bad_input_has_its_cause_on_the_pod_which_goes_on_after_the_cure(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "ttl", lifetime="TTL")
+    pods.primitive(kinds.SEMAPHORE, "small")
+    pods.primitive(kinds.SEMAPHORE, "newest", perKey={"whenBusy": "Replace"})
+    pods.primitive(kinds.SEMAPHORE, "roomy", permits=9)
+    pods.create("unknown", "semafore/roomy")
+    pods.create("absent", "semaphore/absent")
+    pods.create("ttl", "semaphore/ttl")
+    pods.create("large", "semaphore/small", permits="2")
+    pods.create("second", "semaphore/roomy", "example.com/quota")
+    pods.create("newest", "semaphore/newest", key="main")
+    pods.create("once", "once/schema")
+    pods.create("timeout", "semaphore/roomy", timeout="1h")
+    pods.create("lease", "lease/x", until="Ready")
+    causes = {"unknown": "names no kind", "absent": "semaphore absent", "ttl": "NeedsRenewal", "large": "ExceedsLimit",
+              "second": "example.com/quota", "newest": "CannotBeDisplaced", "once": "kondctl once run", "timeout": "activeDeadlineSeconds",
+              "lease": "for as long as it runs"}
+    for name, words in causes.items():
+        pods.waits(name, words)
+        pods.has_event(name, words)
+    assert not pods.holders()
+
+    pods.primitive(kinds.SEMAPHORE, "absent")
+    for name, spec in (("ttl", {"lifetime": None}), ("small", {"permits": 2}), ("newest", {"perKey": {"whenBusy": "Queue"}})):
+        world.api.patch(ns, "semaphores", name, {"spec": spec})
+    world.api.patch(ns, "pods", "second", {"spec": {"schedulingGates": [{"name": f"semaphore.{OURS}roomy"}]}})
+    world.kubectl("annotate", "pod/timeout", "-n", ns, f"{OURS}timeout-")
+    pods.opens("absent", "ttl", "large", "second", "newest", "timeout")
+
+
+def test_a_pod_waits_for_the_next_attempt_of_a_failed_migration(world, ns, pods):
+    jobs = Jobs(world, ns)
+    pods.create("web", WAIT, after="job/migrate")
+    pods.waits("web", "job/migrate")
+    jobs.create(job("migrate", {}, suspend=False))
+    world.api.end_pod(ns, jobs.pod("migrate")["metadata"]["name"], "Failed")
+    pods.waits("web", "DependencyFailed")
+    world.api.delete(ns, "jobs", "migrate")
+    jobs.create(job("migrate", {}, suspend=False))
+    jobs.succeed("migrate")
+    pods.opens("web")
+
+
+def test_a_lease_does_not_preempt_a_gated_pod(world, ns, pods):
+    pods.primitive(kinds.LEASE, "x", preemptionPolicy="PreemptLowerPriority")
+    pods.create("holder", "lease/x")
+    pods.opens("holder")
+    pods.create("urgent", "lease/x", priority="100")
+    pods.waits("urgent", "Waiting")
+    assert pods.holders("leaserequests") == ["pod/holder"]

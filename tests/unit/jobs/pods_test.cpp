@@ -1,0 +1,234 @@
+// Pods that wait behind scheduling gates.
+#include "jobs/controller/job_writes.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "tests/support/view_events.hpp"
+#include "tests/unit/jobs/job_bench.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace konductor::test::gated {
+namespace {
+
+using nlohmann::json;
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using Gates = std::vector<std::string>;
+
+constexpr const char* gate = "widget.sync.konductor.io/w";
+constexpr const char* deletion = "DELETE tickets/nightly-w-j1";
+
+/// The keys of `annotations` lack their prefix.
+json pod(const Gates& gates, Annotations annotations = {}) {
+  for (auto& [key, value] : annotations) key.insert(0, jobs::prefix);
+  json made = JobObject{.labels = {}, .annotations = annotations}.object();
+  made["spec"] = json::object();
+  for (const auto& name : gates) made["spec"]["schedulingGates"].push_back({{"name", name}});
+  return made;
+}
+
+/// Its gates were opened when the bench begins.
+json running_pod(Annotations annotations = {}) {
+  annotations.insert(annotations.end(), {{"opened-at", "1970-01-01T00:50:00Z"}, {"started", "t1"}});
+  json made = pod({}, annotations);
+  made["spec"]["nodeName"] = "node";
+  return made;
+}
+
+json claim(const std::string& phase, const std::string& granted_lifetime = "Pod") {
+  json made = KeptTicket{.phase = phase, .reason = "Because"}.object();
+  made["metadata"]["labels"] = {{jobs::pod_uid_label, "j1"}};
+  made["metadata"].erase("annotations");
+  made["spec"].update({{"lifetime", "Pod"}, {"pod", {{"name", "nightly"}, {"uid", "j1"}}}});
+  made["status"]["lifetime"] = granted_lifetime;
+  return made;
+}
+
+std::vector<core::KindDeclaration> kinds() {
+  std::vector all(3, widgets());
+  all[0].limits_starts = true;
+  all[1].names.singular = "lock";
+  all[1].group = "example.com";
+  all[1].given_word = "item";
+  all[2].names.singular = "chore";
+  all[2].holders_report = true;
+  return all;
+}
+
+jobs::Needs needs(const json& object) {
+  static const auto all = kinds();
+  return jobs::needs_of(*jobs::parse_job(object, jobs::pod_type()), all);
+}
+
+class PodBench : public JobBench {
+ public:
+  explicit PodBench(const json& object, const std::vector<json>& claims = {}) : JobBench(kinds(), jobs::pod_types()) {
+    machine.on_job(mark(kube::ViewEvent::Kind::synced, 100));
+    machine.on_claim(0, mark(kube::ViewEvent::Kind::synced, 100));
+    widgets_listed();
+    for (const auto& one : claims) ticket(one);
+    job(object);
+    machine.lead(true);
+  }
+};
+
+TEST(GatedPod, needs_what_its_gates_and_lists_name_and_not_its_labels) {
+  json object = pod({gate, "lock.example.com.sync.konductor.io/l", jobs::wait_gate},
+                    {{"for", "widget/team/x=3"}, {widgets().units_field, " 2 "}, {"untill", "Ready"}});
+  object["metadata"]["labels"]["sync.konductor.io/chore"] = "of-its-job";
+  const auto found = needs(object);
+  std::vector<std::string> named;
+  named.reserve(found.all.size());
+  for (const auto& need : found.all) named.push_back(to_string(need) + "=" + std::to_string(need.units));
+  EXPECT_THAT(named, ElementsAre("lock l=2", "widget w=2", "widget team/x=3"));
+  EXPECT_THAT(found.idle, ElementsAre("sync.konductor.io/untill"));
+}
+
+TEST(GatedPod, is_told_what_to_write_instead) {
+  const std::vector<std::pair<json, const char*>> cases = {
+      {pod({"widgets.sync.konductor.io/w"}), "The kinds are: widget, lock, chore"},
+      {pod({"sync.konductor.io/widget"}), "Write KIND.sync.konductor.io/NAME"},
+      {pod({"widget.konductor.io/w"}), "must be called KIND.sync.konductor.io/NAME"},
+      {pod({"widget-sync.konductor.io/w", gate}), "must be called"},
+      {pod({"widget.sync.konductor.io/W"}), "the name of the widget"},
+      {pod({jobs::wait_gate}), "scheduling gate sync.konductor.io/wait, but no annotation"},
+      {pod({gate}, {{"for", "widget/x"}}), "but no scheduling gate sync.konductor.io/wait"},
+      {pod({"chore.sync.konductor.io/c"}), "kondctl chore run"},
+      {pod({gate}, {{"timeout", "1h"}}), "activeDeadlineSeconds"},
+      {pod({gate}, {{"on-failure", "Fail"}}), "cannot end a Pod"},
+      {pod({gate}, {{"on-replace", "Cancel"}}), "cannot cancel a Pod"},
+      {pod({gate}, {{widgets().units_field, "pods"}}), "write a whole number"},
+      {pod({gate}, {{"until", "Running"}}), "write Ready"},
+      {pod({gate}, {{"ready-timeout", "5m"}}), "needs the annotation sync.konductor.io/until"},
+      {pod({gate}, {{"until", "Ready"}, {"ready-timeout", "300"}}), "write a duration"},
+      {pod({gate, "lock.sync.konductor.io/l"}, {{"until", "Ready"}}), "must hold lock l for as long as it runs"}};
+  for (const auto& [object, words] : cases) {
+    const auto found = needs(object);
+    EXPECT_TRUE(found.all.empty() && found.event.warning) << words;
+    EXPECT_THAT(found.event.message, HasSubstr(words));
+  }
+}
+
+TEST(GatedPod, is_left_alone_without_a_gate_of_ours) {
+  PodBench bench(pod({"example.com/konductor"}, {{"timeout", "1h"}, {"waiting", "copied"}}));
+  EXPECT_TRUE(bench.machine.view().jobs().empty());
+}
+
+TEST(GatedPod, asks_only_after_other_controllers) {
+  PodBench bench(pod({gate, "example.com/quota"}));
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_THAT(bench.notes, ElementsAre(HasSubstr("example.com/quota")));
+  bench.job(patched(pod({gate}), "{}", 400));
+  const json made = body(bench.only());
+  EXPECT_EQ(made["spec"]["lifetime"], "Pod");
+  EXPECT_EQ(made["spec"]["pod"], (json{{"name", "nightly"}, {"uid", "j1"}}));
+  EXPECT_FALSE(made["metadata"].contains("ownerReferences"));
+}
+
+TEST(GatedPod, gets_its_token_behind_that_of_its_job_in_the_write_that_opens_the_gate) {
+  for (const auto& [label, tokens] : {std::pair("app", "7"), std::pair("batch.kubernetes.io/controller-uid", "3,7")}) {
+    json object = pod({gate}, {{"token", "3"}});
+    object["metadata"]["labels"][label] = "x";
+    PodBench bench(object, {claim("Granted")});
+    bench.answer(bench.only(), claim("Granted"));
+    const json patch = body(bench.only());
+    EXPECT_EQ(patch["spec"], (json{{"schedulingGates", nullptr}}));
+    EXPECT_EQ(patch["metadata"]["resourceVersion"], "200");
+    EXPECT_EQ(patch["metadata"]["annotations"][jobs::token_annotation], tokens);
+  }
+}
+
+TEST(GatedPod, does_not_lose_the_item_of_its_job) {
+  json object = pod({"lock.sync.konductor.io/l"}, {{"item", "gpu-0"}});
+  object["metadata"]["labels"]["batch.kubernetes.io/controller-uid"] = "x";
+  EXPECT_THAT(needs(object).event.message, HasSubstr("would overwrite it"));
+}
+
+TEST(GatedPod, does_not_start_with_a_grant_that_expires) {
+  PodBench bench(pod({gate}), {claim("Granted", "TTL")});
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_THAT(bench.notes, ElementsAre(HasSubstr("NeedsRenewal")));
+}
+
+TEST(GatedPod, asks_again_after_a_denial_only_when_the_primitive_has_changed) {
+  json denied = claim("Denied");
+  denied["metadata"]["annotations"][jobs::spec_version_annotation] = "w-1/1";
+  PodBench bench(pod({gate}), {denied});
+  bench.widget(Widget{.status = {{"observedGeneration", 1}}}.object());
+  EXPECT_TRUE(bench.work().empty());
+  bench.widget(Widget{.status = {{"observedGeneration", 2}}}.object());
+  EXPECT_EQ(about(bench.only()), deletion);
+}
+
+TEST(GatedPod, causes_no_write_while_it_waits_or_runs) {
+  for (const auto& [object, phase] : {std::pair(pod({gate}), "Pending"), std::pair(running_pod(), "Granted")}) {
+    PodBench bench(object, {claim(phase)});
+    EXPECT_TRUE(bench.work().empty());
+    EXPECT_FALSE(bench.machine.wake_at()) << phase;
+  }
+}
+
+TEST(GatedPod, holds_while_it_terminates_unless_it_has_no_node) {
+  json object = running_pod();
+  object["metadata"]["deletionTimestamp"] = "1970-01-01T00:50:00Z";
+  PodBench bench(object, {claim("Granted")});
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_FALSE(bench.machine.wake_at());
+  bench.job_gone(object);
+  EXPECT_TRUE(bench.work().empty()) << "the operator comes first";
+  bench.pass(seconds{1});
+  EXPECT_EQ(about(bench.only()), deletion);
+  object["spec"].erase("nodeName");
+  EXPECT_EQ(about(PodBench(object, {claim("Granted")}).only()), deletion);
+}
+
+TEST(GatedPod, frees_its_place_when_it_is_ready_only_if_it_says_so) {
+  const char* ready = R"({"status": {"conditions": [{"type": "Ready", "status": "True"}]}})";
+  EXPECT_TRUE(PodBench(patched(running_pod(), ready, 400), {claim("Granted")}).work().empty());
+  const json object = running_pod({{"until", " ready\n"}});
+  PodBench bench(object, {claim("Granted")});
+  EXPECT_TRUE(bench.work().empty());
+  bench.job(patched(object, ready, 400));
+  EXPECT_EQ(about(bench.only()), deletion);
+  EXPECT_THAT(bench.events, IsEmpty());
+}
+
+TEST(GatedPod, frees_its_place_at_its_ready_timeout_with_a_warning) {
+  PodBench bench(running_pod({{"until", "Ready"}, {"ready-timeout", "1m"}}), {claim("Granted")});
+  bench.pass(seconds{59});
+  EXPECT_TRUE(bench.work().empty());
+  bench.pass(seconds{1});
+  EXPECT_EQ(about(bench.only()), deletion);
+  EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning ReadyTimedOut")));
+}
+
+TEST(GatedPod, gets_warnings_but_no_write_once_its_gates_are_gone) {
+  const json copy = pod({}, {{"opened-at", "1970-01-01T00:01:00Z"}});
+  const std::vector<std::tuple<json, std::vector<json>, const char*>> cases = {
+      {pod({}, {{"waiting", "Waiting: x"}}), {claim("Pending")}, "somebody else has removed"},
+      {copy, {}, "is a copy"},
+      {running_pod(), {claim("Revoking")}, "RevocationIgnored"},
+      {running_pod({{"until", "later"}}), {claim("Granted")}, "write Ready"}};
+  for (const auto& [object, claims, words] : cases) {
+    PodBench bench(object, claims);
+    EXPECT_TRUE(bench.work().empty());
+    EXPECT_THAT(bench.notes, IsEmpty());
+    EXPECT_THAT(bench.events, ElementsAre(HasSubstr(words)));
+  }
+}
+
+TEST(GatedPod, is_forgotten_by_a_standby_when_it_has_ended) {
+  PodBench bench(running_pod(), {claim("Granted")});
+  bench.machine.lead(false);
+  bench.job_gone(running_pod());
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_EQ(bench.machine.view().jobs().size(), 1U);
+  bench.ticket_gone(claim("Expired"));
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_TRUE(bench.machine.view().jobs().empty());
+}
+
+}  // namespace
+}  // namespace konductor::test::gated
