@@ -99,4 +99,22 @@ std::vector<json> hint_policy(const char* name, json spec) {
   return objects;
 }
 
+std::vector<json> without_pods_of_templates(std::vector<json> objects) {
+  const auto name = objects.back()["metadata"]["name"].get<std::string>();
+  json pods = core::resource_rule(pod_type().resource, json::array({"CREATE"}));
+  pods["scope"] = "*";
+  // One binding is not enough, because a Job can have the labels of its Pods.
+  json for_others = objects.back()["spec"];
+  json for_pods = for_others;
+  for_others["matchResources"]["excludeResourceRules"] = json::array({pods});
+  for_pods["matchResources"]["resourceRules"] = json::array({pods});
+  for (const char* label : {"pod-template-hash", "controller-revision-hash", "batch.kubernetes.io/controller-uid"})
+    for_pods["matchResources"]["objectSelector"]["matchExpressions"].push_back(
+        {{"key", label}, {"operator", "DoesNotExist"}});
+  objects.back() = core::admission_object("ValidatingAdmissionPolicyBinding", name, std::move(for_others));
+  objects.push_back(
+      core::admission_object("ValidatingAdmissionPolicyBinding", name + "-bare-pods", std::move(for_pods)));
+  return objects;
+}
+
 }  // namespace konductor::jobs

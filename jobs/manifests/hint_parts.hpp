@@ -33,4 +33,8 @@ nlohmann::json hint(const std::string& all_is_well, const std::string& message);
 /// Returns a policy that only warns, and its binding.
 std::vector<nlohmann::json> hint_policy(const char* name, nlohmann::json spec);
 
+/// Takes a policy and its binding, and gives Pods a second binding. That one leaves out the Pods of Kubernetes' own
+/// controllers by their labels, so the API server evaluates no expression for them.
+std::vector<nlohmann::json> without_pods_of_templates(std::vector<nlohmann::json> objects);
+
 }  // namespace konductor::jobs

@@ -126,10 +126,11 @@ json pod_hint_checks() {
 }  // namespace
 
 std::vector<json> pod_hints(std::span<const core::KindDeclaration> kinds) {
-  return hint_policy("konductor-pod-hints", {{"matchConstraints", types_with_pods()},
-                                             {"matchConditions", json::array({may_mean_to_wait()})},
-                                             {"variables", with_key_variables(kinds, pod_hint_variables())},
-                                             {"validations", pod_hint_checks()}});
+  auto objects = hint_policy("konductor-pod-hints", {{"matchConstraints", types_with_pods()},
+                                                     {"matchConditions", json::array({may_mean_to_wait()})},
+                                                     {"variables", with_key_variables(kinds, pod_hint_variables())},
+                                                     {"validations", pod_hint_checks()}});
+  return without_pods_of_templates(std::move(objects));
 }
 
 }  // namespace konductor::jobs

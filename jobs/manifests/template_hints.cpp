@@ -1,6 +1,7 @@
 #include "jobs/manifests/template_hints.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 
@@ -169,11 +170,12 @@ std::vector<json> template_hints() {
       if (!mistake.exact_warning.empty()) checks.back()["messageExpression"] = mistake.exact_warning;
     }
   }
-  return core::with_binding(templates_policy,
-                            {{"failurePolicy", "Ignore"},
-                             {"matchConstraints", {{"resourceRules", std::move(rules)}}},
-                             {"validations", std::move(checks)}},
-                            "Warn");
+  auto objects = core::with_binding(templates_policy,
+                                    {{"failurePolicy", "Ignore"},
+                                     {"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                                     {"validations", std::move(checks)}},
+                                    "Warn");
+  return without_pods_of_templates(std::move(objects));
 }
 
 }  // namespace konductor::jobs

@@ -36,6 +36,7 @@ RIGHT = [
     *(workload(kind, GATE, on_pod={**UNTIL, **AFTER, **PERMITS, PREFIX + "ready-timeout": "1m"}) for kind in KINDS),
     *(workload(kind, WAIT, on_pod=FOR) for kind in KINDS),
     *(workload(kind, GATE, on_pod=AFTER, labels={LABEL: "other"}, annotations=PERMITS) for kind in JOBS),
+    merged(workload("Pod", LABEL), nested("metadata.labels", {"pod-template-hash": "a"})),  # its Deployment had the warning
 ]
 # An object, and words of its only warning.
 WRONG = [

@@ -830,6 +830,55 @@ metadata:
     app.kubernetes.io/part-of: konductor
   name: konductor-pod-hints
 spec:
+  matchResources:
+    excludeResourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pods
+      scope: "*"
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+  paramRef:
+    name: konductor-jobs-installed
+    parameterNotFoundAction: Allow
+  policyName: konductor-pod-hints
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-pod-hints-bare-pods
+spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector:
+      matchExpressions:
+      - key: pod-template-hash
+        operator: DoesNotExist
+      - key: controller-revision-hash
+        operator: DoesNotExist
+      - key: batch.kubernetes.io/controller-uid
+        operator: DoesNotExist
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pods
+      scope: "*"
   paramRef:
     name: konductor-jobs-installed
     parameterNotFoundAction: Allow
@@ -1036,6 +1085,52 @@ metadata:
     app.kubernetes.io/part-of: konductor
   name: konductor-template-hints
 spec:
+  matchResources:
+    excludeResourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pods
+      scope: "*"
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+  policyName: konductor-template-hints
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-template-hints-bare-pods
+spec:
+  matchResources:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector:
+      matchExpressions:
+      - key: pod-template-hash
+        operator: DoesNotExist
+      - key: controller-revision-hash
+        operator: DoesNotExist
+      - key: batch.kubernetes.io/controller-uid
+        operator: DoesNotExist
+    resourceRules:
+    - apiGroups:
+      - ""
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - pods
+      scope: "*"
   policyName: konductor-template-hints
   validationActions:
   - Warn
