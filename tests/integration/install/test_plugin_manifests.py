@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from harness.credentials import Kubeconfig, until_access, user
+from harness.gated_pods import gated_pod
 from harness.helm import KEPT, KUBERNETES, SYSTEM, Helm, helms
 from harness.jobs import Jobs, job
 from harness.lanterns import (
@@ -43,8 +44,8 @@ def apply(world: World, text: str) -> None:
     world.kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", input=text)
 
 
-def account(world: World, name: str) -> Path:
-    return Kubeconfig(world).with_token(world.kubectl("-n", SYSTEM, "create", "token", name).stdout.strip())
+def account(world: World, name: str, ns: str = SYSTEM) -> Path:
+    return Kubeconfig(world).with_token(world.kubectl("-n", ns, "create", "token", name).stdout.strip())
 
 
 @contextlib.contextmanager
@@ -119,6 +120,23 @@ def test_a_third_partys_kind_outlasts_the_upgrade_from_0_3_0(world: World, helm_
             jobs.create(job("after-going-back", AT_THE_DESK))
             jobs.succeed("after-going-back")
             assert refuses_an_early_start(cluster)
+
+
+@pytest.mark.long
+def test_a_plugins_manifests_let_pods_wait_for_its_kind_in_a_chart_of_another_namespace(world: World) -> None:
+    pod, plugins = gated_pod("reads", "lantern.lights.example.com.sync.konductor.io/desk"), with_lantern(world)
+    with empty_cluster(world) as cluster:
+        Helm(world, 4)("install", "konductor", str(ROOT / CHART), "-n", "other", "--create-namespace", "--set=pods=true",
+                       kubeconfig=str(cluster.kubeconfig))
+        wait_for("its kind is unknown", lambda: "names no kind" in answer_to(cluster, pod))
+        apply(cluster, lantern_manifests(world))
+        wait_for("its kind is known", lambda: answer_to(cluster, pod) == "")
+        create_desk(cluster, NS)
+        with (cluster.operator(plugin_dir=plugins, kubeconfig=account(cluster, "konductor", "other")),
+              cluster.operator("pods", plugin_dir=plugins, kubeconfig=account(cluster, "konductor-pods", "other"), log_name="pods.log")):
+            cluster.api.create(NS, "pods", pod)
+            wait_for("its gate is open", lambda: "schedulingGates" not in cluster.api.get(NS, "pods", "reads")["spec"])
+            assert len(readers(cluster, NS, "Granted")) == 1
 
 
 @pytest.mark.long
