@@ -200,6 +200,7 @@ konductor_library(kondctl_views
     why/graph/deadlock.cpp
     why/graph/facts.cpp
     why/graph/findings.cpp
+    why/graph/gated_pods.cpp
     why/graph/graph.cpp
     why/graph/inventory.cpp
     why/graph/leadership.cpp
@@ -208,6 +209,7 @@ konductor_library(kondctl_views
     why/graph/owner_links.cpp
     why/graph/pod_facts.cpp
     why/graph/primitive_node.cpp
+    why/graph/rollouts.cpp
     why/graph/snapshot.cpp
     why/graph/source.cpp
     why/graph/wait_links.cpp
@@ -229,6 +231,7 @@ konductor_library(kondctl_views
     why/graph/deadlock.hpp
     why/graph/facts.hpp
     why/graph/findings.hpp
+    why/graph/gated_pods.hpp
     why/graph/graph.hpp
     why/graph/inventory.hpp
     why/graph/leadership.hpp
@@ -237,6 +240,7 @@ konductor_library(kondctl_views
     why/graph/owner_links.hpp
     why/graph/pod_facts.hpp
     why/graph/primitive_node.hpp
+    why/graph/rollouts.hpp
     why/graph/snapshot.hpp
     why/graph/source.hpp
     why/graph/wait_links.hpp

@@ -4,9 +4,11 @@
 #include "kondctl/tables/claim_order.hpp"
 #include "kondctl/why/graph/claim_links.hpp"
 #include "kondctl/why/graph/deadlock.hpp"
+#include "kondctl/why/graph/gated_pods.hpp"
 #include "kondctl/why/graph/need_links.hpp"
 #include "kondctl/why/graph/owner_links.hpp"
 #include "kondctl/why/graph/primitive_node.hpp"
+#include "kondctl/why/graph/rollouts.hpp"
 #include "kondctl/why/graph/wait_links.hpp"
 #include "kondctl/why/graph/worker_node.hpp"
 
@@ -44,6 +46,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   graph.home = inventory.home();
   graph.operator_leader = inventory.leadership(core::lock_name);
   graph.jobs_leader = inventory.leadership(core::jobs_lock_name);
+  graph.pods_leader = inventory.leadership(core::pods_lock_name);
   graph.hidden = inventory.gaps();
   for (std::string& lack : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(lack));
   for (const auto& [source, listing] : inventory.listings())
@@ -57,6 +60,9 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source&, const auto&, const auto& facts) {
     note_first_wait(graph, facts, firsts);
   });
+  cluster.each_pod([&](const auto&, const PodFacts& facts) {
+    if (facts.gated) note_first_wait(graph, *facts.gated, firsts);
+  });
   inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source& source, const auto& name, const auto& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
     add_waits(graph, cluster, facts, firsts);
@@ -65,15 +71,21 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   cluster.each_pod([&](const auto& name, const PodFacts& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
     add_waits(graph, cluster, name, facts);
+    if (facts.gated) add_gated_pod(graph, cluster, *facts.gated, firsts);
   });
+  judge_gate_holders(graph, cluster);
   for (NodeId id = 0; id < stored; ++id)
     add_needs(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);
   for (Node& node : graph.nodes) node.waiting = std::max(node.waiting, node.queue.size());
-  graph.deadlocks =
-      find_deadlocks(graph, [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); });
+  const WhatIf what_if = [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); };
+  graph.deadlocks = find_deadlocks(graph, what_if);
   for (const auto& deadlock : graph.deadlocks)
     for (const NodeId id : deadlock) graph.nodes[id].is_deadlocked = true;
+  graph.stuck_rollouts = find_stuck_rollouts(graph, cluster, what_if);
+  for (const Finding& rollout : graph.stuck_rollouts)
+    for (const NodeId id : rollout.nodes) graph.nodes[id].is_deadlocked = true;
+  mark_repeats(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)
     graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());
   return graph;

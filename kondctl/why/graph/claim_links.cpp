@@ -88,6 +88,7 @@ LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, Nod
   const Claim& claim = known.view.claim;
   const NodeId owner = add_owner_of(graph, cluster, known);
   Link link{.kind = kind, .from = owner, .to = primitive, .claim = claim.metadata.name};
+  link.is_of_gate = known.is_of_gate;
   link.key = key_of(claim, *graph.nodes[primitive].kind);
   if (kind == Link::Kind::held_by) {
     std::swap(link.from, link.to);

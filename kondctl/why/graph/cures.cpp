@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <fmt/format.h>
 #include <set>
+#include <tuple>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -14,7 +15,7 @@ namespace {
 std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& circle) {
   const std::set<NodeId> members(circle.begin(), circle.end());
   const auto rank = [&graph](NodeId id) {
-    return std::pair(graph.nodes[id].role != Node::Role::worker, graph.nodes[id].id);
+    return std::tuple(graph.nodes[id].role != Node::Role::worker, graph.nodes[id].is_repeat, graph.nodes[id].id);
   };
   std::vector<NodeId> next = {std::ranges::min(circle, {}, rank)};
   std::set<NodeId> seen = {next.front()};
@@ -22,7 +23,7 @@ std::vector<LinkId> links_within(const Graph& graph, const std::vector<NodeId>& 
   while (!next.empty()) {
     const NodeId from = next.back();
     next.pop_back();
-    for (const LinkId id : graph.open_links(from)) {
+    for (const LinkId id : graph.chain_links(from)) {
       const NodeId to = graph.links[id].to;
       if (members.contains(to)) links.push_back(id);
       if (members.contains(to) && seen.insert(to).second) next.push_back(to);
@@ -36,6 +37,30 @@ std::string release_of(const Graph& graph, const Link& link) {
   const auto is_name = [](const std::string& text) { return kube::is_dns_subdomain(text); };
   if (!is_name(link.claim.ns) || !is_name(link.claim.name) || !is_name(primitive.ref.name)) return "delete its claim";
   return release_command(*primitive.kind, {primitive.ref.ns, primitive.ref.name}, link.claim);
+}
+
+/// Returns the cure if work asks for a primitive twice, once by a scheduling gate. It would do so again after a
+/// restart.
+std::optional<std::string> cure_for_double_request(const Graph& graph, const std::vector<LinkId>& links) {
+  for (const LinkId id : links) {
+    const Link& held = graph.links[id];
+    if (held.kind != Link::Kind::held_by) continue;
+    const Node& holder = graph.nodes[held.to];
+    if (held.is_of_gate && graph.link_between(held.to, held.from))
+      return fmt::format(
+          "The Pod holds {} by its scheduling gate, and a process in it asks again. Remove one of the two "
+          "from the manifest. Then: {}",
+          graph.subject(held.from), kubectl_command("delete", holder.ref));
+    for (const LinkId runs : graph.open_links(held.to, Link::Kind::runs)) {
+      const auto waits = graph.link_between(graph.links[runs].to, held.from);
+      if (!waits || !graph.links[*waits].is_of_gate) continue;
+      return fmt::format(
+          "{} holds {} by a label, and its Pods ask again by a scheduling gate. Keep only one of the two. "
+          "Delete it, and create it again: {}",
+          graph.label(held.to), graph.subject(held.from), kubectl_command("delete", holder.ref));
+    }
+  }
+  return std::nullopt;
 }
 
 /// Says why units that are free do not go to this claim.
@@ -66,8 +91,12 @@ Cause in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& h
             fmt::format("{}, and the queue moves when holders have freed {} units{}", state, lacking,
                         about_free_units(graph, waits)),
             "It is not enough to end one holder. To see all: " + status_command(primitive.ref)};
-  return {"InUse", fmt::format("{}, and the queue moves when a holder ends{}", state, about_free_units(graph, waits)),
-          how_to_free(graph, graph.links[*enough])};
+  const Link& held = graph.links[*enough];
+  const bool is_until_ready = held.is_of_gate && graph.nodes[held.to].needs_controller;
+  return {"InUse",
+          fmt::format("{}, and the queue moves when a holder {}{}", state, is_until_ready ? "is ready" : "ends",
+                      about_free_units(graph, waits)),
+          how_to_free(graph, held)};
 }
 
 }  // namespace
@@ -102,6 +131,7 @@ std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circl
 /// nobody.
 std::string way_out_of(const Graph& graph, const std::vector<NodeId>& deadlock) {
   const std::vector<LinkId> links = links_within(graph, deadlock);
+  if (auto cure = cure_for_double_request(graph, links)) return std::move(*cure);
   const auto newest = [&](Link::Kind kind) {
     const Link* found = nullptr;
     for (const LinkId id : links) {

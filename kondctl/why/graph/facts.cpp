@@ -3,6 +3,7 @@
 #include "core/decision/description.hpp"
 #include "jobs/claims/kept_claim.hpp"
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "jobs/workloads/workload_rows.hpp"
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/enclosing.hpp"
@@ -56,6 +57,13 @@ std::vector<core::Dependency> stated_dependencies(const core::KindDeclaration& k
   return facts ? std::move(facts->dependencies) : std::vector<core::Dependency>{};
 }
 
+/// Reads a number of Pods, or a percentage of `all`, which it rounds down.
+std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all) {
+  if (const auto number = kube::integer_at(object, path)) return *number;
+  const std::string_view text = text_at(object, path);
+  return std::clamp<std::int64_t>(jobs::parse_integer(text.substr(0, text.find('%'))).value_or(0), 0, 100) * all / 100;
+}
+
 }  // namespace
 
 std::string type_word(const std::string& kind, const std::string& group, const Catalogue& catalogue) {
@@ -76,7 +84,7 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
   // A Deployment names its ReplicaSets NAME-HASH, and gives their Pods the hash as a label.
   const std::string suffix = "-" + entry_of(object, "metadata.labels", "pod-template-hash");
   if (owner->kind == "ReplicaSet" && owner->name.ends_with(suffix))
-    return Incarnation{{"deployment", meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
+    return Incarnation{{deployment_type, meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
   const std::size_t slash = owner->api_version.find('/');
   const std::string group = slash == std::string::npos ? "" : owner->api_version.substr(0, slash);
   return Incarnation{{type_word(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
@@ -97,6 +105,22 @@ std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue
   return creators;
 }
 
+DeploymentFacts read_deployment(const json& object) {
+  const auto number = [&object](std::string_view path) { return kube::integer_at(object, path).value_or(0); };
+  const bool replaces = number("status.replicas") > number("status.updatedReplicas") &&
+                        !kube::boolean_at(object, "spec.paused").value_or(false);
+  const bool recreates = text_at(object, "spec.strategy.type") == "Recreate";
+  DeploymentFacts facts;
+  facts.is_rolling = replaces && !recreates;
+  facts.is_changing = (replaces && recreates) || number("status.observedGeneration") < number("metadata.generation");
+  facts.replicas = number("spec.replicas");
+  facts.max_unavailable = pods_at(object, "spec.strategy.rollingUpdate.maxUnavailable", facts.replicas);
+  // Kubernetes rounds maxSurge up. If both are 0, it lets one Pod be unavailable.
+  if (facts.max_unavailable == 0 && pods_at(object, "spec.strategy.rollingUpdate.maxSurge", 100) == 0)
+    facts.max_unavailable = 1;
+  return facts;
+}
+
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
   auto primitive = core::parse_primitive(std::move(object));
   if (!primitive) return std::nullopt;
@@ -109,7 +133,8 @@ std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclar
   auto view = view_of_claim(object, kind);
   if (!view) return std::nullopt;
   return ClaimRecord{std::move(*view), workload_of(object, catalogue),
-                     parse_enclosing(entry_of(object, "metadata.annotations", enclosing_annotation))};
+                     parse_enclosing(entry_of(object, "metadata.annotations", enclosing_annotation)),
+                     !entry_of(object, "metadata.labels", jobs::pod_uid_label).empty()};
 }
 
 std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,

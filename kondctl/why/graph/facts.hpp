@@ -32,6 +32,7 @@ struct ClaimRecord {
   ClaimSnapshot view;
   std::optional<Incarnation> workload;  // that `konductor jobs` keeps it for
   std::vector<std::string> inside;      // UIDs of the claims that its process runs under
+  bool is_of_gate = false;              // `konductor pods` has made it
 };
 
 struct WorkloadFacts {
@@ -40,6 +41,13 @@ struct WorkloadFacts {
   std::string failure;  // the message of its failure
   std::optional<Incarnation> owner;
   bool is_superseded = false;  // it has failed because newer work has displaced it
+};
+
+struct DeploymentFacts {
+  bool is_rolling = false;   // it replaces Pods by a rolling update, and is not paused
+  bool is_changing = false;  // its controller has not seen its spec, or recreates its Pods
+  std::int64_t replicas = 0;
+  std::int64_t max_unavailable = 0;  // in Pods
 };
 
 /// Returns the word for a type of Kubernetes: "job". It has the group if the kind alone means another type.
@@ -51,6 +59,8 @@ struct WorkloadFacts {
 /// Returns the workloads that may have created a Pod, by the Pod's labels. They stay if its owner is removed.
 /// Each is a UID, or the result of id_of if its type labels Pods only with a name.
 [[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
+
+[[nodiscard]] DeploymentFacts read_deployment(const nlohmann::json& object);
 
 // These return nothing for an object that cannot be read.
 [[nodiscard]] std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const nlohmann::json> object,

@@ -13,8 +13,27 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr std::size_t most_findings = 10;
-constexpr const char* no_operator = "NoOperator";
-constexpr const char* no_jobs_controller = "NoJobsController";
+
+/// The words about a program that does not answer. The advice is a format for its namespace.
+struct ProgramWords {
+  const char* reason;
+  const char* vacancy;  // null: note_on_operator()
+  const char* advice_without_leader;
+  const char* advice_with_leader;
+};
+
+constexpr ProgramWords operator_words{
+    "NoOperator", nullptr, "Check that the operator is installed and running: kubectl get pods -n {}",
+    "An operator leads, but may lack this plugin or a right. Read its log: kubectl logs -n {} -l "
+    "app.kubernetes.io/name=konductor"};
+constexpr ProgramWords jobs_words{
+    "NoJobsController", "no `konductor jobs` leads, so no Job starts or frees its claims: ",
+    "Check that `konductor jobs` is installed and running: kubectl get pods -n {}",
+    "It leads, but may not serve this type (--workloads). Read its log: kubectl logs -n {} deployment/konductor-jobs"};
+constexpr ProgramWords pods_words{
+    "NoPodsController", "no `konductor pods` leads, so no scheduling gate opens: ",
+    "`konductor pods` is off by default. Check that it is installed and running: kubectl get pods -n {}",
+    "It leads, but may be unable to patch the Pod. Read its log: kubectl logs -n {} deployment/konductor-pods"};
 
 /// The nodes and the unmet links that a subject leads to, the nearest first.
 struct Reach {
@@ -54,7 +73,7 @@ std::vector<Finding> causes_in(const Graph& graph, const Reach& reach, kube::Wal
   for (const LinkId id : reach.links) {
     const Link& link = graph.links[id];
     const auto& cause = graph.nodes[link.to].cause;
-    take(link.cause, link.from);
+    take(link.cause, link.kind == Link::Kind::held_by ? link.to : link.from);
     const bool is_over = link.kind == Link::Kind::held_by && cause && cause->reason == "Failed";
     if (!is_over && seen.insert(link.to).second) take(cause, link.to);
   }
@@ -62,55 +81,47 @@ std::vector<Finding> causes_in(const Graph& graph, const Reach& reach, kube::Wal
 }
 
 /// Many objects lack an answer if a program is down. Replaces their findings with one, at the front.
-void blame_program(const Graph& graph, std::string_view reason, const Leadership& leader, bool is_needed,
+void blame_program(const Graph& graph, const ProgramWords& words, const Leadership& leader, bool is_needed,
                    std::vector<Finding>& found) {
-  const bool is_operator = reason == no_operator;
-  const auto is_silence = [reason](const Finding& one) { return one.cause.reason == reason; };
+  const auto is_silence = [&words](const Finding& one) { return one.cause.reason == words.reason; };
   const auto silence = std::ranges::find_if(found, is_silence);
   const bool is_vacant = is_needed && leader.state == Leadership::State::vacant;
   if (!is_vacant && silence == found.end()) return;
-  Finding blame = silence == found.end() ? Finding{{std::string(reason), {}, {}}, {}} : *silence;
-  const std::string ns = shell_word(graph.operator_ns);
+  Finding blame = silence == found.end() ? Finding{{words.reason, {}, {}}, {}} : *silence;
   if (is_vacant) {
-    blame.cause.message = is_operator
-                              ? note_on_operator(leader)
-                              : "no `konductor jobs` leads, so no Job starts or frees its claims: " + leader.why;
+    blame.cause.message = words.vacancy == nullptr ? note_on_operator(leader) : words.vacancy + leader.why;
   } else if (leader.state == Leadership::State::unknown) {
     blame.cause.message += ". Whether it runs is not known: " + leader.why;
   }
-  if (leader.state != Leadership::State::leads) {
-    blame.cause.advice = fmt::format("Check that {} is installed and running: kubectl get pods -n {}",
-                                     is_operator ? "the operator" : "`konductor jobs`", ns);
-  } else if (is_operator) {
-    blame.cause.advice = fmt::format(
-        "An operator leads, but may lack this plugin or a right. Read its log: kubectl logs -n {} -l "
-        "app.kubernetes.io/name=konductor",
-        ns);
-  } else {
-    blame.cause.advice = fmt::format(
-        "It leads, but may not serve this type (--workloads). Read its log: kubectl logs -n {} "
-        "deployment/konductor-jobs",
-        ns);
-  }
+  const char* advice =
+      leader.state == Leadership::State::leads ? words.advice_with_leader : words.advice_without_leader;
+  blame.cause.advice = fmt::format(fmt::runtime(advice), shell_word(graph.operator_ns));
   std::erase_if(found, is_silence);
   found.insert(found.begin(), std::move(blame));
 }
 
 void blame_programs(const Graph& graph, const Reach& reach, bool needs_operator, std::vector<Finding>& found) {
-  const bool has_jobs =
-      std::ranges::any_of(reach.nodes, [&graph](NodeId id) { return graph.nodes[id].needs_controller; });
-  blame_program(graph, no_jobs_controller, graph.jobs_leader, has_jobs, found);
-  blame_program(graph, no_operator, graph.operator_leader, needs_operator, found);
+  bool has_jobs = false;
+  bool has_pods = false;
+  for (const NodeId id : reach.nodes)
+    if (const Node& node = graph.nodes[id]; node.needs_controller)
+      (node.ref.type == pod_type ? has_pods : has_jobs) = true;
+  blame_program(graph, pods_words, graph.pods_leader, has_pods, found);
+  blame_program(graph, jobs_words, graph.jobs_leader, has_jobs, found);
+  blame_program(graph, operator_words, graph.operator_leader, needs_operator, found);
 }
 
 std::vector<Finding> deadlocks_in(const Graph& graph, const Reach& reach) {
   std::vector<Finding> found;
+  const auto is_reached = [&reach](NodeId id) { return reach.has[id]; };
   for (const auto& deadlock : graph.deadlocks) {
     if (found.size() == most_findings) break;
-    if (!reach.has[deadlock.front()]) continue;
+    if (std::ranges::none_of(deadlock, is_reached)) continue;
     found.push_back(
         {{deadlock_reason, "deadlock: " + circle_in_words(graph, deadlock), way_out_of(graph, deadlock)}, deadlock});
   }
+  for (const Finding& rollout : graph.stuck_rollouts)
+    if (found.size() < most_findings && std::ranges::any_of(rollout.nodes, is_reached)) found.push_back(rollout);
   return found;
 }
 
@@ -160,14 +171,14 @@ std::vector<Finding> prospects_in(const Graph& graph, const Reach& reach) {
 
 std::vector<LinkId> first_links(const Graph& graph, const Subject& subject) {
   if (subject.claim && graph.links[*subject.claim].from == subject.node) return {*subject.claim};
-  return graph.open_links(subject.node);
+  return graph.chain_links(subject.node);
 }
 
 std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, kube::WallTime now) {
   Reach reach = reach_of(graph, subject);
   // The question about a primitive is why its queue does not move.
-  const auto& queue = graph.nodes[subject.node].queue;
-  reach.links.insert(reach.links.end(), queue.begin(), queue.end());
+  for (const LinkId id : graph.nodes[subject.node].queue)
+    if (!graph.nodes[graph.links[id].from].is_repeat) reach.links.push_back(id);
   std::vector<Finding> causes = causes_in(graph, reach, now);
   std::ranges::reverse(causes);  // the end of a chain is the cause of all before it
   const auto is_hidden = [](const Finding& one) { return one.cause.reason == "Hidden"; };
@@ -189,8 +200,9 @@ std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   std::vector<Finding> found = deadlocks_in(graph, all);
   const auto take_silence = [&](const std::optional<Cause>& cause, NodeId node) {
     const auto is_same = [&cause](const Finding& one) { return one.cause.reason == cause->reason; };
-    const bool is_silence =
-        cause && cause->from <= now && (cause->reason == no_operator || cause->reason == no_jobs_controller);
+    const bool is_silence = cause && cause->from <= now &&
+                            (cause->reason == operator_words.reason || cause->reason == jobs_words.reason ||
+                             cause->reason == pods_words.reason);
     if (is_silence && std::ranges::none_of(found, is_same)) found.push_back({*cause, {node}});
   };
   for (const NodeId id : all.nodes) take_silence(graph.nodes[id].cause, id);

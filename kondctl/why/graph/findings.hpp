@@ -13,12 +13,6 @@ struct Subject {
   std::optional<LinkId> claim = {};
 };
 
-/// A cause, and the nodes that it is about.
-struct Finding {
-  Cause cause;
-  std::vector<NodeId> nodes;
-};
-
 inline constexpr const char* deadlock_reason = "Deadlock";
 
 /// Returns whether the cause says that nothing is broken.

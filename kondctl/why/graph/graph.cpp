@@ -74,10 +74,17 @@ std::vector<LinkId> Graph::open_links(NodeId node, std::optional<Link::Kind> kin
   return open;
 }
 
+std::vector<LinkId> Graph::chain_links(NodeId node) const {
+  std::vector<LinkId> open = open_links(node);
+  std::erase_if(open,
+                [this](LinkId id) { return links[id].kind == Link::Kind::runs && nodes[links[id].to].is_repeat; });
+  return open;
+}
+
 std::vector<LinkId> Graph::links_behind(const Link& link) const {
   if (link.is_behind_nobody) return {};
   const auto holds = [this](LinkId id) { return links[id].kind == Link::Kind::held_by; };
-  return !link.behind.empty() && std::ranges::all_of(link.behind, holds) ? link.behind : open_links(link.to);
+  return !link.behind.empty() && std::ranges::all_of(link.behind, holds) ? link.behind : chain_links(link.to);
 }
 
 bool Graph::concerns_home(NodeId primitive) const {

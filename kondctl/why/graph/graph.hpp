@@ -21,6 +21,7 @@ using NodeId = std::size_t;
 using LinkId = std::size_t;
 
 inline constexpr const char* pod_type = "pod";
+inline constexpr const char* deployment_type = "deployment";
 inline constexpr const char* holder_type = "holder";  // a process outside of Pods
 
 struct ObjectRef {
@@ -46,6 +47,15 @@ struct Cause {
   bool operator==(const Cause&) const = default;
 };
 
+/// The reason for a Pod that also has the scheduling gate of another controller.
+inline constexpr const char* other_gate_reason = "OtherGate";
+
+/// A cause, and the nodes that it is about.
+struct Finding {
+  Cause cause;
+  std::vector<NodeId> nodes;
+};
+
 /// `from` cannot go on, or cannot end, before `to` does.
 struct Link {
   enum class Kind {
@@ -68,6 +78,7 @@ struct Link {
   std::optional<Cause> cause = {};
   bool may_end = false;             // it can end although `to` is stuck, for example if a Job gives a claim back
   bool is_inside = false;           // it waits under a claim on the same primitive
+  bool is_of_gate = false;          // `konductor pods` has made its claim
   std::vector<LinkId> behind = {};  // the claims that its kind says it waits behind; empty: all holders
   bool is_behind_nobody = false;    // its kind says that no claim is in its way
   std::optional<kube::WallTime> until = {};  // when time alone will serve it
@@ -94,7 +105,9 @@ struct Node {
   // Only workers.
   std::optional<kube::WallTime> since;  // when it began to wait
   bool is_running = false;
-  bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims
+  bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims; for a Pod, `konductor pods`
+  std::size_t repeats = 0;        // gated Pods of the same owner that wait as this one does
+  bool is_repeat = false;         // it is one of those, so chains leave it out
 
   // Only primitives.
   const core::KindDeclaration* kind = nullptr;
@@ -124,9 +137,11 @@ struct Graph {
   std::unordered_map<std::string, NodeId> ids;
   std::vector<IdleClaim> idle_claims;
   std::vector<std::vector<NodeId>> deadlocks;
+  std::vector<Finding> stuck_rollouts;
   std::vector<std::string> hidden;  // sentences about lists that cannot be read, and plugins that fail or are missing
   Leadership operator_leader;
   Leadership jobs_leader;
+  Leadership pods_leader;
   std::string operator_ns;
   kube::WallTime valid_until = kube::WallTime::max();  // time alone changes a fact then
 
@@ -141,6 +156,8 @@ struct Graph {
   [[nodiscard]] std::optional<LinkId> link_between(NodeId from, NodeId to) const;
   /// Returns the unmet links that start at the node: all, or those of one kind.
   [[nodiscard]] std::vector<LinkId> open_links(NodeId node, std::optional<Link::Kind> kind = {}) const;
+  /// Returns open_links() without those from an owner to Pods that are repeats.
+  [[nodiscard]] std::vector<LinkId> chain_links(NodeId node) const;
   /// Returns the links by which a chain goes on after this one. A claim leads only to the holders that block it.
   [[nodiscard]] std::vector<LinkId> links_behind(const Link& link) const;
   /// Returns whether the worker, or a part of it, waits.

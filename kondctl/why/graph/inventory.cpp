@@ -59,6 +59,7 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   const auto* pod = std::get_if<PodFacts>(&*facts);
   if (pod != nullptr && known != objects.end() && *pod == std::get<PodFacts>(known->second)) return false;
   if (!home_.empty() && name.ns == home_) follow_references(source, *facts);
+  if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(home_));
   objects.insert_or_assign(known, name, std::move(*facts));
   return true;
 }
@@ -69,6 +70,7 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
     case Of::primitives: return read_primitive(event.object, *source.kind);
     case Of::claims: return read_claim(*event.object, *source.kind, catalogue_);
     case Of::workloads: return read_workload(*event.object, *source.type, catalogue_);
+    case Of::deployments: return read_deployment(*event.object);
     default: return pods_.read(*event.object);
   }
 }
@@ -77,8 +79,11 @@ void Inventory::follow_references(const Source& source, const Facts& facts) {
   if (const auto* claim = std::get_if<ClaimRecord>(&facts)) look_into(source.kind, claim->view.claim.spec.primitive.ns);
   if (const auto* workload = std::get_if<WorkloadFacts>(&facts); workload != nullptr && !workload->job.is_over())
     for (const jobs::Need& need : workload->needs.all) look_into(need.kind, need.ns);
-  if (const auto* pod = std::get_if<PodFacts>(&facts))
+  if (const auto* pod = std::get_if<PodFacts>(&facts)) {
     for (const RunningClient& client : pod->clients) look_into(client.kind, client.primitive.ns);
+    if (pod->gated)
+      for (const jobs::Need& need : pod->gated->needs.all) look_into(need.kind, need.ns);
+  }
   if (const auto* primitive = std::get_if<PrimitiveFacts>(&facts)) {
     if (core::may_be_held_elsewhere(primitive->primitive)) look_everywhere();
     for (const core::Dependency& one : primitive->dependencies)

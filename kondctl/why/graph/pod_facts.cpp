@@ -1,9 +1,11 @@
 #include "kondctl/why/graph/pod_facts.hpp"
 
 #include "core/decision/description.hpp"
+#include "jobs/workloads/pod.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -108,6 +110,21 @@ Cause still_terminating(const json& pod, kube::WallTime deadline) {
           deadline + usual_delay};
 }
 
+void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
+  const bool has_gates = !list_at(pod, "spec.schedulingGates").empty();
+  const std::string opened_at(kube::annotation_at(pod, jobs::opened_annotation));
+  if (facts.has_ended() || (!has_gates && opened_at.empty())) return;
+  auto read = read_workload(pod, jobs::pod_type(), catalogue);
+  if (!read) return;
+  if (has_gates) {
+    if (read->job.suspended || read->needs.event.warning)
+      facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
+  } else if (const auto since = kube::parse_rfc3339(opened_at)) {
+    const jobs::Terms& terms = read->needs.terms;
+    facts.opened = OpenedPod{*since, terms.holds_until_ready, terms.ready_timeout.has_value(), read->job.is_ready};
+  }
+}
+
 }  // namespace
 
 PodFacts PodReader::read(const json& pod) {
@@ -121,8 +138,13 @@ PodFacts PodReader::read(const json& pod) {
     facts.trouble = still_terminating(pod, *deadline);
     return facts;
   }
-  if (const json* scheduled = condition_with(pod, "PodScheduled", "False"))
-    facts.trouble = cannot(pod, "be scheduled", *scheduled);
+  read_scheduling_gates(pod, catalogue_, facts);
+  if (facts.gated) return facts;
+  if (const json* scheduled = condition_with(pod, "PodScheduled", "False")) {
+    // The reason SchedulingGated stays until the scheduler has looked at the Pod.
+    if (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated")
+      facts.trouble = cannot(pod, "be scheduled", *scheduled);
+  }
   for (const auto& [containers, statuses] : {std::pair("spec.initContainers", "status.initContainerStatuses"),
                                              std::pair("spec.containers", "status.containerStatuses")}) {
     for (const json& container : list_at(pod, containers))
@@ -133,6 +155,7 @@ PodFacts PodReader::read(const json& pod) {
 }
 
 void PodReader::read_container(const json& pod, const json& container, const json& status, PodFacts& facts) {
+  if (kube::find_path(status, "state.running") != nullptr) facts.runs_container = true;
   if (const auto args = kondctl_arguments(container)) {
     const std::optional<Invocation>& typed = invocation_of(*args);
     auto failure = failure_of_client(pod, status, typed && typed->action == Action::run);

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,15 @@ struct RunningClient {
   bool operator==(const RunningClient&) const = default;
 };
 
+/// A Pod whose scheduling gates `konductor pods` has opened.
+struct OpenedPod {
+  kube::WallTime since{};
+  bool holds_until_ready = false;
+  bool has_ready_timeout = false;
+  bool is_ready = false;
+  bool operator==(const OpenedPod&) const = default;
+};
+
 struct PodFacts {
   std::string uid;
   std::string phase;  // empty: only its metadata was read
@@ -34,8 +44,13 @@ struct PodFacts {
   std::optional<Cause> script;     // an init container runs a script that starts kondctl
   std::optional<Cause> trouble;    // its message has no subject: "cannot be scheduled: ..."
   bool client_has_failed = false;  // that is the trouble
+  bool runs_container = false;
+  /// Null unless it has a scheduling gate of Konductor, or a misspelled one. Each change of such a Pod makes a new one.
+  std::shared_ptr<const WorkloadFacts> gated;
+  std::optional<OpenedPod> opened;
   bool operator==(const PodFacts&) const = default;
 
+  [[nodiscard]] bool is_of_deployment() const { return owner && owner->ref.type == deployment_type; }
   [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
 };
 

@@ -35,6 +35,11 @@ const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
   return facts != nullptr ? facts : listed_in(listing_for(worker), {worker.ns, worker.name});
 }
 
+const PodFacts* Snapshot::pod_at(const Node& node) const {
+  const bool is_pod = node.ref.type == pod_type && node.presence == Node::Presence::exists;
+  return is_pod ? std::get_if<PodFacts>(facts_of(node.ref)) : nullptr;
+}
+
 const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
   const auto* listing = inventory.listing_of(Source::Of::primitives, node.kind->primitive_resource(), node.ref.ns);
   return std::get_if<PrimitiveFacts>(listed_in(listing, {node.ref.ns, node.ref.name}));

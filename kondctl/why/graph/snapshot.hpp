@@ -18,6 +18,7 @@ struct Snapshot {
 
   [[nodiscard]] const Inventory::Listing* listing_for(const ObjectRef& worker) const;
   [[nodiscard]] const Inventory::Facts* facts_of(const ObjectRef& worker) const;
+  [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;

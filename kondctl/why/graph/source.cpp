@@ -21,10 +21,15 @@ Source election_source(const kube::NamespacedName& lease) {
   return {Of::election, kube::lease_resource(), lease.ns, lease.name};
 }
 
+Source deployment_source(const std::string& ns) {
+  return {Of::deployments, {"apps", "v1", "deployments"}, ns};
+}
+
 std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
                                   Pods pods) {
   std::vector<Source> sources = {election_source({operator_ns, core::lock_name}),
-                                 election_source({operator_ns, core::jobs_lock_name})};
+                                 election_source({operator_ns, core::jobs_lock_name}),
+                                 election_source({operator_ns, core::pods_lock_name})};
   for (const auto& kind : catalogue.kinds) std::ranges::move(sources_of(kind, ns), std::back_inserter(sources));
   for (const auto& type : catalogue.types) sources.push_back({Of::workloads, type.resource, ns, {}, nullptr, &type});
   const kube::Resource of_pods{"", "v1", "pods"};

@@ -28,6 +28,7 @@ struct Source {
     primitives,
     claims,
     workloads,
+    deployments,   // only if one of them has a gated Pod
     pods,          // all Pods, whole
     pod_metadata,  // of the Pods that have not ended
     pending_pods   // whole, because their init containers may wait
@@ -46,6 +47,7 @@ struct Source {
 [[nodiscard]] std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns);
 
 [[nodiscard]] Source election_source(const kube::NamespacedName& lease);
+[[nodiscard]] Source deployment_source(const std::string& ns);
 
 /// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
 enum class Pods { whole, in_part };

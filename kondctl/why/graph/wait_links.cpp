@@ -44,8 +44,29 @@ void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fact
   }
 }
 
-/// Without a claim, the annotation "REASON: MESSAGE" of `konductor jobs` says why a workload waits.
-void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
+/// Jobs and Pods have their queues in different programs.
+std::string queue_key(const WorkloadFacts& facts) {
+  return fmt::format("{} {}", facts.job.type->program(), jobs::queue_of(facts.job, facts.needs));
+}
+
+/// A primitive has refused a Pod if the message of `konductor pods` begins with its name.
+std::string advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
+  const std::string_view message = kube::trimmed(note.substr(note.find(':') + 1));
+  for (const jobs::Need& need : facts.needs.all) {
+    const std::string name = to_string(need);
+    const bool is_named = message.starts_with(name + ":") || message.starts_with(name + " ");
+    if (!facts.job.type->is_pod() || need.is_own() || !is_named) continue;
+    ObjectRef ref = primitive_of(need, facts.job);
+    ref.type = kube::to_string(need.kind->primitive_resource());
+    return fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself: {}", need.kind->word(),
+                       kubectl_command("edit", ref));
+  }
+  return "Read its Events: " + kubectl_command("describe", incarnation_of(facts.job).ref);
+}
+
+/// Without a claim, the annotation "REASON: MESSAGE" of its controller says why a workload waits.
+void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
+  const jobs::Job& job = facts.job;
   Node& node = graph.nodes[id];
   const std::string_view note = job.annotation(jobs::waiting_annotation);
   const std::string reason(note.substr(0, note.find(':')));
@@ -53,8 +74,8 @@ void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
   const bool has_claim = std::ranges::any_of(waits, [&](LinkId link) { return !graph.links[link].claim.name.empty(); });
   if (has_claim) return;
   if (note.empty()) {
-    node.cause = Cause{"NoJobsController",
-                       "`konductor jobs` has not looked at " + graph.label(id),
+    node.cause = Cause{job.type->is_pod() ? "NoPodsController" : "NoJobsController",
+                       fmt::format("`konductor {}` has not looked at {}", job.type->program(), graph.label(id)),
                        {},
                        waiting_since(job) + usual_silence};
   } else if (reason == jobs::waiting_reason) {
@@ -64,7 +85,9 @@ void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
   } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {
     if (reason != "Deadlock" && reason != "NotFound")
       node.cause = Cause{kube::one_line(reason), graph.label(id) + " cannot start" + after_colon(note),
-                         "Read its Events: " + kubectl_command("describe", node.ref)};
+                         advice_on_refusal(facts, note)};
+    if (node.cause && job.type->is_pod() && !waits.empty())
+      graph.links[waits.front()].message = "refused: " + node.cause->reason;
   }
 }
 
@@ -72,7 +95,7 @@ void judge_note(Graph& graph, NodeId id, const jobs::Job& job) {
 bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Need& next,
                   const FirstWaits& firsts) {
   if (firsts.empty() || !is_held(*next.kind)) return false;
-  const auto first = firsts.find(jobs::queue_of(facts.job, facts.needs));
+  const auto first = firsts.find(queue_key(facts));
   if (first == firsts.end() || graph.link_between(graph.links[first->second].to, id)) return false;
   Link link = graph.links[first->second];
   link.from = id;
@@ -94,7 +117,7 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   if (id == graph.ids.end()) return;
   for (const LinkId waits : graph.open_links(id->second, Link::Kind::waits)) {
     const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind;
-    if (kind != nullptr && is_held(*kind)) firsts.emplace(jobs::queue_of(facts.job, facts.needs), waits);
+    if (kind != nullptr && is_held(*kind)) firsts.emplace(queue_key(facts), waits);
   }
 }
 
@@ -135,7 +158,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
                      .message = grants ? "it has not asked yet" : ""});
     }
   }
-  if (!graph.nodes[id].cause) judge_note(graph, id, job);
+  if (!graph.nodes[id].cause) judge_note(graph, id, facts);
 }
 
 void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName& pod, const PodFacts& facts) {

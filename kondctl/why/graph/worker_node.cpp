@@ -1,8 +1,10 @@
 #include "kondctl/why/graph/worker_node.hpp"
 
+#include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kondctl/commands/command_tree.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
@@ -14,6 +16,8 @@ std::string plugin_missing_for(const jobs::Job& job, const Catalogue& catalogue)
   std::vector<std::string> words;
   for (const auto& [key, value] : job.labels)
     if (key.starts_with(jobs::prefix)) words.push_back(key.substr(key.find('/') + 1));
+  for (const std::string& one : job.scheduling_gates)
+    if (const auto name = jobs::parse_gate_name(one)) words.emplace_back(name->kind);
   for (const std::string& item : jobs::split_list(job.annotation(jobs::for_annotation)))
     words.push_back(item.substr(0, item.find('/')));
   for (const std::string& word : words)
@@ -33,8 +37,13 @@ std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::str
   const std::string said = after_colon(facts.job.annotation(jobs::waiting_annotation));
   return Cause{"PluginMissing",
                fmt::format("{} cannot be explained, because {}{}", subject, lack,
-                           said.empty() ? "" : ". `konductor jobs` says" + said),
+                           said.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), said)),
                missing_plugin_advice};
+}
+
+Cause why_stopped(const ObjectRef& ref, const std::string& subject) {
+  return {"Suspended", fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
+          fmt::format("To let it go on: {} {}-", kubectl_command("annotate", ref), jobs::stop_annotation)};
 }
 
 /// Returns why a suspended workload asks for nothing. `subject` names it.
@@ -46,12 +55,38 @@ Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std:
   if (job.is_queued())
     return {"Suspended", subject + " waits until Kueue admits it",
             "Ask Kueue why: kubectl describe workloads -n " + ref.ns};
-  if (job.has_annotation(jobs::stop_annotation))
-    return {"Suspended", fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
-            fmt::format("To let it go on: {} {}-", kubectl_command("annotate", ref), jobs::stop_annotation)};
+  if (job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
   return {"Suspended", subject + " is suspended, and no label makes it wait for Konductor",
           fmt::format("Add the label that is missing, or change {}: {}", job.type->hold.path,
                       kubectl_command("edit", ref))};
+}
+
+/// The API server lets nobody add or rename a scheduling gate, or change the template of a Job that has started.
+std::string how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
+  if (!facts.owner)
+    return "Create the Pod again. If only an annotation is wrong, correct it: " + kubectl_command("edit", pod);
+  const ObjectRef& owner = facts.owner->ref;
+  if (owner.type == deployment_type) return "Correct the Pod template: " + kubectl_command("edit", owner);
+  if (builtin_type(owner.type))
+    return "Correct the Pod template, and then delete the Pod: " + kubectl_command("edit", owner);
+  return fmt::format(
+      "Correct the Pod template of {}, and create it again. To correct an annotation of this Pod alone: {}",
+      label_in(pod.ns, owner), kubectl_command("edit", pod));
+}
+
+/// Returns why a gated Pod asks for nothing. `subject` names it.
+Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
+  const auto& event = facts.needs.event;
+  const std::string fact = subject + " cannot start" + after_colon(event.message);
+  if (event.warning) return {jobs::invalid_request, fact, how_to_correct_pod(facts, ref)};
+  const auto& all = facts.job.scheduling_gates;
+  const auto other = std::ranges::find_if(all, [](const auto& one) { return !jobs::parse_gate_name(one); });
+  if (other == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
+  // By its name and not by its index: typed twice, that command would remove Konductor's scheduling gate.
+  const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *other + R"("}]}})";
+  return {other_gate_reason, fact,
+          fmt::format("Ask that controller why. Only if there is none, remove its scheduling gate: {} -p {}",
+                      kubectl_command("patch", ref), shell_word(patch))};
 }
 
 const char* state_of(const PodFacts& pod) {
@@ -92,6 +127,17 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   return node;
 }
 
+Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
+  node.presence = Node::Presence::exists;
+  node.state = "is gated";
+  node.tone = Colour::attention;
+  node.since = waiting_since(facts.job);
+  node.needs_controller = !facts.needs.all.empty();
+  if (node.needs_controller) return node;
+  node.cause = why_not_followed(facts, label, catalogue).value_or(why_gated(facts, node.ref, label));
+  return node;
+}
+
 Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::WallTime now) {
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
@@ -123,6 +169,8 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who)
     node.state = who.uid.empty() ? "does not exist" : is_former ? "has ended, and a new one has its name" : "has ended";
   } else if (workload != nullptr) {
     node = workload_node(std::move(node), graph.label(who.ref), *workload, cluster.inventory.catalogue());
+  } else if (pod != nullptr && pod->gated) {
+    node = gated_node(std::move(node), graph.label(who.ref), *pod->gated, cluster.inventory.catalogue());
   } else if (pod != nullptr) {
     node = pod_node(std::move(node), graph.label(who.ref), *pod, cluster.now);
   }

@@ -92,11 +92,14 @@ class Frame {
     const std::vector<Finding> alerts = alerts_of(graph_, picture_.known_until());
     for (std::size_t i = 0; i < std::min(alerts.size(), most_alerts); ++i)
       lines.push_back(in(Colour::bad, "! " + alerts[i].cause.message));
-    const auto is_wrong = [](const Node& node) {
-      return node.since && node.cause && node.cause->reason == "InvalidRequest";
-    };
-    if (const auto wrong = std::ranges::find_if(graph_.nodes, is_wrong); wrong != graph_.nodes.end())
-      lines.push_back(in(Colour::attention, "! " + wrong->cause->message));
+    // Workloads with these causes are in no queue.
+    for (const char* reason : {"InvalidRequest", other_gate_reason}) {
+      const auto has_it = [reason](const Node& node) {
+        return node.since && node.cause && node.cause->reason == reason;
+      };
+      if (const auto first = std::ranges::find_if(graph_.nodes, has_it); first != graph_.nodes.end())
+        lines.push_back(in(Colour::attention, "! " + first->cause->message));
+    }
     for (const std::string& hidden : graph_.hidden) lines.push_back(in(Colour::attention, "! " + hidden));
     lines.emplace_back();
     return lines;

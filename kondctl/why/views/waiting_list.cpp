@@ -17,7 +17,9 @@ using nlohmann::json;
 std::string message_of(const Waiting& waiting, const Graph& graph) {
   const Node& worker = graph.nodes[waiting.worker];
   if (waiting.link) return graph.why_of(graph.links[*waiting.link]);
-  return worker.cause ? worker.cause->message : "`konductor jobs` has not started it yet";
+  if (worker.cause) return worker.cause->message;
+  return worker.ref.type == pod_type ? "`konductor pods` has not started it yet"
+                                     : "`konductor jobs` has not started it yet";
 }
 
 const std::optional<kube::WallTime>& since_of(const Waiting& waiting, const Graph& graph) {

@@ -38,7 +38,7 @@ class Chain {
         fmt::format("{} holds {}{}", graph_.label(held.to), graph_.subject(held.from), for_how_long(held.since)),
         held.to,
         {}};
-    if (graph_.waits(held.to)) line.children.push_back(unfolded(held.to, graph_.open_links(held.to), {}, 1));
+    if (graph_.waits(held.to)) line.children.push_back(unfolded(held.to, graph_.chain_links(held.to), {}, 1));
     return line;
   }
 
@@ -52,13 +52,19 @@ class Chain {
     }
     std::ranges::stable_partition(links,
                                   [this](LinkId link) { return is_alarming(graph_.nodes[graph_.links[link].to]); });
+    std::size_t rest = links.size();
+    for (const LinkId next : links) rest += repeats_behind(next);
     for (const LinkId next : links) {
-      if (line.children.size() == most_children || depth == most_depth || ++lines_ > most_lines) break;
+      if (line.children.size() >= most_children || depth == most_depth || ++lines_ > most_lines) break;
       const Link& link = graph_.links[next];
       line.children.push_back(
           unfolded(link.to, graph_.links_behind(link), link.kind == Link::Kind::needs ? link.message : "", depth + 1));
+      const std::size_t repeats = repeats_behind(next);
+      if (repeats > 0)
+        line.children.push_back({fmt::format("and {} more like {}", repeats, graph_.label(link.to)), std::nullopt, {}});
+      rest -= 1 + repeats;
     }
-    count_rest(line, links.size());
+    count_rest(line, line.children.size() + rest);
     // A process that holds one claim and waits with another is one line.
     const bool is_same = links.size() == 1 && line.children.front().node &&
                          graph_.label(*line.children.front().node) == graph_.label(id);
@@ -81,6 +87,11 @@ class Chain {
   static void count_rest(ChainLine& line, std::size_t all) {
     if (all > line.children.size())
       line.children.push_back({fmt::format("and {} more", all - line.children.size()), std::nullopt, {}});
+  }
+
+  [[nodiscard]] std::size_t repeats_behind(LinkId id) const {
+    const Link& link = graph_.links[id];
+    return link.kind == Link::Kind::runs ? graph_.nodes[link.to].repeats : 0;
   }
 
   static bool is_alarming(const Node& node) { return node.is_deadlocked || node.cause; }

@@ -64,6 +64,7 @@ konductor_test(NAME unit_kondctl_plugins
 konductor_test(NAME unit_kondctl_views
   SOURCES
     why/deadlock_test.cpp
+    why/gated_pods_test.cpp
     why/graph_world.cpp
     why/live_views_test.cpp
     why/run_with_test.cpp

@@ -45,6 +45,7 @@ Result<core::Plan> look_at_jobs(const core::Observation& seen) {
 
 std::vector<core::KindDeclaration> deciding_kinds() {
   std::vector kinds = {widget_kind(), mobile_kind()};
+  kinds[0].limits_starts = true;
   kinds[0].decide = serve_in_order;
   kinds[0].facts.describe = count_tickets;
   kinds[1].decide = look_at_jobs;
@@ -123,6 +124,14 @@ json& GraphWorld::pod(const std::string& name, const std::string& of_job) {
   return object;
 }
 
+json& GraphWorld::deployment(const std::string& name, int replicas) {
+  json& object = add("deployments", name);
+  object["spec"]["replicas"] = replicas;
+  object["spec"]["strategy"]["rollingUpdate"] = {{"maxUnavailable", "25%"}, {"maxSurge", "25%"}};
+  object["status"] = {{"observedGeneration", 1}, {"replicas", replicas + 1}, {"updatedReplicas", 1}};
+  return object;
+}
+
 json& GraphWorld::election(const std::string& name, const std::string& renewed) {
   json& lease = add("leases", name);
   lease["spec"] = {{"holderIdentity", "one"}, {"leaseDurationSeconds", 15}, {"renewTime", renewed}};
@@ -130,9 +139,11 @@ json& GraphWorld::election(const std::string& name, const std::string& renewed) 
 }
 
 Inventory GraphWorld::inventory() const {
-  const auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
+  auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
   Inventory inventory(catalogue(), "team", sources);
+  sources.push_back(deployment_source("team"));
   for (const Source& source : sources) {
+    if (!inventory.listings().contains(source)) continue;
     const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {
       inventory.apply(source, {kind, std::move(object), {}, "it is forbidden", Errc::forbidden}, now);
     };

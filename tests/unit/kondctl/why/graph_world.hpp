@@ -22,6 +22,8 @@ class GraphWorld {
   /// A Job with `needs` is suspended, and `konductor jobs` has seen it. Others are running.
   nlohmann::json& job(const std::string& name, const std::string& needs = {});
   nlohmann::json& pod(const std::string& name, const std::string& of_job = {});
+  /// It has the default strategy, and its controller has begun to replace its Pods.
+  nlohmann::json& deployment(const std::string& name, int replicas);
   nlohmann::json& election(const std::string& name, const std::string& renewed);
   void forbid(const std::string& plural) { forbidden_.push_back(plural); }
 

@@ -1,0 +1,117 @@
+#include "kondctl/why/graph/gated_pods.hpp"
+
+#include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/typed_text.hpp"
+#include "kondctl/why/graph/worker_node.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <limits>
+#include <map>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+// How long a Pod may take after its scheduling gates were opened, before that is a cause.
+constexpr std::chrono::minutes usual_creation{1};
+constexpr std::chrono::minutes usual_start{5};
+
+void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
+  Node& node = graph.nodes[held.to];
+  const bool is_pending = pod.phase == "Pending";
+  if (is_pending) held.message = "pending";
+  if (is_pending && !pod.runs_container && !node.cause)
+    held.cause = Cause{"PodNotRunning",
+                       fmt::format("{} holds {}, but runs no container yet. It may wait for its image or a volume",
+                                   graph.label(held.to), graph.subject(held.from)),
+                       "Read its Events: " + kubectl_command("describe", node.ref), opened.since + usual_creation};
+  if (!opened.holds_until_ready) return;
+  node.needs_controller = true;
+  held.message = "until it is ready";
+  // A running Pod can get ready while one of its processes waits. An init container that waits prevents that.
+  held.may_end = opened.has_ready_timeout || !is_pending;
+  if (opened.has_ready_timeout || opened.is_ready) return;
+  held.cause =
+      Cause{"HolderNotReady",
+            fmt::format("{} is not ready, and holds {} until it is", graph.label(held.to), graph.subject(held.from)),
+            fmt::format("Give it a deadline, also in its template: {} {}={}m", kubectl_command("annotate", node.ref),
+                        jobs::ready_timeout_annotation, usual_start.count()),
+            node.cause ? kube::WallTime{} : opened.since + usual_start};
+}
+
+/// Returns a text that is the same for Pods with the same explanation.
+std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
+  const Node& pod = graph.nodes[id];
+  std::string text =
+      fmt::format("{} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked, facts.needs.event.message);
+  for (const LinkId waits : graph.open_links(id)) {
+    const Link& link = graph.links[waits];
+    const Node& awaited = graph.nodes[link.to];
+    const auto own = std::ranges::find_if(
+        facts.needs.all, [&](const jobs::Need& need) { return need.is_own() && need.primitive == awaited.ref.name; });
+    text += fmt::format("\n{} {} {}", own == facts.needs.all.end() ? awaited.id : jobs::joined(own->items), link.key,
+                        link.cause ? link.cause->reason : "");
+  }
+  return text;
+}
+
+std::size_t best_place_of(const Graph& graph, NodeId id) {
+  std::size_t best = std::numeric_limits<std::size_t>::max();
+  for (const LinkId link : graph.nodes[id].links)
+    if (graph.links[link].place != 0) best = std::min(best, graph.links[link].place);
+  return best;
+}
+
+}  // namespace
+
+void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
+  const kube::NamespacedName& name = facts.job.name;
+  add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
+  add_waits(graph, cluster, facts, firsts);
+  for (const jobs::Need& need : facts.needs.all) {
+    const auto own = graph.ids.find(id_of({need.kind->word(), name.ns, need.primitive}));
+    if (!need.is_own() || own == graph.ids.end()) continue;
+    if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == "Failed")
+      cause->advice = "Repeat the work that has failed. The Pod goes on by itself when that succeeds.";
+  }
+}
+
+void judge_gate_holders(Graph& graph, const Snapshot& cluster) {
+  std::map<NodeId, kube::WallTime> last_grants;  // of the Pods that are still gated
+  for (Link& held : graph.links) {
+    if (held.kind != Link::Kind::held_by || !held.is_of_gate) continue;
+    const PodFacts* pod = cluster.pod_at(graph.nodes[held.to]);
+    if (pod == nullptr) continue;
+    if (pod->gated) last_grants[held.to] = std::max(last_grants[held.to], held.since.value_or(cluster.now));
+    if (!pod->opened) continue;
+    judge_opened_pod(graph, held, *pod, *pod->opened);
+    for (const LinkId waits : graph.open_links(held.to, Link::Kind::waits))
+      if (graph.links[waits].to == held.from) graph.links[waits].is_inside = true;
+  }
+  for (const auto& [id, granted] : last_grants) {
+    if (graph.nodes[id].cause || !graph.open_links(id).empty()) continue;
+    graph.nodes[id].cause =
+        Cause{"NoPodsController",
+              fmt::format("{} has all that it needs, but `konductor pods` has not started it", graph.label(id)),
+              {},
+              granted + usual_silence};
+  }
+}
+
+void mark_repeats(Graph& graph, const Snapshot& cluster) {
+  std::map<std::pair<NodeId, std::string>, std::vector<NodeId>> groups;  // by owner and likeness
+  for (const Link& link : graph.links) {
+    const PodFacts* pod = link.kind == Link::Kind::runs ? cluster.pod_at(graph.nodes[link.to]) : nullptr;
+    if (pod != nullptr && pod->gated) groups[{link.from, likeness_of(graph, link.to, *pod->gated)}].push_back(link.to);
+  }
+  const auto rank = [&graph](NodeId id) { return std::pair(best_place_of(graph, id), graph.nodes[id].since); };
+  for (const auto& [likeness, group] : groups) {
+    const NodeId first = std::ranges::min(group, {}, rank);
+    for (const NodeId id : group) graph.nodes[id].is_repeat = id != first;
+    graph.nodes[first].repeats = group.size() - 1;
+  }
+}
+
+}  // namespace konductor::kondctl

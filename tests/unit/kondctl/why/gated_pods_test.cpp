@@ -1,0 +1,239 @@
+#include "graph_world.hpp"
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "kondctl/why/views/top_frame.hpp"
+#include "kondctl/why/views/waiting_list.hpp"
+#include "tests/unit/kondctl/table_time.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl::test {
+namespace {
+
+using nlohmann::json;
+using testing::AllOf;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using Strings = std::vector<std::string>;
+
+constexpr const char* db_gate = "widget.sync.konductor.io/db";
+
+void annotate(json& pod, const jobs::Texts& annotations) {
+  for (const auto& [key, value] : annotations) pod["metadata"]["annotations"][jobs::prefix + key] = value;
+}
+
+json& gated(json& pod, const Strings& gates = {db_gate}) {
+  pod["status"] = R"({"phase": "Pending", "conditions": [{"type": "PodScheduled", "status": "False"}]})"_json;
+  for (const std::string& gate : gates) pod["spec"]["schedulingGates"].push_back({{"name", gate}});
+  return pod;
+}
+
+json& gate_waiter(GraphWorld& world, const std::string& name, const std::string& of_job = {}) {
+  world.waits("pod/" + name, "db")["metadata"]["labels"][jobs::pod_uid_label] = "uid-" + name;
+  return gated(world.pod(name, of_job));
+}
+
+json& gate_holder(GraphWorld& world, const std::string& name) {
+  world.holds("pod/" + name, "db")["metadata"]["labels"][jobs::pod_uid_label] = "uid-" + name;
+  json& pod = world.pod(name);
+  annotate(pod, {{"opened-at", "2024-01-15T10:20:00Z"}});
+  return pod;
+}
+
+json& replica(json& pod, const std::string& deployment = "web") {
+  pod["metadata"]["labels"]["pod-template-hash"] = "5f";
+  pod["metadata"]["ownerReferences"] =
+      R"([{"apiVersion": "apps/v1", "kind": "ReplicaSet", "uid": "rs", "controller": true}])"_json;
+  pod["metadata"]["ownerReferences"][0]["name"] = deployment + "-5f";
+  return pod;
+}
+
+TEST(GatedPod, without_a_claim_is_listed_with_its_cause_and_cure) {
+  struct Case {
+    Strings gates;
+    jobs::Texts annotations;
+    std::string reason, words;
+  };
+  const Case cases[] = {
+      {{db_gate}, {}, "NoPodsController", "off by default"},
+      {{"wigdet.sync.konductor.io/db"}, {}, "InvalidRequest", "names no kind"},
+      {{"widget.konductor.io/db"}, {}, "InvalidRequest", "create the Pod again"},
+      {{db_gate}, {{"size", "many"}}, "InvalidRequest", "kubectl edit pod p -n team"},
+      {{db_gate, "example.com/quota"}, {}, "OtherGate", R"("$patch":"delete","name":"example.com/quota")"},
+      {{db_gate}, {{"stop", "true"}}, "Suspended", "annotate pod p -n team sync.konductor.io/stop-"},
+      {{db_gate},
+       {{"waiting", "NeedsRenewal: widget db has a TTL"}},
+       "NeedsRenewal",
+       "edit widgets.sync.konductor.io db"},
+      {{db_gate}, {{"waiting", "Forbidden: no quota for widget db"}}, "Forbidden", "kubectl describe pod p"},
+      {{"widget.sync.konductor.io/dv"}, {{"waiting", "Waiting: yes"}}, "NotFound", "Did you mean db?"},
+      {{"mobile.sync.konductor.io/migrated"}, {{"waiting", "Waiting: yes"}}, "InProgress", "job/migrate is running"}};
+  for (const Case& one : cases) {
+    GraphWorld world;
+    world.widget("db", 1);
+    world.job("migrate");
+    world.mobile("migrated", {"migrate"});
+    annotate(gated(world.pod("p"), one.gates), one.annotations);
+    EXPECT_THAT(world.reasons("pod/p"), ElementsAre(one.reason)) << one.words;
+    EXPECT_THAT(world.why("pod/p"), HasSubstr(one.words));
+    const Graph graph = world.graph();
+    EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "pod/p\n") << one.words;
+  }
+}
+
+TEST(GatedPod, of_another_controller_is_in_top_only_if_it_has_our_gate_too) {
+  GraphWorld world;
+  gated(world.pod("foreign"), {"example.com/quota"});
+  gated(world.pod("shared"), {"example.com/quota", db_gate});
+  const Graph graph = world.graph();
+  EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "pod/shared\n");
+  EXPECT_THAT(top_frame({graph, std::nullopt, now}, {}, std::nullopt, false), Contains(HasSubstr("! pod/shared")));
+}
+
+TEST(GatedPod, waits_where_the_first_pod_with_the_same_needs_does) {
+  GraphWorld world;
+  world.widget("api", 5);
+  world.widget("db", 1);
+  world.holds("ann", "db");
+  gated(gate_waiter(world, "first"), {"widget.sync.konductor.io/api"});
+  annotate(gated(world.pod("second"), {db_gate, "widget.sync.konductor.io/api"}),
+           {{"waiting", "Waiting: behind others"}});
+  EXPECT_THAT(world.why("pod/second"), AllOf(HasSubstr("behind others"), HasSubstr("held by holder/ann")));
+}
+
+TEST(GatedPod, stands_for_its_siblings_that_wait_alike) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("ann", "db");
+  world.job("work");
+  for (int i = 50; i > 0; --i) {
+    gate_waiter(world, "work-" + std::to_string(i), "work");
+    replica(gated(world.pod("web-" + std::to_string(i)), {"widget.konductor.io/db"}));
+  }
+  EXPECT_THAT(world.why("job/work"), HasSubstr("job/work has started\n"
+                                               "├─ pod/work-50 waits for 12m: place 1 of 50\n"
+                                               "│  └─ widget db: 1 of 1 in use, held by holder/ann (4m)\n"
+                                               "└─ and 49 more like pod/work-50\n\n"));
+  EXPECT_THAT(world.reasons("deployment/web"), ElementsAre("InvalidRequest"));
+  EXPECT_THAT(world.why("deployment/web"), HasSubstr("kubectl edit deployment web"));
+  gated(world.pod("odd", "work"), {db_gate, "example.com/quota"});
+  EXPECT_THAT(world.reasons("job/work"), ElementsAre("OtherGate"));
+}
+
+TEST(GatedPod, blames_konductor_pods_only_if_it_needs_that_program) {
+  GraphWorld world;
+  world.widget("db", 2);
+  gate_holder(world, "runs");
+  annotate(gated(gate_holder(world, "granted")), {{"waiting", "Waiting: yes"}});
+  world.election("konductor-jobs", "2024-01-15T10:00:00Z");
+  EXPECT_THAT(world.reasons("pod/granted"), ElementsAre("NoPodsController"));
+  EXPECT_THAT(world.why("pod/granted"), HasSubstr("has not started it"));
+  world.election("konductor-pods", "2024-01-15T10:00:00Z");
+  EXPECT_THAT(world.why("pod/granted"), HasSubstr("No `konductor pods` leads"));
+  EXPECT_THAT(world.reasons("pod/runs"), ElementsAre());
+}
+
+TEST(GatedPod, learns_why_a_holder_does_not_start) {
+  struct Case {
+    jobs::Texts annotations;
+    std::string status;
+    Strings reasons;
+  };
+  const std::string no_node = R"({"phase": "Pending", "conditions": [{"type": "PodScheduled", "status": "False"}]})";
+  const std::string just_now = "2024-01-15T10:29:50Z";
+  const Case cases[] = {
+      {{}, "{}", {"InUse"}},
+      {{}, no_node, {"PodNotRunning", "InUse"}},
+      {{}, R"({"phase": "Pending"})", {"PodNotRunning"}},
+      {{{"opened-at", just_now}}, R"({"phase": "Pending"})", {"InUse"}},
+      {{{"until", "Ready"}}, "{}", {"HolderNotReady"}},
+      {{{"until", "Ready"}}, R"({"conditions": [{"type": "Ready", "status": "True"}]})", {"InUse"}},
+      {{{"until", "Ready"}, {"opened-at", just_now}}, "{}", {"InUse"}},
+      {{{"until", "Ready"}, {"opened-at", just_now}}, no_node, {"PodNotRunning", "HolderNotReady", "InUse"}},
+      {{{"until", "Ready"}, {"ready-timeout", "1h"}}, "{}", {"InUse"}}};
+  for (const Case& one : cases) {
+    GraphWorld world;
+    world.widget("db", 1);
+    json& holder = gate_holder(world, "slow");
+    annotate(holder, one.annotations);
+    holder["status"].merge_patch(json::parse(one.status));
+    gate_waiter(world, "next");
+    EXPECT_EQ(world.reasons("pod/next"), one.reasons) << holder;
+  }
+}
+
+TEST(GatedPod, is_in_a_deadlock_if_its_job_holds_what_it_waits_for) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.job("work");
+  world.holds("job/work", "db");
+  for (const char* name : {"a", "b"}) gate_waiter(world, name, "work");
+  EXPECT_THAT(world.why("pod/b"),
+              AllOf(HasSubstr("Deadlock: job/work runs pod/a, which waits for widget db, which is held by job/work.\n"),
+                    HasSubstr("Keep only one of the two")));
+}
+
+TEST(GatedPod, is_in_a_deadlock_if_its_process_waits_for_what_its_gate_holds) {
+  GraphWorld world;
+  world.widget("db", 1);
+  json& pod = gate_holder(world, "p");
+  world.waits("pod/p", "db");
+  EXPECT_THAT(world.why("pod/p"), AllOf(HasSubstr("Deadlock"), HasSubstr("a process in it asks again")));
+  annotate(pod, {{"until", "Ready"}, {"ready-timeout", "1h"}});
+  EXPECT_THAT(world.reasons("pod/p"), testing::Not(Contains("Deadlock")));
+}
+
+TEST(Rollout, is_in_a_deadlock_only_if_no_old_pod_ends_and_no_new_one_starts) {
+  struct Case {
+    int replicas, holders, limit;
+    std::string cure;                                     // empty: no deadlock
+    std::string of_deployment = "{}", of_old_pod = "{}";  // merge patches
+  };
+  const Case cases[] = {{3, 3, 3, R"("maxUnavailable":1)"},
+                        {3, 3, 3, "until: Ready"},
+                        {5, 3, 3, "Recreate"},
+                        {2, 1, 1, "Recreate"},
+                        {4, 4, 4, ""},
+                        {3, 3, 4, ""},
+                        {3, 3, 0, ""},
+                        {3, 3, 3, "", R"({"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": 1}}}})"},
+                        {3, 3, 3, "", R"({"spec": {"strategy": {"rollingUpdate": {"maxSurge": 0}}}})"},
+                        {3, 3, 3, "", R"({"spec": {"strategy": {"type": "Recreate"}}})"},
+                        {3, 3, 3, "", R"({"spec": {"paused": true}})"},
+                        {3, 3, 3, "", R"({"metadata": {"generation": 2}})"},
+                        {4, 3, 3, "", R"({"status": {"replicas": 4, "updatedReplicas": 4}})"},
+                        {3, 3, 3, "", "{}", R"({"metadata": {"deletionTimestamp": "2024-01-15T10:30:20Z"}})"},
+                        {3, 3, 3, "", "{}", R"({"metadata": {"annotations": {"sync.konductor.io/until": "Ready"}}})"},
+                        {2, 3, 3, "", "{}", R"({"metadata": {"ownerReferences": null}})"}};
+  for (const Case& one : cases) {
+    GraphWorld world;
+    world.widget("db", one.limit);
+    world.deployment("web", one.replicas).merge_patch(json::parse(one.of_deployment));
+    replica(gate_holder(world, "old")).merge_patch(json::parse(one.of_old_pod));
+    for (int i = 1; i < one.holders; ++i) replica(gate_holder(world, "old-" + std::to_string(i)));
+    replica(gate_waiter(world, "new"));
+    EXPECT_EQ(world.reasons("deployment/web").at(0) == "RolloutDeadlock", !one.cure.empty()) << "case " << &one - cases;
+    EXPECT_THAT(world.why("pod/new"), HasSubstr(one.cure));
+  }
+}
+
+TEST(Rollout, gets_nothing_from_a_deployment_at_rest_and_needs_the_right_to_list_deployments) {
+  GraphWorld world;
+  world.widget("db", 2);
+  world.deployment("web", 1);
+  world.deployment("api", 1)["status"]["replicas"] = 1;
+  replica(gate_holder(world, "api-1"), "api");
+  replica(gate_holder(world, "old"));
+  replica(gate_waiter(world, "new"));
+  EXPECT_THAT(world.reasons("widget/db"), ElementsAre("RolloutDeadlock"));
+  world.forbid("deployments");
+  EXPECT_THAT(world.why("pod/new"), HasSubstr("you may not list deployments"));
+}
+
+}  // namespace
+}  // namespace konductor::kondctl::test
