@@ -18,13 +18,14 @@ using Version = std::optional<std::string>;
 struct KindVersions {
   std::string crd_name;
   std::string plugin;
-  Version here, crd, in_operator, in_jobs;
+  Version here, crd, in_operator, in_jobs, in_pods;
   bool is_crd_unsigned = false;  // a former release has made it
 };
 
 std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
   std::map<std::string, std::string> plugins;
-  for (const auto* place : {&versions.crds, &versions.in_operator, &versions.in_jobs, &versions.here}) {
+  for (const auto* place :
+       {&versions.crds, &versions.in_operator, &versions.in_jobs, &versions.in_pods, &versions.here}) {
     for (const auto& [crd, origin] : place->value_or(core::PluginOrigins{}))
       if (!origin.name.empty()) plugins.emplace(crd, origin.name);
   }
@@ -37,7 +38,7 @@ std::vector<KindVersions> versions_by_kind(const PluginVersions& versions) {
       return found->second.version.empty() ? Version() : found->second.version;
     };
     kinds.push_back({crd, plugin, in(versions.here), in(versions.crds), in(versions.in_operator), in(versions.in_jobs),
-                     versions.crds && !in(versions.crds)});
+                     in(versions.in_pods), versions.crds && !in(versions.crds)});
   }
   return kinds;
 }
@@ -86,6 +87,7 @@ std::vector<std::string> advice_on(const KindVersions& kind) {
                                   client, *version, *served, kind.crd == version ? "" : "the CRD and "));
   };
   compare("`konductor jobs`", kind.in_jobs, "Jobs that need it do not start");
+  compare("`konductor pods`", kind.in_pods, "Pods that need it stay gated");
   compare("this kondctl", kind.here, "it has no commands for this kind");
   return lines;
 }
@@ -94,12 +96,14 @@ std::vector<std::string> advice_on(const KindVersions& kind) {
 
 std::string version_table(const PluginVersions& versions) {
   const auto shown = [](const Version& version) { return version == "" ? "<none>" : version.value_or("<unknown>"); };
-  std::vector<Row> rows{{"KIND", "PLUGIN", "HERE", "CRD", "OPERATOR", "JOBS"}};
+  std::vector<Row> rows{{"KIND", "PLUGIN", "HERE", "CRD", "OPERATOR", "JOBS", "PODS"}};
   for (const auto& kind : versions_by_kind(versions))
-    rows.push_back(
-        {kind.crd_name, kind.plugin, shown(kind.here), shown(kind.crd), shown(kind.in_operator), shown(kind.in_jobs)});
-  if (!versions.in_jobs)
-    for (Row& row : rows) row.pop_back();
+    rows.push_back({kind.crd_name, kind.plugin, shown(kind.here), shown(kind.crd), shown(kind.in_operator),
+                    shown(kind.in_jobs), shown(kind.in_pods)});
+  for (Row& row : rows) {
+    if (!versions.in_jobs) row.erase(row.end() - 2);
+    if (!versions.in_pods) row.pop_back();
+  }
   return render_table(rows);
 }
 
@@ -111,6 +115,7 @@ nlohmann::json version_list(const PluginVersions& versions) {
     if (kind.crd) one["crdVersion"] = *kind.crd;
     if (kind.in_operator) one["operatorVersion"] = *kind.in_operator;
     if (kind.in_jobs) one["jobsVersion"] = *kind.in_jobs;
+    if (kind.in_pods) one["podsVersion"] = *kind.in_pods;
     list.push_back(std::move(one));
   }
   return list;

@@ -16,9 +16,10 @@ struct PluginVersions {
   std::optional<core::PluginOrigins> crds;
   std::optional<core::PluginOrigins> in_operator;
   std::optional<core::PluginOrigins> in_jobs;
+  std::optional<core::PluginOrigins> in_pods = {};
 };
 
-/// A row for each kind. The column of `konductor jobs` is there only if its plugins are known.
+/// A row for each kind. `konductor jobs` and `konductor pods` have a column only if their plugins are known.
 [[nodiscard]] std::string version_table(const PluginVersions& versions);
 /// The same as a list of objects, each with its advice.
 [[nodiscard]] nlohmann::json version_list(const PluginVersions& versions);

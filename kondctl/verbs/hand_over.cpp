@@ -167,6 +167,12 @@ ExitCode hand_over(Session& session) {
     }
     const auto holder = holder_meant(known->claims, who->named, subject);
     if (!holder) return not_meant(session, holder.error(), *known);
+    if ((*holder)->claim.spec.is_irrevocable) {
+      session.console.error(fmt::format(
+          "{} holds {} by a scheduling gate, and would never learn that it must leave. Delete the Pod instead",
+          kube::one_line((*holder)->claim.spec.holder), subject));
+      return ExitCode::refused;
+    }
     const ClaimSnapshot* successor = nullptr;
     if (!to.empty()) {
       const auto found = successor_meant(known->claims, **holder, to, subject);

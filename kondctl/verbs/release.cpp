@@ -64,10 +64,13 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
 /// Nothing stops a workload whose claim is deleted.
 void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
   const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
-  if (labels == nullptr || !labels->contains(jobs::job_uid_label) || !core::holds(view.claim.status.phase)) return;
+  if (labels == nullptr || !core::holds(view.claim.status.phase)) return;
+  const bool is_of_gate = labels->contains(jobs::pod_uid_label);
+  if (!is_of_gate && !labels->contains(jobs::job_uid_label)) return;
   const std::string workload = kube::one_line(view.claim.spec.holder);
-  session.console.note("kondctl does not stop " + workload + ". The limit no longer counts it. If " + workload +
-                       " is still running, suspend or delete it");
+  session.console.note(
+      fmt::format("kondctl does not stop {0}. The limit no longer counts it. If {0} is still running, {1} it", workload,
+                  is_of_gate ? "delete" : "suspend or delete"));
 }
 
 }  // namespace

@@ -55,6 +55,7 @@ ClusterVersions ask_cluster(const Invocation& invocation, Console& console, kube
   if (!lock && lock.error().code != Errc::not_found && lock.error().code != Errc::forbidden) return found;
   found.plugins.in_operator = plugins_of_leader(lock);
   found.plugins.in_jobs = plugins_of_leader(read_election(**session, {ns, core::jobs_lock_name}));
+  found.plugins.in_pods = plugins_of_leader(read_election(**session, {ns, core::pods_lock_name}));
   if (const auto crds = ask_once(**session, core::list_our_crds(), "list customresourcedefinitions")) {
     found.plugins.crds = core::origins_in(*crds);
   } else {

@@ -63,6 +63,14 @@ TEST(Version, of_a_plugin_gets_advice_if_it_does_not_fit) {
   }
 }
 
+TEST(Version, shows_konductor_pods_without_konductor_jobs) {
+  const core::PluginOrigins lamp{{"lamps.example.com", {"lamp", "1.0.0"}}};
+  const PluginVersions versions{lamp, lamp, lamp, std::nullopt, core::PluginOrigins{}};
+  EXPECT_NE(version_table(versions).find("OPERATOR   PODS\n"), std::string::npos);
+  EXPECT_EQ(version_list(versions)[0]["podsVersion"], "");
+  EXPECT_NE(version_advice(versions).at(0).find("`konductor pods` lacks it"), std::string::npos);
+}
+
 TEST(Version, is_far_from_another_if_more_than_one_minor_version_is_between_them) {
   struct Case {
     const char* one;

@@ -1,0 +1,147 @@
+"""What kondctl says about gated Pods, and what it does inside of one. The tests type the cures that it prints."""
+import json
+
+import pytest
+from harness.browser import dashboard
+from harness.gated_pods import gated_pod
+from harness.jobs import job
+from harness.kinds import LEASE
+from harness.pipelines import PREFIX, plain
+from harness.scenes import elected, label, leading_programs, scene_in
+from harness.world import wait_for
+
+Q = "semaphore.sync.konductor.io/q"
+
+
+@pytest.fixture(scope="module")
+def system(cluster):
+    with leading_programs(cluster) as name, cluster.operator("pods", "--allow-unconfined", *elected(name), log_name="pods.log"):
+        yield name
+
+
+@pytest.fixture
+def scene(world, system):
+    with scene_in(world, system) as one:
+        yield one
+
+
+def create(scene, name, *gates, **annotations):
+    return scene.api.create(scene.ns, "pods", gated_pod(name, *gates, annotations={PREFIX + key: value for key, value in annotations.items()}))
+
+
+def open_pods(scene):
+    return {one["metadata"]["name"]: one for one in scene.api.list(scene.ns, "pods") if not one["spec"].get("schedulingGates")}
+
+
+def until_open(scene, name):
+    wait_for(f"the gates of {name} are open", lambda: name in open_pods(scene))
+
+
+def type_cure(scene, answer, **options):
+    scene.world.kubectl(*answer.command()[1:], **options)
+
+
+def test_all_views_show_gated_pods_without_a_claim(world, scene):
+    scene.primitive("short", lifetime="TTL")
+    scene.create(plain("migrate"))
+    create(scene, "typo", "semaphore.konductor.io/q")
+    create(scene, "shared", Q, "example.com/never")
+    create(scene, "refused", "semaphore.sync.konductor.io/short")
+    create(scene, "later", PREFIX + "wait", after="job/migrate")
+    scene.why("pod/typo", "InvalidRequest").says("KIND.sync.konductor.io/NAME")
+    scene.why("pod/later", "InProgress").says("job/migrate")
+    shared, refused = scene.why("pod/shared", "OtherGate"), scene.why("pod/refused", "NeedsRenewal")
+
+    waiting = {"pod/typo", "pod/shared", "pod/refused", "pod/later"}
+    assert set(scene.waiting()) == set(scene.waiting("-A")) == waiting
+    top = scene.kondctl("top", "--once", "--filter", "short").stdout
+    assert all(words in top for words in ("! pod/typo", "! pod/shared", "pod/refused", "NeedsRenewal")), top
+    with dashboard(world, "-n", scene.ns) as served:
+        assert {label(node) for node in json.loads(served.request("state").body)["nodes"] if node["since"]} == waiting
+    assert "PODS" in world.kondctl("version", "-n", scene.system).stdout
+
+    type_cure(scene, shared)
+    until_open(scene, "shared")
+    type_cure(scene, refused, env={"KUBE_EDITOR": "sed -i /lifetime:/d"})
+    until_open(scene, "refused")
+    scene.api.end_pod(scene.ns, scene.pod("migrate")["metadata"]["name"], "Failed")
+    wait_for("why says that the failure is not final", lambda: "The Pod goes on by itself" in scene.why("pod/later", "Failed").text)
+
+
+@pytest.mark.parametrize(("replicas", "cure"), [(2, "maxUnavailable"), (3, "Recreate"), pytest.param(2, "until: Ready", marks=pytest.mark.long),
+                                                pytest.param(2, "room for 3 Pods", marks=pytest.mark.long)])
+def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas, cure):
+    def runs_only(image):
+        """Plays the kubelet meanwhile."""
+        for name in open_pods(scene):
+            ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+            scene.api.patch(scene.ns, "pods", name, {"status": ready}, "status", expect_ok=False)
+        return [(one["spec"]["containers"][0]["image"], one["status"]["phase"]) for one in open_pods(scene).values()] == [(image, "Running")] * 2
+
+    scene.q.edit(permits=2)
+    template = {"metadata": {"labels": {"app": "web"}}, "spec": gated_pod("", Q, restartPolicy="Always")["spec"]}
+    scene.api.create(scene.ns, "deployments", {
+        "metadata": {"name": "web"}, "spec": {"replicas": replicas, "selector": {"matchLabels": {"app": "web"}}, "template": template}})
+    wait_for("two Pods run", lambda: runs_only("none"), every=0.2)
+    scene.why("deployment/web", "InUse" if replicas > 2 else None)
+    world.kubectl("set", "image", "deployment/web", "c=new", "-n", scene.ns)
+    answer = scene.why("deployment/web", "RolloutDeadlock").says(cure)
+    assert {one["deadlocked"] for one in scene.waiting("-A").values()} == {True}
+    assert "! the rollout of deployment/web" in scene.kondctl("top", "--once").stdout
+    if cure == "until: Ready":
+        world.kubectl("annotate", "pods", "--all", f"{PREFIX}until=Ready", "-n", scene.ns)
+    elif cure == "room for 3 Pods":
+        scene.q.edit(permits=3)
+    else:
+        type_cure(scene, answer)
+    wait_for("two new Pods run", lambda: runs_only("new"), 60, every=0.2)
+
+
+@pytest.mark.parametrize(("reason", "spec", "asked", "edit"), [
+    ("CannotBeDisplaced", {"perKey": {"permits": 1, "whenBusy": "KeepNewest"}}, {"key": "main"}, "s/KeepNewest/Queue/"),
+    ("ExceedsLimit", {}, {"permits": "2"}, "s/permits:.1/&0/")], ids=["newest", "limit"])
+def test_a_refused_pod_goes_on_after_the_cure(scene, reason, spec, asked, edit):
+    scene.q.edit(**spec)
+    create(scene, "p", Q, **asked)
+    type_cure(scene, scene.why("pod/p", reason), env={"KUBE_EDITOR": f"sed -i {edit}"})
+    until_open(scene, "p")
+
+
+def test_a_holder_that_never_gets_ready_leaves_after_the_cure(scene):
+    create(scene, "slow", Q, until="Ready")
+    until_open(scene, "slow")
+    create(scene, "next", Q)
+    scene.why("pod/next", "InUse").says("when a holder is ready")
+    scene.api.patch(scene.ns, "pods", "slow", {"metadata": {"annotations": {PREFIX + "opened-at": "2024-01-15T10:00:00Z"}}})
+    type_cure(scene, scene.why("pod/next", "HolderNotReady"))
+    until_open(scene, "next")
+
+
+def test_owners_lead_to_their_gated_pods(world, scene):
+    scene.create(job("twice", parallelism=3, template={"spec": gated_pod("", Q)["spec"]}))
+    answer = scene.why("job/twice", "Deadlock").says("Keep only one of the two")
+    template = {"metadata": {"labels": {"app": "db"}}, "spec": gated_pod("", Q, restartPolicy="Always")["spec"]}
+    world.api.request("POST", f"/apis/apps/v1/namespaces/{scene.ns}/statefulsets", {"metadata": {"name": "db"}, "spec": {
+        "replicas": 8, "podManagementPolicy": "Parallel", "serviceName": "db", "selector": {"matchLabels": {"app": "db"}}, "template": template}})
+    type_cure(scene, answer)
+    wait_for("one Pod of db holds", lambda: [name[:2] for name in open_pods(scene)] == ["db"] and len(scene.q.claims()) == 8)
+    assert "and 6 more like pod/db-" in scene.why("statefulset/db", "InUse").text
+
+
+def test_kondctl_in_a_gated_pod_leaves_the_claim_of_the_gate_alone(world, scene):
+    lock = scene.primitive("lock", LEASE)
+    uid = create(scene, "p", Q, "lease.sync.konductor.io/lock")["metadata"]["uid"]
+    until_open(scene, "p")
+    inside = {"POD_NAME": "p", "POD_NAMESPACE": scene.ns, "POD_UID": uid}
+    before = scene.q.claims() + lock.claims()
+    for command, code in (("semaphore release q", 4), ("semaphore renew q", 4), ("semaphore release q --holder pod/p", 4),
+                          ("lease step-down lock", 4), ("semaphore acquire q", 3), ("semaphore release q", 0)):
+        done = world.kondctl("-n", scene.ns, *command.split(), env=inside)
+        assert done.returncode == code, done
+    assert "Delete the Pod instead" in lock.kondctl("step-down", expect=5).stderr
+    with world.start_kondctl("semaphore", "run", "q", "--wait", "--", "true", env=inside) as run:
+        scene.why("pod/p", "Deadlock").says("a process in it asks again")
+        scene.q.edit(permits=2)
+        assert run.wait(30) == 0
+    assert scene.q.claims() + lock.claims() == before
+    assert "If pod/p is still running, delete it" in scene.q.kondctl("release", "--claim", before[0]["metadata"]["name"]).stderr
