@@ -147,11 +147,12 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
       (session.console.has_said("unauthorized") || session.console.has_said("system:anonymous"))) {
     return session.console.note("the credentials of the kubeconfig are not sent to an http:// server: use https://");
   }
+  if (const std::string advice = session.advice_on_pod(); !advice.empty()) session.console.error(advice);
   const auto was_why = [&session](const auto& refused) {
     return session.console.has_said("allows " + refused.second.verb + " on " + refused.second.resource);
   };
   const auto found = std::ranges::find_if(session.missing_rights(), was_why);
-  if (found == session.missing_rights().end()) return;
+  if (found == session.missing_rights().end() || session.is_misled_by_pod(found->second)) return;
   if (is_nobody(found->second)) {
     return session.console.note("the API server got no credentials that it accepts: log in, or get a token");
   }

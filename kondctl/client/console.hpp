@@ -24,6 +24,7 @@ class Console {
   void error(std::string_view sentence);
   /// Returns whether an earlier error contained these words.
   [[nodiscard]] bool has_said(std::string_view words) const { return said_.find(words) != std::string::npos; }
+  [[nodiscard]] const std::string& errors() const { return said_; }
   /// Prints a sentence that is worth knowing. Not with -q.
   void note(std::string_view sentence);
   /// Prints a warning of the API server as kubectl does: "Warning: TEXT". Prints each text once, and only the first

@@ -6,6 +6,7 @@
 #include "kube/values/resource.hpp"
 
 #include <cstddef>
+#include <fmt/format.h>
 #include <sstream>
 #include <utility>
 
@@ -61,6 +62,26 @@ std::string why_not_this_pod(const Surroundings& surroundings) {
   if (kube::share_a_block(found.own_ca, found.cluster_ca)) return {};
   return "POD_NAME, POD_NAMESPACE and POD_UID are ignored, because the kubeconfig is for another cluster than this "
          "Pod's: its certificate-authority is not the service account's ca.crt";
+}
+
+std::string advice_on_pod_variables(const Surroundings& surroundings, std::string_view error) {
+  const Surroundings& found = surroundings;
+  if (!found.has_unproven_pod()) return {};
+  const auto says = [error](const std::string& words) { return error.find(words) != std::string_view::npos; };
+  const std::string& ns = found.pod_namespace;
+  const bool refuses_namespace = says(fmt::format("in the namespace \"{}\"", ns)) ||
+                                 says(fmt::format("namespaces \"{}\" not found", ns)) ||
+                                 ((says("check the name") || says("does not exist")) && !ns.empty() &&
+                                  (says(" " + ns + "/") || says("namespace " + ns)));
+  // The words of the guards, of the operator, and of kondctl after the garbage collector has taken the claim.
+  const bool lacks_pod = says("names Pod " + found.pod_name) ||
+                         says(found.pod_name + " has finished, or was deleted") || says("does not count this Pod") ||
+                         says("somebody deleted");
+  if (!refuses_namespace && !lacks_pod) return {};
+  return fmt::format(
+      "the environment makes kondctl act as Pod {}{}. If that Pod is in another cluster, unset POD_NAME, POD_NAMESPACE "
+      "and POD_UID",
+      ns.empty() ? "" : ns + "/", found.pod_name);
 }
 
 Result<Identity> identify(const Surroundings& surroundings, const std::optional<std::string>& holder,

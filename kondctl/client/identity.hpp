@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace konductor::kondctl {
 
@@ -23,6 +24,11 @@ struct Surroundings {
   std::string boot_id;        // of the kernel; empty if it cannot be read
   std::uint64_t network = 0;  // NameLock::scope()
   std::uint64_t random = 0;
+
+  /// Returns whether the variables name a Pod, and no mounted service account shows which cluster has it.
+  [[nodiscard]] bool has_unproven_pod() const {
+    return !pod_name.empty() && !pod_uid.empty() && token.empty() && own_ca.empty();
+  }
 };
 
 /// The holder in whose name claims are made.
@@ -42,6 +48,10 @@ struct Identity {
 /// Returns a sentence that says why POD_NAME, POD_NAMESPACE and POD_UID are ignored. It is empty if they count or are
 /// not set. In another cluster no Pod has this UID, so the operator there would delete a claim that names this Pod.
 std::string why_not_this_pod(const Surroundings& surroundings);
+
+/// Returns the advice to unset these variables if `error` is about an unproven Pod or its namespace, else an empty
+/// text.
+std::string advice_on_pod_variables(const Surroundings& surroundings, std::string_view error);
 
 /// Returns the Pod that the token is bound to. Otherwise it returns the Pod that POD_NAME and POD_UID name, if they
 /// count, or else user@host. `holder` replaces the Pod with any other name: the claim is then bound to no Pod.

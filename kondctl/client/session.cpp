@@ -199,7 +199,7 @@ void Session::learn_rights(kube::Method method, const Result<kube::Response>& an
     // Say this before the error, because `kubectl describe pod` may show only the first lines.
     const auto known = missing_rights_.find(method);
     const bool is_new = known == missing_rights_.end() || known->second.verb != right->verb;
-    const std::string command = is_new && invocation.kind != nullptr
+    const std::string command = is_new && invocation.kind != nullptr && !is_misled_by_pod(*right)
                                     ? allowing_command(*right, invocation.action, *invocation.kind)
                                     : std::string{};
     // Several rights may be missing, and one command gives them all.
@@ -218,6 +218,16 @@ Result<std::string> Session::claim_ns(const Identity& holder) const {
   const ClaimOptions& typed = invocation.claim;
   if (!typed.claim.empty()) return typed.claim_ns.empty() ? ns_ : typed.claim_ns;
   return namespace_of_claim(holder, ns_, tells_claim_ns());
+}
+
+std::string Session::advice_on_pod() const {
+  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(surroundings_, console.errors());
+}
+
+bool Session::is_misled_by_pod(const kube::MissingRight& right) const {
+  return !invocation.claim.holder && surroundings_.has_unproven_pod() && right.ns == surroundings_.pod_namespace &&
+         right.user.starts_with(of_service_account) &&
+         !right.user.starts_with(std::string(of_service_account) + right.ns + ":");
 }
 
 Result<Identity> Session::identity() const {

@@ -52,6 +52,7 @@ int StdioRun::run(ClaimSettings settings) {
     }
   }
   nlohmann::json last = {{"event", "ended"}, {"exitCode", code}};
+  if (const std::string advice = session_.advice_on_pod(); !error_.empty() && !advice.empty()) error_ += "; " + advice;
   if (!error_.empty()) last["message"] = error_;
   if (!warning_.empty()) last["warning"] = warning_;
   backlog_.add(std::move(last), kube::mono_now());

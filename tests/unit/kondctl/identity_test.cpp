@@ -36,6 +36,27 @@ TEST(Identity, has_the_same_host_only_where_both_see_the_same_sockets) {
   EXPECT_NE(host("b", 0, 1), host("b", 0, 2));
 }
 
+TEST(Identity, advises_to_unset_the_variables_only_if_the_error_is_about_an_unproven_pod) {
+  const std::pair<const char*, bool> cases[] = {{R"(cannot create resource "tickets" in the namespace "ci")", true},
+                                                {R"(cannot create resource "tickets" in the namespace "ci-2")", false},
+                                                {R"(namespaces "ci" not found)", true},
+                                                {"its pod runner has finished, or was deleted", true},
+                                                {"widget ci/db does not exist: it was not created within 30s", true},
+                                                {"widget shared/db does not exist", false},
+                                                {"its pod runner has failed", false},
+                                                {"timed out after 1s waiting for widget ci/db", false}};
+  for (const auto& [error, is_advised] : cases) {
+    Surroundings found = outside();
+    EXPECT_EQ(advice_on_pod_variables(found, error), "");
+    found.pod_name = "runner";
+    found.pod_namespace = "ci";
+    found.pod_uid = "u";
+    EXPECT_EQ(!advice_on_pod_variables(found, error).empty(), is_advised) << error;
+    found.token = bound_token;
+    EXPECT_EQ(advice_on_pod_variables(found, error), "");
+  }
+}
+
 TEST(Identity, is_the_pod_that_the_token_is_bound_to) {
   Surroundings found = outside();
   found.token = bound_token;
