@@ -35,7 +35,7 @@ endforeach()
 set(konductor_faults "" CACHE INTERNAL "NAME:MEMBER of each")
 
 # The library that holds the object of a product source.
-foreach(folder kube/client core/model core/decision core/manifests jobs/claims operator/claims operator/policies operator/engine)
+foreach(folder kube/client core/model core/decision core/manifests jobs/claims jobs/controller operator/claims operator/policies operator/engine)
   string(MAKE_C_IDENTIFIER konductor_${folder} owner_of_${folder})
 endforeach()
 set(owner_of_kondctl/acquire konductor_kondctl_claim)

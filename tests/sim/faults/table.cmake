@@ -168,6 +168,8 @@ konductor_fault(NAME job_starts_with_a_waiting_claim SOURCE jobs/claims/claim_st
   FINDS "exceeds the limit|started without using" MEANS "a Job starts before it has all its grants")
 konductor_fault(NAME job_keeps_what_it_has SOURCE jobs/claims/claim_step.cpp WORLD needs BOUND 400
   FINDS "could run, and does not" MEANS "a Job keeps a grant out of order, and deadlocks with a command")
+konductor_fault(NAME pod_frees_before_ready SOURCE jobs/controller/running_pod.cpp WORLD needs BOUND 400
+  FINDS "exceeds the limit" MEANS "more Pods start at a time than the Semaphore allows")
 konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORLD needs BOUND 200
   FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
 konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200

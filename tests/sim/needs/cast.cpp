@@ -92,6 +92,25 @@ void add_quotas(Rng rng, Cast& cast) {
   }
 }
 
+/// Turns some of the work into gated Pods, if a Pod can have its needs.
+void add_pods(Rng rng, Cast& cast) {
+  if (rng.chance(500)) return;
+  for (Work& work : cast.works) {
+    bool is_refused = false;
+    bool holds_starts = false;
+    bool holds_others = false;
+    for (const Use& use : work.uses) {
+      const Object& object = cast.objects[use.object];
+      is_refused = is_refused || object.displaces() || object.sort == Sort::once;
+      if (!object.kind().consumes()) (object.kind().limits_starts ? holds_starts : holds_others) = true;
+    }
+    if (is_refused || rng.chance(400)) continue;
+    work.is_job = false;
+    work.is_pod = true;
+    work.holds_until_ready = holds_starts && !holds_others && rng.chance(600);
+  }
+}
+
 nlohmann::json keyed_spec(const Object& object, const char* when_busy) {
   nlohmann::json per_key = {{"permits", 1}, {"whenBusy", when_busy}};
   if (object.takes_turns) per_key["order"] = "Turns";
@@ -150,6 +169,7 @@ Cast draw_cast(Rng& rng) {
   for (auto left = rng.between(4, 12); left > 0; --left)
     cast.works.emplace_back(draw_work(rng, cast.objects, latest)).name = "w" + std::to_string(left);
   add_quotas(Rng(rng).fork(), cast);  // from a copy, so that it shifts no later draw
+  add_pods(Rng(rng).fork().fork(), cast);
   return cast;
 }
 
@@ -166,7 +186,11 @@ std::string story_of(const Cast& cast) {
     }
   }
   for (const Work& work : cast.works) {
-    story += fmt::format("{} {}, priority {}:", work.is_job ? "job" : "run", work.name, work.priority);
+    story += fmt::format("{} {}, priority {}:",
+                         work.is_job   ? "job"
+                         : work.is_pod ? "pod"
+                                       : "run",
+                         work.name, work.priority);
     for (const Use& use : work.uses)
       story += fmt::format(" {}={}{}", cast.objects[use.object].name, use.units, use.key);
     story += fmt::format("; created {}, started {}, superseded {}, ended {} {}\n", at(work.created), at(work.started),

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-/// Worlds in which Jobs and commands need several primitives of different kinds.
+/// Worlds in which Jobs, gated Pods and commands need several primitives of different kinds.
 namespace konductor::sim::needs {
 
 enum class Sort { semaphore, keyed, keep_newest, replace, lease, pool, rwlock, once, budget, rate, window };
@@ -41,6 +41,7 @@ struct ClaimLife {
   WallTime dated = {};  // status.grantedAt of a rate, by the operator's reading of the clock
   std::string given = {};
   bool is_done_already = false;
+  bool is_deleted = false;
 };
 
 struct Object {
@@ -73,11 +74,13 @@ struct Use {
   std::vector<WallTime> charges = {};  // when each grant was published that nobody has reported as unused
 };
 
-/// A Job or a `kondctl run --with`, and what became of it.
+/// A Job, a gated Pod or a `kondctl run --with`, and what became of it.
 struct Work {
   std::string name;
   bool is_job = false;
-  std::vector<Use> uses;  // in no order
+  bool is_pod = false;
+  bool holds_until_ready = false;  // its work ends when the Pod is ready, and the Pod runs for ever
+  std::vector<Use> uses;           // in no order
   std::int64_t priority = 0;
   Duration arrives{0};
   Duration takes{0};
@@ -87,7 +90,7 @@ struct Work {
   std::optional<WallTime> superseded;
   std::optional<WallTime> ended;
   bool is_done_already = false;
-  std::string failure;  // why a command gave up
+  std::string failure;  // why a command gave up, or that a Pod was deleted
 };
 
 struct Cast {

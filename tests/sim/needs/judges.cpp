@@ -141,6 +141,9 @@ std::vector<std::string> broken_promises(const Cast& cast) {
       if (const auto use = std::ranges::find(work.uses, i, &Use::object); use != work.uses.end())
         users.push_back({work, *use});
     judge_limits(object, users, broken);
+    for (const auto& [uid, claim] : object.claims)
+      if (claim.name.starts_with("pod/") && !claim.is_deleted)
+        broken.push_back("a claim of " + claim.name + " is left");
     judge_grants(object, cast.has_faults, broken);
     if (object.sort == Sort::rate || object.sort == Sort::budget) judge_waste(cast, object, users, broken);
     for (const User& one : users)

@@ -1,5 +1,6 @@
 #include "tests/sim/needs/play.hpp"
 
+#include "jobs/workloads/pod.hpp"
 #include "kube/values/json_fields.hpp"
 #include "tests/sim/needs/judges.hpp"
 #include "tests/sim/needs/sim_jobs.hpp"
@@ -10,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <fmt/format.h>
 
 namespace konductor::sim::needs {
@@ -46,6 +48,16 @@ json job_for(const Cast& cast, const Work& work) {
           {"spec", {{"suspend", true}}}};
 }
 
+json pod_for(const Cast& cast, const Work& work) {
+  json annotations = job_for(cast, work)["metadata"]["annotations"];
+  annotations.erase(jobs::on_replace_annotation);
+  if (work.holds_until_ready) annotations[jobs::until_annotation] = "Ready";
+  return {{"apiVersion", "v1"},
+          {"kind", "Pod"},
+          {"metadata", {{"name", work.name}, {"annotations", annotations}}},
+          {"spec", {{"schedulingGates", json::array({{{"name", jobs::wait_gate}}})}}}};
+}
+
 void note_life(const Commit& commit, const core::Claim& claim, ClaimLife& life) {
   const json& object = commit.after ? *commit.after : *commit.before;
   if (!commit.before)
@@ -55,6 +67,7 @@ void note_life(const Commit& commit, const core::Claim& claim, ClaimLife& life) 
   note(life.asked, claim.spec.intent != core::Intent::announce);
   note(life.reserved, claim.status.is_reserved);
   note(life.succeeded, claim.spec.outcome == "Succeeded");
+  life.is_deleted = !commit.after;
   note(life.ended, !commit.after || is_terminal(claim.status.phase));
 }
 
@@ -68,7 +81,7 @@ void note_grants(const Commit& commit, Object& object) {
   }
 }
 
-/// The programs of one world. It plays the users and the Job controller itself.
+/// The programs of one world. It plays the users, the Job controller and the kubelet itself.
 class Play {
  public:
   Play(std::uint64_t seed, Typo typo) : world_(seed), cast_(draw_cast(world_.rng())), typo_(std::move(typo)) {
@@ -77,7 +90,9 @@ class Play {
     for (Object& object : cast_.objects) create(object);
     world_.api().observe([this](const Commit& commit) { on_commit(commit); });
     for (auto& one : operators_) one.start();
-    jobs_.emplace(world_, kinds_);
+    jobs_.emplace(world_, kinds_, jobs::workload_types());
+    if (has_pods()) pods_[0].emplace(world_, kinds_, jobs::pod_types());
+    if (has_pods() && cast_.has_faults) plan_faults_of_pods();
     for (Work& work : cast_.works) world_.after(seconds{3} + work.arrives, [this, &work] { submit(work); });
     if (cast_.has_faults) plan_faults();
   }
@@ -86,7 +101,8 @@ class Play {
     const auto has_ended = [](const Work& work) { return work.ended.has_value(); };
     while (!std::ranges::all_of(cast_.works, has_ended) && world_.step(longest)) {
     }
-    Duration last = world_.elapsed();
+    // The claims of Pods must go, also if a program is still away.
+    Duration last = has_pods() ? std::max(world_.elapsed(), 2 * turbulent) + turbulent : world_.elapsed();
     for (const Object& object : cast_.objects)
       for (const Pause& pause : object.pauses) last = std::max(last, seconds{3} + pause.arrives);
     while (world_.step(last + seconds{5})) {
@@ -144,6 +160,9 @@ class Play {
     if (work.is_job) {
       work.created = world_.wall();
       world_.command("user", kube::create(job_type(), home, job_for(cast_, work)));
+    } else if (work.is_pod) {
+      work.created = world_.wall();
+      world_.command("user", kube::create(jobs::pod_type().resource, home, pod_for(cast_, work)));
     } else {
       runs_.emplace_back(world_, cast_, work);
     }
@@ -162,6 +181,29 @@ class Play {
       world_.after(rng.between(Duration{0}, turbulent), [this] { crash_one(); });
   }
 
+  [[nodiscard]] bool has_pods() const { return std::ranges::any_of(cast_.works, &Work::is_pod); }
+
+  /// `konductor pods` crashes, a second one leads beside it, and people delete Pods that wait or run.
+  void plan_faults_of_pods() {
+    Rng& rng = world_.rng();
+    if (rng.chance(500)) pods_[1].emplace(world_, kinds_, jobs::pod_types());
+    world_.after(turbulent, [this] { pods_[1].reset(); });
+    for (auto left = rng.between(0, 3); left > 0; --left) {
+      const Duration at = rng.between(Duration{0}, turbulent);
+      world_.after(at, [this] { pods_[0].reset(); });
+      world_.after(at + rng.between(seconds{1}, seconds{30}),
+                   [this] { pods_[0].emplace(world_, kinds_, jobs::pod_types()); });
+    }
+    for (Work& work : cast_.works) {
+      if (!work.is_pod || rng.chance(800)) continue;
+      world_.after(work.arrives + rng.between(seconds{4}, seconds{30}), [this, &work] {
+        work.failure = "deleted";
+        if (!work.ended) work.ended = world_.wall();
+        world_.command("user", kube::delete_object(jobs::pod_type().resource, {home, work.name}, {}));
+      });
+    }
+  }
+
   void crash_one() {
     Rng& rng = world_.rng();
     const auto one_of = [&rng](auto& all) {
@@ -171,7 +213,7 @@ class Play {
     world_.count_harm();
     if (jobs_ && rng.chance(400)) {
       jobs_.reset();
-      world_.after(away, [this] { jobs_.emplace(world_, kinds_); });
+      world_.after(away, [this] { jobs_.emplace(world_, kinds_, jobs::workload_types()); });
     } else if (!runs_.empty() && rng.chance(400)) {
       one_of(runs_)->kill();
     } else if (auto* one = one_of(operators_); one->running()) {
@@ -184,6 +226,10 @@ class Play {
     for (auto& one : operators_) one.on_commit(commit);
     for (auto& one : runs_) one.on_commit(commit);
     if (jobs_) jobs_->on_commit(commit);
+    for (auto& one : pods_)
+      if (one) one->on_commit(commit);
+    if (commit.resource == jobs::pod_type().resource && commit.after)
+      run_pod(work_called(commit.object.name), *commit.after);
     if (commit.resource == job_type()) control_job(work_called(commit.object.name), *commit.after);
     for (const auto& kind : kinds_) {
       if (commit.resource == kind.claim_resource()) note_claim(commit, kind);
@@ -205,6 +251,19 @@ class Play {
     if (work.started || job["spec"]["suspend"] == true) return;
     work.started = world_.wall();
     world_.after(work.takes, [finish] { finish("Complete"); });
+  }
+
+  void run_pod(Work& work, const json& pod) {
+    if (work.started || kube::find_path(pod, "spec.schedulingGates") != nullptr) return;
+    work.started = world_.wall();
+    world_.after(work.takes, [this, &work] {
+      if (work.ended) return;
+      work.ended = world_.wall();
+      json status = {{"phase", work.holds_until_ready ? "Running" : "Succeeded"}};
+      if (work.holds_until_ready) status["conditions"].push_back({{"type", "Ready"}, {"status", "True"}});
+      world_.command("kubelet",
+                     kube::merge_patch(jobs::pod_type().resource, {home, work.name}, {{"status", status}}, "status"));
+    });
   }
 
   void note_claim(const Commit& commit, const core::KindDeclaration& kind) {
@@ -245,6 +304,7 @@ class Play {
   std::vector<core::KindDeclaration> kinds_;
   std::deque<SimOperator> operators_;  // one for each kind
   std::optional<SimJobs> jobs_;
+  std::array<std::optional<SimJobs>, 2> pods_;
   std::deque<SimRun> runs_;
   Outcome outcome_;
 };

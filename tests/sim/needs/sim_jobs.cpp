@@ -1,24 +1,32 @@
 #include "tests/sim/needs/sim_jobs.hpp"
 
+#include "core/decision/running_pods.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace konductor::sim::needs {
 
-SimJobs::SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds)
-    : world_(world), clock_(world, std::chrono::hours{1}, Duration{0}), machine_(kinds) {
-  process_ = {"jobs", &clock_, [this, alive = std::weak_ptr(life_)](const std::function<void()>& what) {
+SimJobs::SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds,
+                 std::span<const jobs::WorkloadType> types)
+    : world_(world), clock_(world, std::chrono::hours{1}, Duration{0}), machine_(kinds, {}, types) {
+  const auto& type = types.front();
+  process_ = {type.program(), &clock_, [this, alive = std::weak_ptr(life_)](const std::function<void()>& what) {
                 if (alive.expired()) return;
                 what();
                 pump();
               }};
-  watch(jobs::workload_types().front().resource, "", [this](const kube::ViewEvent& event) { machine_.on_job(event); });
+  watch(type.resource, "", [this](const kube::ViewEvent& event) { machine_.on_job(event); });
   kube::ViewEvent no_job_sets;
   no_job_sets.kind = kube::ViewEvent::Kind::failed;
-  machine_.on_job(no_job_sets, 1);
-  for (std::size_t i = 0; i < kinds.size(); ++i)
-    watch(kinds[i].claim_resource(), jobs::job_uid_label,
+  if (!type.is_pod()) machine_.on_job(no_job_sets, 1);
+  for (std::size_t i = 0; i < kinds.size(); ++i) {
+    watch(kinds[i].claim_resource(), jobs::uid_label_of(type),
           [this, i](const kube::ViewEvent& event) { machine_.on_claim(i, event); });
+    if (!jobs::is_watched(kinds[i], type)) continue;
+    watch(kinds[i].primitive_resource(), "",
+          [this, i](const kube::ViewEvent& event) { machine_.on_primitive(i, event); });
+  }
   machine_.lead(true);
 }
 
@@ -30,6 +38,7 @@ void SimJobs::watch(const kube::Resource& resource, const std::string& labels, S
   kube::WatchSettings settings;
   settings.resource = resource;
   settings.label_selector = labels;
+  if (resource.plural == "pods") settings.field_selector = core::running_pods;
   watches_.emplace_back(std::make_unique<SimWatch>(world_, process_, settings, std::move(sink)))->start();
 }
 

@@ -9,10 +9,11 @@
 
 namespace konductor::sim::needs {
 
-/// One process of `konductor jobs`, which leads. Destroying it is a crash: its requests are still executed.
+/// One process of `konductor jobs` or `konductor pods`, which leads. Destroying it is a crash: its requests are still
+/// executed.
 class SimJobs {
  public:
-  SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds);
+  SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds, std::span<const jobs::WorkloadType> types);
   void on_commit(const Commit& commit);
 
  private:
