@@ -49,6 +49,8 @@ core::ClaimLifetime lifetime_for(const WorkloadType& type) {
 /// Says on a new claim which workload it is for.
 void name_workload(json& claim, const Job& job, const Need& need) {
   claim["metadata"]["labels"][uid_label_of(*job.type)] = job.uid;
+  // The operator finds out which index the Pod of a Job stands for.
+  if (!need.kind->participant_field.empty() && !job.is_of_job) claim["spec"][need.kind->participant_field] = job.uid;
   json& annotations = claim["metadata"]["annotations"];
   if (job.type->is_pod()) {
     // The Pod is no owner: a deletion in the foreground would take the claim while the Pod still works.
@@ -59,7 +61,6 @@ void name_workload(json& claim, const Job& job, const Need& need) {
   }
   annotations[job_name_annotation] = job.name.name;
   if (!job.type->is_batch_job()) annotations[job_kind_annotation] = name_on_claims(*job.type);
-  if (!need.kind->participant_field.empty()) claim["spec"][need.kind->participant_field] = job.uid;
 }
 
 /// The annotation tells the Job's priority from one that people have set on the claim.

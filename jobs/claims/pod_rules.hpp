@@ -14,7 +14,7 @@ namespace konductor::jobs {
 /// The reason of an Event about a Pod whose primitive grants only for a TTL.
 inline constexpr const char* needs_renewal = "NeedsRenewal";
 /// Ends the message about a wrong scheduling gate.
-inline constexpr const char* gates_are_final = "Gates cannot be changed, so create the Pod again";
+inline constexpr const char* gates_are_final = "Scheduling gates cannot be changed, so create the Pod again";
 
 /// Returns needs_of() a Pod that asks for nothing, whatever its gates name: they are open, one has a misspelled domain,
 /// or people have stopped the Pod. Returns nothing for other Pods.

@@ -40,6 +40,7 @@ Error claim_names_no_job(const std::string& doing) {
 
 Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
   set_demand(key, demand_of(known.job ? &*known.job : nullptr, known.claims, needs));
+  if (known.job && !known.job->is_over()) leaving_.erase(key);
   Situation situation{.now = now.server, .is_first = queues_.is_first(key), .insists = queues_.insists(key)};
   if (known.deleted) situation.deleted = &*known.deleted;
   auto& state = jobs_[key];
@@ -54,6 +55,20 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
   situation.has_waited = situation.waited >= use_.settings.give_back_after;
   if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
   return situation;
+}
+
+void ClaimAcquirer::leave_queue(const std::string& key, const KnownJob& known) {
+  set_demand(key, std::nullopt);
+  if (std::ranges::any_of(known.claims, [](const KeptClaim& one) { return one.kind->mode == core::Mode::counted; }))
+    leaving_.insert(key);
+}
+
+/// A Job or Pod that replaces a deleted one must not be counted beside it: the wait of all would end early.
+bool ClaimAcquirer::counts_a_former_job(const Job& job, const Need& need) const {
+  return need.kind->mode == core::Mode::counted && std::ranges::any_of(leaving_, [&](const std::string& key) {
+           const auto* known = key.starts_with(job.name.ns + "/") ? use_.view.find(key) : nullptr;
+           return known != nullptr && claim_for(need, known->claims) != nullptr;
+         });
 }
 
 void ClaimAcquirer::set_demand(const std::string& key, std::optional<Demand> demand) {
@@ -75,6 +90,7 @@ void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
 
 void ClaimAcquirer::create(const Job& job, const Step& step, const Terms& terms, Now now) {
   const Need& need = *step.need;
+  if (counts_a_former_job(job, need)) return use_.due.add(job.key(), now.mono + use_.settings.retry_first);
   const auto doing =
       verb_on_claim("create", *need.kind, fmt::format("for {} {}", job.type->singular, to_string(job.name)));
   auto take = [this, doing, kind = use_.view.index_of(*need.kind)](const Result<json>& answer,
@@ -124,7 +140,8 @@ void ClaimAcquirer::release(const KeptClaim& claim, const char* outcome) {
 }
 
 void ClaimAcquirer::forget(const std::string& key) {
-  leave_queue(key);
+  set_demand(key, std::nullopt);
+  leaving_.erase(key);
   jobs_.erase(key);
 }
 

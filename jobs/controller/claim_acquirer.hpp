@@ -31,7 +31,7 @@ class ClaimAcquirer {
   /// for long enough to give a claim back.
   Situation update(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
   /// Call this when the Job asks for nothing any more.
-  void leave_queue(const std::string& key) { set_demand(key, std::nullopt); }
+  void leave_queue(const std::string& key, const KnownJob& known);
 
   /// Takes one of the steps make, ask, confirm, overtake, yield and reorder.
   void take_step(const Step& step, const Job& job, const Terms& terms, kube::Now now);
@@ -59,12 +59,14 @@ class ClaimAcquirer {
 
   void write_primitive(const Job& job, const Need& need, kube::Now now);
   void create(const Job& job, const Step& step, const Terms& terms, kube::Now now);
+  [[nodiscard]] bool counts_a_former_job(const Job& job, const Need& need) const;
   void set_demand(const std::string& key, std::optional<Demand> demand);
   void send(const KeptClaim& claim, Verb verb, kube::Request request);
 
   Uses use_;
   std::map<std::string, PerJob> jobs_;  // by their keys
   WaitQueues queues_;
+  std::set<std::string> leaving_;    // keys of Jobs that may be over, and still have a claim that is counted
   kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
 };
 

@@ -151,7 +151,8 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   }
   if (const auto failure = failure_of(job, claims, needs, situation.now)) return {failure->why};
   if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
-  if (!job.suspended && job.type->is_pod()) return {event_of_running_pod(job, claims, needs.terms, situation.now)};
+  if (!job.suspended && job.type->is_pod())
+    return {event_of_running_pod(job, claims, needs.terms, situation.now), lost_claim_event(job, claims)};
   if (!job.suspended) return {on_running(job, claims, needs)};
   return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }

@@ -73,7 +73,7 @@ void JobMachine::reconcile(const std::string& key, Now now) {
   const auto* known = view_.find(key);
   if (is_idle(known)) return forget(key);
   const bool may_ask = known->job && !known->job->is_over();
-  if (!may_ask) claims_.leave_queue(key);
+  if (!may_ask) claims_.leave_queue(key, *known);
   if (backs_off(key, *known, now)) return;
   if (!known->job && !known->is_gone) return look_up_job(view_, outbox_, known->claims.front());
   const auto needs = known->job ? view_.needs_of(*known->job) : Needs{};

@@ -65,7 +65,11 @@ kube::Request end_job(const Job& job, std::initializer_list<const char*> types, 
 /// Returns the annotations of a workload that starts with these claims.
 json start_marks(const Job& job, const std::vector<KeptClaim>& claims) {
   std::string mark(job.annotation(started_annotation));
-  for (const auto& kept : claims) add_to_list(mark, kept.claim.metadata.uid);
+  const bool marks_held = job.type->is_pod() && !job.has_annotation(until_annotation);
+  for (const auto& kept : claims) {
+    add_to_list(mark, kept.claim.metadata.uid);
+    if (marks_held && kept.holds() && !kept.kind->consumes()) add_to_list(mark, held_mark + kept.claim.metadata.uid);
+  }
   // The mark differs at each start. The admission policy for Jobs tells by this who starts a Job.
   if (claims.empty()) add_to_list(mark, "at-" + job.resource_version);
   return {{started_annotation, mark}, {waiting_annotation, nullptr}, {gave_back_annotation, nullptr}};

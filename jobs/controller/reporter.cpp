@@ -49,6 +49,9 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
   } else if (!late.empty()) {
     use_.due.add(key, warn_at);
   }
+  // A new leader must not repeat the Event of each Job that waits.
+  if (!explanation.event.warning && job.annotation(waiting_annotation) == annotation_text(explanation.event))
+    return explanation.event;
   if (publish(key, explanation.event, now, explanation.progress) && explanation.event.reason == core::order_unknown) {
     // A Job that has its grant learns nothing from its own claim.
     for (const Need& need : needs.all)

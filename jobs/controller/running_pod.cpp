@@ -2,14 +2,12 @@
 
 #include "jobs/workloads/pod.hpp"
 
-#include <chrono>
+#include <algorithm>
 #include <fmt/format.h>
 #include <optional>
 
 namespace konductor::jobs {
 namespace {
-
-constexpr auto clock_error = std::chrono::seconds{30};  // between two API servers, at worst
 
 /// Returns when a Pod that is not ready gives this claim back, or nothing.
 std::optional<kube::WallTime> ready_deadline(const Job& pod, const KeptClaim& kept, const Terms& terms) {
@@ -49,16 +47,21 @@ core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim
                       primitive_of(kept))};
     }
   }
-  const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
-  if (opened && *opened + clock_error < kube::WallTime{kube::Duration{pod.created}} && claims.empty()) {
-    return {true, "StartedWithoutWaiting",
-            "the Pod is a copy of one whose gates were open, as from a backup, so it counts against no limit. Create "
-            "it from its template"};
-  }
-  if (opened || !pod.has_annotation(waiting_annotation)) return {};
+  if (pod.has_annotation(stop_annotation))
+    return {true, "AnnotationIgnored",
+            fmt::format("{} has no effect on a Pod whose gates are open. Delete the Pod to give up its place",
+                        stop_annotation)};
+  if (pod.has_annotation(opened_annotation) || !pod.has_annotation(waiting_annotation)) return {};
   return {true, "StartedWithoutWaiting",
           "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
           "harm"};
+}
+
+core::PlanEvent lost_claim_event(const Job& pod, const std::vector<KeptClaim>& claims) {
+  if (std::ranges::count_if(claims, &KeptClaim::holds) >= claims_to_hold(pod)) return {};
+  return {true, "RunsWithoutClaim",
+          "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "
+          "Pod if that does harm"};
 }
 
 }  // namespace konductor::jobs

@@ -16,4 +16,7 @@ namespace konductor::jobs {
 [[nodiscard]] core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims,
                                                    const Terms& terms, kube::WallTime now);
 
+/// Returns a Warning if the Pod has lost a claim. At the Pod's end that is normal for a moment.
+[[nodiscard]] core::PlanEvent lost_claim_event(const Job& pod, const std::vector<KeptClaim>& claims);
+
 }  // namespace konductor::jobs

@@ -42,7 +42,8 @@ bool TerminationCheck::confirm_end_of_pod(const KnownJob& known, const std::stri
 }
 
 bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim, Now now) {
-  if (claim.type->is_pod()) return confirm_end_of_pod(known, claim.job_key(), now);
+  if (claim.type->is_pod() && claim.kind->mode == core::Mode::granted)
+    return confirm_end_of_pod(known, claim.job_key(), now);
   if (!claim.holds()) return true;
   auto& state = jobs_[claim.job_key()];
   auto& progress = state.progress;

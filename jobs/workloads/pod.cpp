@@ -1,6 +1,7 @@
 #include "jobs/workloads/pod.hpp"
 
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -25,6 +26,12 @@ std::optional<GateName> parse_gate_name(std::string_view gate) {
   const auto at = gate.find(prefix);
   if (at == std::string_view::npos || (at > 0 && gate[at - 1] != '.')) return std::nullopt;
   return GateName{gate.substr(0, at > 0 ? at - 1 : 0), gate.substr(at + std::string_view(prefix).size())};
+}
+
+std::ptrdiff_t claims_to_hold(const Job& pod) {
+  if (pod.has_annotation(until_annotation)) return 0;
+  return std::ranges::count_if(split_list(pod.annotation(started_annotation)),
+                               [](const std::string& mark) { return mark.starts_with(held_mark); });
 }
 
 void read_pod_state(const nlohmann::json& object, Job& pod) {

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -19,6 +20,8 @@ inline constexpr const char* until_annotation = "sync.konductor.io/until";
 inline constexpr const char* ready_timeout_annotation = "sync.konductor.io/ready-timeout";
 /// Has the time at which the Pod's gates were opened.
 inline constexpr const char* opened_annotation = "sync.konductor.io/opened-at";
+/// With this in front, a UID in the started_annotation says that the Pod holds this claim until it has ended.
+inline constexpr const char* held_mark = "held-";
 
 [[nodiscard]] const WorkloadType& pod_type();
 /// Returns the types of `konductor pods`: only pod_type().
@@ -33,6 +36,9 @@ struct GateName {
 };
 /// Returns nothing for a gate of another controller.
 [[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
+
+/// Returns how many claims the Pod was started with that it holds until it has ended.
+[[nodiscard]] std::ptrdiff_t claims_to_hold(const Job& pod);
 
 /// The part of parse_job() for Pods. It keeps only Konductor's labels and annotations.
 void read_pod_state(const nlohmann::json& object, Job& pod);

@@ -31,7 +31,7 @@ json pod(const Gates& gates, Annotations annotations = {}) {
 
 /// Its gates were opened when the bench begins.
 json running_pod(Annotations annotations = {}) {
-  annotations.insert(annotations.end(), {{"opened-at", "1970-01-01T00:50:00Z"}, {"started", "t1"}});
+  annotations.insert(annotations.end(), {{"opened-at", "1970-01-01T00:50:00Z"}, {"started", "t1,held-t1"}});
   json made = pod({}, annotations);
   made["spec"]["nodeName"] = "node";
   return made;
@@ -64,7 +64,9 @@ jobs::Needs needs(const json& object) {
 
 class PodBench : public JobBench {
  public:
-  explicit PodBench(const json& object, const std::vector<json>& claims = {}) : JobBench(kinds(), jobs::pod_types()) {
+  explicit PodBench(const json& object, const std::vector<json>& claims = {},
+                    std::vector<core::KindDeclaration> of_kinds = kinds())
+      : JobBench(std::move(of_kinds), jobs::pod_types()) {
     machine.on_job(mark(kube::ViewEvent::Kind::synced, 100));
     machine.on_claim(0, mark(kube::ViewEvent::Kind::synced, 100));
     widgets_listed();
@@ -137,6 +139,7 @@ TEST(GatedPod, gets_its_token_behind_that_of_its_job_in_the_write_that_opens_the
     EXPECT_EQ(patch["spec"], (json{{"schedulingGates", nullptr}}));
     EXPECT_EQ(patch["metadata"]["resourceVersion"], "200");
     EXPECT_EQ(patch["metadata"]["annotations"][jobs::token_annotation], tokens);
+    EXPECT_EQ(patch["metadata"]["annotations"][jobs::started_annotation], "t1,held-t1");
   }
 }
 
@@ -205,10 +208,9 @@ TEST(GatedPod, frees_its_place_at_its_ready_timeout_with_a_warning) {
 }
 
 TEST(GatedPod, gets_warnings_but_no_write_once_its_gates_are_gone) {
-  const json copy = pod({}, {{"opened-at", "1970-01-01T00:01:00Z"}});
   const std::vector<std::tuple<json, std::vector<json>, const char*>> cases = {
       {pod({}, {{"waiting", "Waiting: x"}}), {claim("Pending")}, "somebody else has removed"},
-      {copy, {}, "is a copy"},
+      {running_pod({{"stop", ""}}), {claim("Granted")}, "AnnotationIgnored"},
       {running_pod(), {claim("Revoking")}, "RevocationIgnored"},
       {running_pod({{"until", "later"}}), {claim("Granted")}, "write Ready"}};
   for (const auto& [object, claims, words] : cases) {
@@ -217,6 +219,36 @@ TEST(GatedPod, gets_warnings_but_no_write_once_its_gates_are_gone) {
     EXPECT_THAT(bench.notes, IsEmpty());
     EXPECT_THAT(bench.events, ElementsAre(HasSubstr(words)));
   }
+}
+
+TEST(GatedPod, gets_a_warning_if_it_goes_on_without_its_claim) {
+  PodBench bench(running_pod());
+  bench.work();
+  EXPECT_THAT(bench.events, IsEmpty());
+  bench.pass(seconds{30});
+  bench.work();
+  EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning RunsWithoutClaim")));
+}
+
+TEST(GatedPod, costs_a_new_leader_no_write) {
+  PodBench bench(pod({gate}, {{"waiting", "Waiting: widget w: Because"}}), {claim("Pending")});
+  EXPECT_TRUE(bench.work().empty());
+  EXPECT_THAT(bench.events, IsEmpty());
+  EXPECT_THAT(bench.notes, IsEmpty());
+}
+
+TEST(GatedPod, is_not_counted_beside_the_deleted_pod_that_it_replaces) {
+  json next = pod({gate});
+  next["metadata"].update({{"name", "next"}, {"uid", "j2"}});
+  PodBench bench(next, {claim("")}, {counting_widgets()});
+  bench.widget(Widget{}.object());
+  bench.refuse(bench.only(), 404, "NotFound");
+  bench.pass(seconds{1});
+  const auto removal = bench.only();
+  EXPECT_EQ(about(removal), deletion);
+  bench.answer(removal, json::object());
+  bench.pass(seconds{1});
+  EXPECT_EQ(about(bench.only()), "POST tickets");
 }
 
 TEST(GatedPod, is_forgotten_by_a_standby_when_it_has_ended) {
