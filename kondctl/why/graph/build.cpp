@@ -74,6 +74,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
     if (facts.gated) add_gated_pod(graph, cluster, *facts.gated, firsts);
   });
   judge_gate_holders(graph, cluster);
+  judge_uncounted_pods(graph, cluster);
   for (NodeId id = 0; id < stored; ++id)
     add_needs(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);

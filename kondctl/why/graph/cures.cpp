@@ -1,5 +1,6 @@
 #include "kondctl/why/graph/cures.hpp"
 
+#include "jobs/workloads/pod.hpp"
 #include "kondctl/dialogue/advice.hpp"
 
 #include <algorithm>
@@ -99,6 +100,18 @@ Cause in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& h
           how_to_free(graph, held)};
 }
 
+Cause held_by_replicas(const Graph& graph, const Link& held) {
+  const std::string for_starts =
+      fmt::format(" If only starts need a limit, give the Pods and their template the annotation {}: Ready.",
+                  jobs::until_annotation);
+  return {"HeldByReplicas",
+          fmt::format("{} is held by replicas such as {}, which do not end by themselves. The queue moves only when a "
+                      "rollout or a scale-down ends one",
+                      graph.subject(held.from), graph.label(held.to)),
+          "If a rollout waits for this, let it end an old Pod first, by maxUnavailable: 1." +
+              (graph.nodes[held.from].kind->limits_starts ? for_starts : "")};
+}
+
 }  // namespace
 
 std::string circle_in_words(const Graph& graph, const std::vector<NodeId>& circle) {
@@ -174,6 +187,8 @@ std::optional<Cause> prospect_of(const Graph& graph, const Link& link) {
   });
   // It waits for the result of a holder, and not for its place. To end that holder would not help.
   const bool awaits_result = link.kind == Link::Kind::needs && node.kind != nullptr && node.kind->holders_report;
+  if (!working.empty() && std::ranges::all_of(behind, [&graph](LinkId id) { return graph.links[id].is_of_replica; }))
+    return held_by_replicas(graph, graph.links[working.front()]);
   if (!working.empty() && !awaits_result) return in_use(graph, link, working);
   if (working.empty() && !behind.empty()) return std::nullopt;
   const std::string& words = link.message.empty() ? node.state : link.message;

@@ -150,8 +150,13 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   const json* failed = kube::condition_of(object, "Failed");
   const bool is_superseded = job->annotation(jobs::waiting_annotation).starts_with(core::superseded) ||
                              (failed != nullptr && text_at(*failed, "reason") == core::superseded);
-  return WorkloadFacts{std::move(*job), std::move(needs), std::move(failure), controller_of(object, catalogue),
-                       is_superseded};
+  const auto counts = {"status.active", "status.succeeded", "status.failed", "status.terminating"};
+  const bool lacks_pod =
+      type.is_batch_job() && job->wants_pods &&
+      std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
+  return WorkloadFacts{std::move(*job),    std::move(needs),
+                       std::move(failure), controller_of(object, catalogue),
+                       is_superseded,      lacks_pod ? time_at(object, "status.startTime") : std::nullopt};
 }
 
 }  // namespace konductor::kondctl

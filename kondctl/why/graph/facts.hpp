@@ -40,7 +40,8 @@ struct WorkloadFacts {
   jobs::Needs needs;
   std::string failure;  // the message of its failure
   std::optional<Incarnation> owner;
-  bool is_superseded = false;  // it has failed because newer work has displaced it
+  bool is_superseded = false;                          // it has failed because newer work has displaced it
+  std::optional<kube::WallTime> lacks_pod_since = {};  // the start of a batch/v1 Job that has never had a Pod
 };
 
 struct DeploymentFacts {

@@ -18,6 +18,18 @@ namespace {
 constexpr std::chrono::minutes usual_creation{1};
 constexpr std::chrono::minutes usual_start{5};
 
+bool is_for_replicas(const std::string& type) {
+  return type == deployment_type || type == "statefulset" || type == "daemonset" || type == "replicaset";
+}
+
+bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
+  const Catalogue& catalogue = cluster.inventory.catalogue();
+  return catalogue.missing.empty() && std::ranges::all_of(catalogue.kinds, [&](const core::KindDeclaration& kind) {
+           return kind.mode != core::Mode::granted ||
+                  cluster.inventory.listing_of(Source::Of::claims, kind.claim_resource(), ns) != nullptr;
+         });
+}
+
 void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const OpenedPod& opened) {
   Node& node = graph.nodes[held.to];
   const bool is_pending = pod.phase == "Pending";
@@ -27,6 +39,7 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
                        fmt::format("{} holds {}, but runs no container yet. It may wait for its image or a volume",
                                    graph.label(held.to), graph.subject(held.from)),
                        "Read its Events: " + kubectl_command("describe", node.ref), opened.since + usual_creation};
+  held.is_of_replica = !opened.holds_until_ready && pod.owner && is_for_replicas(pod.owner->ref.type);
   if (!opened.holds_until_ready) return;
   node.needs_controller = true;
   held.message = "until it is ready";
@@ -97,6 +110,30 @@ void judge_gate_holders(Graph& graph, const Snapshot& cluster) {
               fmt::format("{} has all that it needs, but `konductor pods` has not started it", graph.label(id)),
               {},
               granted + usual_silence};
+  }
+}
+
+void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
+  std::map<NodeId, std::ptrdiff_t> held;
+  std::map<NodeId, NodeId> skipped;  // a primitive in whose queue the Pod still is
+  for (const Link& link : graph.links) {
+    if (link.is_of_gate && link.kind == Link::Kind::held_by) ++held[link.to];
+    if (link.is_of_gate && link.place != 0) skipped[link.from] = link.to;
+  }
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    Node& node = graph.nodes[id];
+    const PodFacts* pod = cluster.pod_at(node);
+    if (pod == nullptr || pod->gated || pod->is_terminating || pod->has_ended()) continue;
+    const bool has_lost =
+        pod->opened && held[id] < pod->opened->claims_to_hold && sees_all_claims(cluster, node.ref.ns);
+    if (!has_lost && (pod->opened || !skipped.contains(id))) continue;
+    node.cause = Cause{"RunsWithoutClaim",
+                       has_lost ? fmt::format("{} lacks a claim that it was started with, so a limit does not count it",
+                                              graph.label(id))
+                                : fmt::format("{} has not waited, because somebody has removed its scheduling gates. "
+                                              "{} counts it only from its turn on",
+                                              graph.label(id), graph.subject(skipped.at(id))),
+                       "If that does harm, end it: " + kubectl_command("delete", node.ref)};
   }
 }
 

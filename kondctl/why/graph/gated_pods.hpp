@@ -12,6 +12,9 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
 /// Call this after all add_waits().
 void judge_gate_holders(Graph& graph, const Snapshot& cluster);
 
+/// Finds the Pods whose scheduling gates are open, although they lack a claim.
+void judge_uncounted_pods(Graph& graph, const Snapshot& cluster);
+
 /// Lets the first Pod in the queue stand for all Pods of its owner that wait in the same way. Call this last.
 void mark_repeats(Graph& graph, const Snapshot& cluster);
 

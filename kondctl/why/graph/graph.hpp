@@ -79,6 +79,7 @@ struct Link {
   bool may_end = false;             // it can end although `to` is stuck, for example if a Job gives a claim back
   bool is_inside = false;           // it waits under a claim on the same primitive
   bool is_of_gate = false;          // `konductor pods` has made its claim
+  bool is_of_replica = false;       // such a claim is held until a controller such as a Deployment ends the Pod
   std::vector<LinkId> behind = {};  // the claims that its kind says it waits behind; empty: all holders
   bool is_behind_nobody = false;    // its kind says that no claim is in its way
   std::optional<kube::WallTime> until = {};  // when time alone will serve it

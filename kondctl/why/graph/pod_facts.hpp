@@ -31,6 +31,7 @@ struct OpenedPod {
   bool holds_until_ready = false;
   bool has_ready_timeout = false;
   bool is_ready = false;
+  std::ptrdiff_t claims_to_hold = 0;
   bool operator==(const OpenedPod&) const = default;
 };
 

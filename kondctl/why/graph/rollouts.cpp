@@ -65,13 +65,13 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
       "Pod, because",
       graph.label(id), graph.subject(primitive));
   const std::string patch = kubectl_command("patch", graph.nodes[id].ref) + " -p ";
-  const std::string other_ways =
-      graph.nodes[primitive].kind->limits_starts
-          ? fmt::format(
-                "A limit with room for {} Pods would do. If only starts need a limit, give the old Pods and the "
-                "template the annotation {}: Ready. ",
-                deployment.replicas + 1, jobs::until_annotation)
-          : std::string{};
+  const std::string other_ways = graph.nodes[primitive].kind->limits_starts
+                                     ? fmt::format(
+                                           "A limit with room for {} Pods would do, also for their key if they have "
+                                           "one. If only starts need a limit, give the old Pods and the "
+                                           "template the annotation {}: Ready. ",
+                                           deployment.replicas + 1, jobs::until_annotation)
+                                     : std::string{};
   if (rollout.started == deployment.replicas)
     return {"RolloutDeadlock", fact + " maxUnavailable comes to 0",
             other_ways + "To let one old Pod end first: " + patch +

@@ -113,6 +113,10 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   }
   if (job.deleting) return is("is being deleted", Colour::none);
   node.is_running = !job.is_held;
+  if (node.is_running && facts.lacks_pod_since)
+    node.cause = Cause{"NoPod", label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
+                       "Its Events say why: " + kubectl_command("describe", node.ref),
+                       *facts.lacks_pod_since + std::chrono::minutes{1}};
   if (node.is_running) return is("is running", Colour::none);
   node.state = "is suspended";
   node.tone = Colour::attention;

@@ -188,6 +188,39 @@ TEST(GatedPod, is_in_a_deadlock_if_its_process_waits_for_what_its_gate_holds) {
   EXPECT_THAT(world.reasons("pod/p"), testing::Not(Contains("Deadlock")));
 }
 
+TEST(GatedPod, is_named_if_it_runs_without_its_claim) {
+  GraphWorld world;
+  world.widget("db", 1);
+  annotate(gate_holder(world, "holds"), {{"started", "a,held-a"}});
+  annotate(world.pod("lost"), {{"opened-at", "2024-01-15T10:20:00Z"}, {"started", "b,held-b"}});
+  json& skipped = gate_waiter(world, "skipped");
+  skipped["spec"].erase("schedulingGates");
+  skipped["status"] = {{"phase", "Running"}};
+  EXPECT_THAT(world.reasons("pod/holds"), ElementsAre());
+  for (const char* name : {"pod/lost", "pod/skipped"})
+    EXPECT_THAT(world.reasons(name), ElementsAre("RunsWithoutClaim")) << name;
+}
+
+TEST(GatedPod, learns_that_no_holder_ends_by_itself) {
+  GraphWorld world;
+  world.widget("db", 1);
+  replica(gate_holder(world, "old"))["metadata"]["ownerReferences"][0]["kind"] = "DaemonSet";
+  gate_waiter(world, "new");
+  EXPECT_THAT(world.reasons("pod/new"), ElementsAre("HeldByReplicas"));
+  gate_holder(world, "batch");
+  EXPECT_THAT(world.reasons("pod/new"), ElementsAre("InUse"));
+}
+
+TEST(GatedPod, learns_that_its_migration_gets_no_pod) {
+  GraphWorld world;
+  json& status = world.job("migrate")["status"] = {{"startTime", "2024-01-15T10:20:00Z"}};
+  world.mobile("migrated", {"migrate"});
+  annotate(gated(world.pod("p"), {"mobile.sync.konductor.io/migrated"}), {{"waiting", "Waiting: yes"}});
+  EXPECT_THAT(world.reasons("pod/p"), ElementsAre("NoPod"));
+  status["active"] = 1;
+  EXPECT_THAT(world.reasons("pod/p"), ElementsAre("InProgress"));
+}
+
 TEST(Rollout, is_in_a_deadlock_only_if_no_old_pod_ends_and_no_new_one_starts) {
   struct Case {
     int replicas, holders, limit;
