@@ -8173,10 +8173,10 @@ spec:
   - expression: "variables.labelKeys.filter(k, k != 'sync.konductor.io/wait').map(k, k.split('/')[1])"
     name: kinds
   - expression: "variables.pod.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
-    name: gates
-  - expression: "variables.gates.filter(g, ('.' + g).contains('.sync.konductor.io/'))"
+    name: gateNames
+  - expression: "variables.gateNames.filter(g, ('.' + g).contains('.sync.konductor.io/'))"
     name: ours
-  - expression: "variables.gates.filter(g, ('.' + g).contains('.sync.konductor.io/') ? g.startsWith('sync.konductor.io/') && g != 'sync.konductor.io/wait' : g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || variables.kinds.exists(k, g.startsWith(k + '.sync.')))"
+  - expression: "variables.gateNames.filter(g, ('.' + g).contains('.sync.konductor.io/') ? g.startsWith('sync.konductor.io/') && g != 'sync.konductor.io/wait' : g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || variables.kinds.exists(k, g.startsWith(k + '.sync.')))"
     name: misspelled
   - expression: "variables.ours.filter(g, !g.startsWith('sync.konductor.io/') && !(g.split('.sync.konductor.io/')[0] in variables.kinds))"
     name: unknown

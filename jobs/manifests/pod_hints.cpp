@@ -59,10 +59,10 @@ json pod_hint_variables() {
       core::named("jobLabels", cel_job_labels("variables.owner")),
       core::named("jobAsks", "variables.isJob && " + cel_asks("variables.jobLabels")),
       core::named("kinds", fmt::format("variables.labelKeys.filter(k, k != '{}').map(k, k.split('/')[1])", wait_label)),
-      core::named("gates", cel_gates("variables.pod")),
-      core::named("ours", fmt::format("variables.gates.filter(g, {})", is_ours)),
+      core::named("gateNames", cel_gates("variables.pod")),
+      core::named("ours", fmt::format("variables.gateNames.filter(g, {})", is_ours)),
       core::named("misspelled",
-                  fmt::format("variables.gates.filter(g, {} ? g.startsWith('{}') && g != '{}' : "
+                  fmt::format("variables.gateNames.filter(g, {} ? g.startsWith('{}') && g != '{}' : "
                               "g.split('/')[0].contains('konductor') || g.startsWith('sync.conductor.') || "
                               "variables.kinds.exists(k, g.startsWith(k + '.sync.')))",
                               is_ours, prefix, wait_gate)),

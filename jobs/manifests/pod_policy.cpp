@@ -30,7 +30,7 @@ std::string changed_keys(const char* before, const char* after) {
 json confining_variables() {
   return json::array({core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
                       core::named("oldGates", cel_gates("variables.was")),
-                      core::named("gates", cel_gates("variables.now")),
+                      core::named("gateNames", cel_gates("variables.now")),
                       core::named("oldNotes", "variables.was.metadata.?annotations.orValue({})"),
                       core::named("notes", "variables.now.metadata.?annotations.orValue({})"),
                       core::named("given", fmt::format("{}.filter(k, !(k in {}))",
@@ -46,7 +46,7 @@ json confining_checks() {
   add(fmt::format("variables.oldGates.exists(g, {})", cel_is_our_gate("g")),
       "konductor pods may change only Pods that wait behind one of its scheduling gates");
   // The API server itself lets nobody add a gate.
-  add(fmt::format("variables.oldGates.all(g, g in variables.gates || {})", cel_is_our_gate("g")),
+  add(fmt::format("variables.oldGates.all(g, g in variables.gateNames || {})", cel_is_our_gate("g")),
       "konductor pods may remove only its own scheduling gates");
   add(changed_keys("variables.was.spec", "variables.now.spec") + ".all(k, k == 'schedulingGates')",
       "konductor pods may change nothing in the spec of a Pod but its scheduling gates");

@@ -165,7 +165,7 @@ Result<void> read(const ManifestFlags& flags, Options& options) {
 
 void add_pods(CLI::App& app, Options& options, const CLI::Option* metrics) {
   auto* pods = app.add_subcommand("pods",
-                                  "Open the scheduling gates of Pods when the claims that these gates ask for are "
+                                  "Open the scheduling gates of Pods when the claims that they ask for are "
                                   "granted. Runs beside the operator, with the same flags");
   pods->fallthrough()->callback([&options, metrics] {
     options.task = Task::pods;

@@ -77,7 +77,9 @@ PASSES_ENVIRONMENT_ON = "core/loader/plugin_child.cpp"  # unread, to a plugin's 
 # that only a kind has: the names of their claims, their plurals, and a literal that is only the name.
 KINDS = re.compile(r"(?i:semaphore|permit|barrier|arrival|\bgates?\b|rwlock|ratelimit|\bonces\b|\b(leaserequest|onceclaim|poolclaim))|"
                    r'"([Oo]nce|[Pp]ools?|lease)"|\b([Aa]n?|[Tt]he|kind) (Once|Pool)\b')
-KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission", re.I)
+KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|scheduling gates?", re.I)
+# In jobs/ the plain word means a Pod's scheduling gate. The kind is "Gate", or a literal or a path that begins with its name.
+SCHEDULING_GATE = re.compile(r'(?<!")\bgates?\b(?!/|\.sync)')
 CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")
 TEST_IMPORT = re.compile(r"^\s*(?:from|import)\s.*\btest_\w+", re.M)
 HEADER_STOP, SOURCE_STOP, TEST_STOP = 200, 400, 500
@@ -152,7 +154,8 @@ def breaches_of(path, lines):
             yield number, "environment variables are read in os/ and http/ only"
         if in_host and (opened := re.match(r"namespace konductor::(\w+) \{$", line)) and opened[1] != namespace and not is_forward(lines, number):
             yield number, f"the namespace of this folder is konductor::{namespace}"
-        if in_host and KINDS.search(KIND_WORDS_ALLOWED.sub("", line)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
+        words = SCHEDULING_GATE.sub("", line) if path.startswith("jobs/") else line
+        if in_host and KINDS.search(KIND_WORDS_ALLOWED.sub("", words)) and not re.search(r"std::(counting_|binary_)?(semaphore|barrier)", line):
             yield number, "a kind's name outside of plugins/"
         if "co_await" in code and CO_AWAIT_BAD.search(re.sub(r"^\s*(\}\s*)?(else\s+)?(if|while|for)\s*\(", "", code).rstrip().removesuffix("{")):
             yield number, "a statement with co_await must contain no braces, lambda or ?:"

@@ -12,7 +12,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   annotations:
-    sync.konductor.io/checksum: crc32-8ea3f17a
+    sync.konductor.io/checksum: crc32-ff6bf1ae
   labels:
     app.kubernetes.io/part-of: konductor
   name: konductor-pods
@@ -38,7 +38,7 @@ spec:
   validations:
   - expression: "variables.oldGates.exists(g, ('.' + g).contains('.sync.konductor.io/'))"
     message: konductor pods may change only Pods that wait behind one of its scheduling gates
-  - expression: "variables.oldGates.all(g, g in variables.gates || ('.' + g).contains('.sync.konductor.io/'))"
+  - expression: "variables.oldGates.all(g, g in variables.gateNames || ('.' + g).contains('.sync.konductor.io/'))"
     message: konductor pods may remove only its own scheduling gates
   - expression: "(variables.now.spec.filter(k, !(k in variables.was.spec) || variables.now.spec[k] != variables.was.spec[k]) + variables.was.spec.filter(k, !(k in variables.now.spec))).all(k, k == 'schedulingGates')"
     message: konductor pods may change nothing in the spec of a Pod but its scheduling gates
@@ -64,7 +64,7 @@ spec:
   - expression: "variables.was.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
     name: oldGates
   - expression: "variables.now.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
-    name: gates
+    name: gateNames
   - expression: "variables.was.metadata.?annotations.orValue({})"
     name: oldNotes
   - expression: "variables.now.metadata.?annotations.orValue({})"

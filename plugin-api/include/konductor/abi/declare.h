@@ -114,8 +114,7 @@ enum {
   KONDUCTOR_HEARS_UNUSED = 4,
   /* Since minor 4. Claims with an `identity_field` have the members from `work_created` on, and can be announced. */
   KONDUCTOR_ORDERS_WORK = 8,
-  /* Since minor 4. A grant only limits load. So a Pod may give it back when it is ready, and go on running. */
-  KONDUCTOR_LIMITS_STARTS = 16
+  KONDUCTOR_LIMITS_STARTS = 16 /* since minor 4; a Pod may give its grant back when it is ready, and go on running */
 };
 
 /* FROZEN. Since minor 4. An optional ability of a kind. A host asks for those that it knows by their names, and ignores
@@ -176,8 +175,7 @@ typedef struct konductor_kind {
   konductor_str since_field;
   const konductor_for_job* for_job; /* since minor 3; null: a Job cannot have a primitive of its own */
   /* Since minor 3. The API group of both resources, a domain that the author controls: "locks.example.com". Absent:
-   * sync.konductor.io. The groups of Kubernetes itself are refused. A published kind can never move to another group.
-   */
+   * sync.konductor.io. The groups of Kubernetes itself are refused. A published kind can never change its group. */
   konductor_str group;
   /* Since minor 3. A string in a claim's spec that is part of the claim's identity. One holder then has a claim for
    * each value, and each command finds the claim by it. It has at most 253 bytes. May be absent. */
