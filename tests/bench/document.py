@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Writes the plot, and the tables of three pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
+"""Writes the plot, and the tables of four pages, from results.json. Each table stands between two marks; the rest of a page is prose."""
 from __future__ import annotations
 
 import dataclasses
@@ -22,12 +22,14 @@ HEADLINES = {
     "grants with 1,000 waiting": ("grants while 1,000 claims wait", True),
     "50 × 1 s through 3, kondctl run": ("50 commands of one second run three at a time", False),
     "jobs: from the end of a Pod to the next Job's Pod, p50": ("a Job's Pod ends, and the next waiting Job gets its Pod", False),
+    "gated Pods: handoff, p50": ("a Pod ends, and the next waiting Pod's scheduling gate is open", True),
     "barrier: 1,000 watchers, p50": ("a Barrier opens for 1,000 waiting clients", True),
     "election: leader killed, Lease, p50": ("a leader is killed, and the next one leads (TTL 15 s)", False),
     "300 pods gone at once: from the end of a pod to its claim free, at most":
         ("300 Pods are deleted at once: the longest time until a Pod's permit is free", False),
     "operator: memory, 10,000 claims": ("the operator's memory with 10,000 claims", True),
     "operator: memory, at most": ("the operator's peak memory with 100,000 claims", True),
+    "konductor pods: peak memory after a restart": ("the peak memory of `konductor pods` when it starts beside 5,000 gated and 10,000 other Pods", False),
 }
 
 
@@ -38,7 +40,7 @@ def markdown(head: str, rows: Iterable[Sequence[str]]) -> str:
 def in_seconds_if_long(figure: Figure) -> Figure:
     if figure.unit != "ms" or figure.value < 1000:
         return figure
-    return dataclasses.replace(figure, value=figure.value / 1000, unit="s", limit=figure.limit and figure.limit / 1000)
+    return dataclasses.replace(figure, value=figure.value / 1000, unit="s", digits=1, limit=figure.limit and figure.limit / 1000)
 
 
 def remark(figure: Figure) -> str:
@@ -81,6 +83,19 @@ def other_figures(results: dict[str, Result]) -> str:
     return markdown("| scenario | what | value | limit | |\n|---|---|---:|---:|---|", rows)
 
 
+def beside_peers(figures: Iterable[Figure], name: str) -> str:
+    """The table of the figures that are called "NAME, COLUMN: ROW"."""
+    rows: dict[str, dict[str, str]] = {}
+    for figure in figures:
+        if figure.what.startswith(f"{name}, "):
+            column, _, row = figure.what.removeprefix(f"{name}, ").partition(": ")
+            rows.setdefault(row, {})[column] = in_seconds_if_long(figure).shown
+    if not rows:
+        return "`make bench ONLY=gated-peers` measures this."
+    columns = list(next(iter(rows.values())))
+    return markdown(f"| | {' | '.join(columns)} |\n|---|{'---:|' * len(columns)}", ([row, *(cells[one] for one in columns)] for row, cells in rows.items()))
+
+
 def with_tables(page: str, **tables: str) -> str:
     text = (ROOT / page).read_text()
     for name, content in tables.items():
@@ -103,6 +118,7 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
     tables = {
         "README.md": {"headlines": short},
         "docs/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise.\n{machines(results)}", "misses": missed(results)},
+        "docs/comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
         "tests/bench/README.md": {"figures": other_figures(results)},
     }
     return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}

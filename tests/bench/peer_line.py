@@ -1,4 +1,4 @@
-"""Jobs or Workflows that wait for one limit, whoever keeps it. A script plays the kubelet."""
+"""Jobs, Workflows or Pods that wait for one limit, whoever keeps it. A script plays the kubelet."""
 from __future__ import annotations
 
 import contextlib
@@ -24,7 +24,7 @@ FOR_EVER = 10**9   # as a number of Pods
 class Contender:
     plural: str                           # of what waits
     record: str                           # the plural of what the contender writes for each that waits
-    pod_label: str                        # has the name of the Pod's Job or Workflow
+    pod_label: str | None                 # has the name of the Pod's Job or Workflow; None: the limit is on single Pods
     is_finished: Callable[[Object], bool]
     manifest: Callable[[str], Object]     # of one with this name
     limit: Callable[[str, int], None]     # lets so many run in this namespace
@@ -57,8 +57,16 @@ def name_of(one: Object) -> str:
     return one["metadata"]["name"]
 
 
+def has_no_gate(pod: Object) -> bool:
+    return not pod["spec"].get("schedulingGates")
+
+
+def has_succeeded(pod: Object) -> bool:
+    return pod["status"]["phase"] == "Succeeded"
+
+
 class Kubelet(threading.Thread):
-    """Says that each Pod runs, and WORK seconds later that it has succeeded. Only the first `may_end` Pods end."""
+    """Says that each Pod without a gate runs, and WORK seconds later that it has succeeded. Only the first `may_end` Pods end."""
 
     def __init__(self, world: World, ns: str, pods: History) -> None:
         super().__init__(daemon=True)
@@ -67,11 +75,13 @@ class Kubelet(threading.Thread):
 
     def run(self) -> None:
         running: list[tuple[float, str]] = []
+        started: set[str] = set()
         read = ended = 0
         while not self.is_over:
-            for _, what, one in self.pods.events[read:]:
+            for _, _, one in self.pods.events[read:]:
                 read += 1
-                if what == "ADDED":
+                if has_no_gate(one) and name_of(one) not in started:
+                    started.add(name_of(one))
                     running.append((time.monotonic() + WORK, name_of(one)))
                     self.most_at_once = max(self.most_at_once, len(running))
                     self.api.end_pod(self.ns, name_of(one), "Running")
@@ -96,10 +106,10 @@ class Line:
             self.api.create(self.ns, self.contender.plural, self.contender.manifest(f"w{number:04}"))
 
     def owner_of(self, pod: Object) -> str:
-        return pod["metadata"]["labels"][self.contender.pod_label]
+        return pod["metadata"]["labels"][self.contender.pod_label] if self.contender.pod_label else name_of(pod)
 
     def started(self) -> dict[str, float]:
-        return first_heard(self.pods, self.owner_of)
+        return first_heard(self.pods, self.owner_of, has_no_gate)
 
     def finished(self) -> dict[str, float]:
         return first_heard(self.objects, name_of, self.contender.is_finished)
@@ -132,13 +142,22 @@ class Line:
                    and len(first_heard(self.objects, name_of, lambda one: "status" in one)) > waiting)
         time.sleep(RESTLESS)
 
+    def until_next_start(self, since: dict[str, float]) -> list[float]:
+        """For each that has handed over, the milliseconds from its moment in `since` until the next Pod may start."""
+        started = self.started()
+        return [1000 * (started[following] - since[ending]) for ending, following in itertools.pairwise(started)]
+
+    def pod_handoffs(self, count: int) -> list[float]:
+        """Lets so many Pods end. The milliseconds from each end until the next Pod may start."""
+        self.kubelet.may_end = count
+        self.until(f"{count} have handed over", lambda: len(self.started()) > count)
+        return self.until_next_start(first_heard(self.pods, self.owner_of, has_succeeded))
+
     def handoffs(self, count: int) -> Handoffs:
         """Call it after fill()."""
-        self.kubelet.may_end = count
-        self.until(f"{count} have handed over", lambda: len(self.started()) > count and len(self.finished()) >= count)
-        started, ended = self.started(), first_heard(self.pods, self.owner_of, lambda pod: pod["status"]["phase"] == "Succeeded")
-        return Handoffs(*([1000 * (started[following] - since[ending]) for ending, following in itertools.pairwise(started)]
-                          for since in (ended, self.finished())))
+        from_end_of_pod = self.pod_handoffs(count)
+        self.until(f"{count} have finished", lambda: len(self.finished()) >= count)
+        return Handoffs(from_end_of_pod, self.until_next_start(self.finished()))
 
     def makespan(self, count: int) -> float:
         """The seconds from the creation of the first until the last shows that it has finished."""

@@ -20,6 +20,7 @@ from rig import Rig
 from usage import cpu_seconds
 
 OTHER_GROUPS["workflows"] = "/apis/argoproj.io/v1alpha1"
+OWN_SEMAPHORE = {"synchronization": {"semaphores": [{"configMapKeyRef": {"name": "limits", "key": "q"}}]}}
 SPEC = {"entrypoint": "main", "templates": [{"name": "main", "container": {"image": "none", "command": ["true"]}}]}
 
 
@@ -38,6 +39,13 @@ TUNED = Settings("Workflows, Argo tuned", ("--qps=500", "--burst=750"),
                  {"synchronization": "semaphoreLimitCacheSeconds: 60\n"})
 
 
+def install_argo(world: World) -> None:
+    """Only its CRDs: each line starts a controller of its own."""
+    crds = source_of("argo", "github.com/argoproj/argo-workflows/v4") / "manifests/base/crds/minimal"
+    world.kubectl("apply", "--server-side", *(f"--filename={file}" for file in crds.glob("argoproj.io_*.yaml")), timeout=on_host.PATIENCE)
+    on_host.until_established(world)
+
+
 def config_map(world: World, ns: str, name: str, data: dict[str, str]) -> None:
     world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}, "data": data})
 
@@ -49,8 +57,7 @@ def workflows_with(labels: dict[str, str], spec: Object, record: str, limit: Cal
 
 
 def contenders(world: World) -> dict[str, Contender]:
-    own = {"synchronization": {"semaphores": [{"configMapKeyRef": {"name": "limits", "key": "q"}}]}}
-    return {"Argo's semaphore": workflows_with({}, own, "workflows", lambda ns, limit: config_map(world, ns, "limits", {"q": str(limit)})),
+    return {"Argo's semaphore": workflows_with({}, OWN_SEMAPHORE, "workflows", lambda ns, limit: config_map(world, ns, "limits", {"q": str(limit)})),
             "Konductor": workflows_with({LABEL: "q"}, {"suspend": True}, "permits", lambda ns, limit: create_semaphore(world, ns, limit))}
 
 
@@ -102,9 +109,7 @@ def compare(rig: Rig, sizes: Sizes, meanwhile: Callable[[], None]) -> None:
 
     Beside these two, the tuned lines run one after the other, and then `meanwhile`.
     """
-    crds = source_of("argo", "github.com/argoproj/argo-workflows/v4") / "manifests/base/crds/minimal"
-    rig.world.kubectl("apply", "--server-side", *(f"--filename={file}" for file in crds.glob("argoproj.io_*.yaml")), timeout=on_host.PATIENCE)
-    on_host.until_established(rig.world)
+    install_argo(rig.world)
     with konductor(rig.world, "--workloads", "workflow"), concurrent.futures.ThreadPoolExecutor(6) as pool:
         makespans, handoffs = ([pool.submit(task) for task in group] for group in tasks(rig, DEFAULT, dataclasses.replace(sizes, handoffs=3)))
         rig.add(*(one.result() for one in handoffs))

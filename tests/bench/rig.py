@@ -15,7 +15,7 @@ from harness.kinds import permit, semaphore
 class Rig:
     def __init__(self, driver, claims=None):
         self.driver = driver
-        self.claims = claims  # of the scenarios `scale`, `keys`, `views` and `peers`; None: as many as their limits are for
+        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `gated*` and `peers`; None: as many as their limits are for
         self.figures = []
         self.samples = {}  # name: blocks of milliseconds
         self.world = None
@@ -53,9 +53,11 @@ class Rig:
         """The labels and the value of each series of a metric of the API server."""
         return re.findall(rf'^{metric}\{{(.*)\}} (\S+)$', self.world.api.request("GET", "/metrics")["message"], re.M)
 
-    def writes(self):
-        """How many requests the API server has answered that are no reads: of all clients, also those that failed."""
-        return sum(float(value) for labels, value in self.series("apiserver_request_total") if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels))
+    def writes(self, *plurals):
+        """How many requests the API server has answered that are no reads: of all clients, also those that failed. Without `plurals`, of all types."""
+        wanted = [f'resource="{plural}"' for plural in plurals] or [""]
+        return sum(float(value) for labels, value in self.series("apiserver_request_total")
+                   if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels) and any(one in labels for one in wanted))
 
     def watches(self, *plurals):
         """How many the API server serves now, of objects of these types."""

@@ -7,6 +7,7 @@ import document
 import election
 import finished
 import footprint
+import gated
 import gathering
 from harness.world import BUILD, ROOT
 import keys
@@ -51,10 +52,13 @@ SCENARIOS = {
     "metrics": scraping.metrics,
     "views": views.views,
     "jobs": starting.jobs,
+    "gated": gated.handoff,
+    "gated-crowd": gated.crowd,
     "finished": finished.finished,
     "rates": rates.rates,
     "scale": scale.scale,
     "peers": peers.peers,
+    "gated-peers": peers.gated_peers,
 }
 BY_DEFAULT = [name for name, scenario in SCENARIOS.items() if scenario.by_default]
 

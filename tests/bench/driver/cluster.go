@@ -48,7 +48,11 @@ func connect(o *options) (*connection, error) {
 	}
 	// HTTP/2, which client-go speaks by itself; 1.1 was tried for the floor and is no faster.
 	transport := &http.Transport{TLSClientConfig: tlsConfig, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
-	client, err := dynamic.NewForConfigAndClient(config, &http.Client{Transport: transport})
+	withToken, err := rest.HTTPWrappersForConfig(config, transport)
+	if err != nil {
+		return nil, err
+	}
+	client, err := dynamic.NewForConfigAndClient(config, &http.Client{Transport: withToken})
 	if err != nil {
 		return nil, err
 	}

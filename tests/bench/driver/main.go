@@ -18,6 +18,7 @@ import (
 
 type options struct {
 	kubeconfig string
+	opener     string
 	namespace  string
 	number     int
 	rounds     int
@@ -59,6 +60,8 @@ var commands = []command{
 	{"others", "others pods, that the next two commands change at a rate", makeOthers},
 	{"floor-pods", "number claims of pods, which are force-deleted at once; the driver ends each claim. No Konductor may run", floorPods},
 	{"pods", "the same against a running Konductor", podsGone},
+	{"floor-gated", "rounds of a pod's end, expire, record, tell, open the next pod's gate. No Konductor may run", floorGated},
+	{"gated", "the same rounds against a running Konductor; a pod must hold the only permit of the semaphore", gatedRounds},
 	{"elect", "contends for a native Lease as identity, and says when it leads; until it is told to end", elect},
 	{"watch", "follows objects of a few types, decodes them, and does nothing else; until it is told to end", watchOnly},
 	{"clear", "deletes the claims and primitives of the namespace", clearAll},
@@ -93,6 +96,7 @@ func parse(arguments []string) (*command, *options, error) {
 	o := &options{}
 	flags := flag.NewFlagSet(arguments[0], flag.ContinueOnError)
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "how to reach the API server")
+	flags.StringVar(&o.opener, "opener", "", "the kubeconfig with which floor-gated opens gates")
 	flags.StringVar(&o.namespace, "namespace", "default", "where to work")
 	flags.IntVar(&o.number, "number", 1000, "how many claims, or watchers")
 	flags.IntVar(&o.rounds, "rounds", 20, "rounds that count; of acquires and handoffs three before them do not")

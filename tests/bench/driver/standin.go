@@ -24,22 +24,29 @@ type standIn struct {
 	waiting []grant
 }
 
-// start runs a stand-in for the semaphore until the context ends; errors go to the channel of the clients.
-func start(ctx context.Context, o *options, of *unstructured.Unstructured, limit int, errors chan<- event) error {
+func newStandIn(o *options, of *unstructured.Unstructured, limit int) (*standIn, error) {
 	api, err := connect(o)
 	if err != nil {
-		return err
-	}
-	events, err := api.streamAll(ctx, permits)
-	if err != nil {
-		return err
+		return nil, err
 	}
 	rv := of.GetResourceVersion()
 	revision, err := strconv.ParseInt(rv, 10, 64)
 	if err != nil {
+		return nil, err
+	}
+	return &standIn{api: api, limit: limit, uid: string(of.GetUID()), rv: rv, seen: rv, token: revision * 1000}, nil
+}
+
+// start runs a stand-in for the semaphore until the context ends; errors go to the channel of the clients.
+func start(ctx context.Context, o *options, of *unstructured.Unstructured, limit int, errors chan<- event) error {
+	s, err := newStandIn(o, of, limit)
+	if err != nil {
 		return err
 	}
-	s := &standIn{api: api, limit: limit, uid: string(of.GetUID()), rv: rv, seen: rv, token: revision * 1000}
+	events, err := s.api.streamAll(ctx, permits)
+	if err != nil {
+		return err
+	}
 	go func() {
 		for e := range events {
 			if err := s.handle(ctx, of.GetName(), e); err != nil && ctx.Err() == nil {
