@@ -79,9 +79,9 @@ def outcome_of(body: Object) -> str:
     return ends[0]["type" if body["kind"] in ("Job", "JobSet") else "reason"] if ends else ""
 
 
-def manifest_of(page: str) -> list[Object]:
-    """The first manifest of docs/frameworks/PAGE. The node has its image."""
-    found = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/frameworks" / page).read_text(), re.DOTALL)
+def manifest_of(page: str, heading: str = "") -> list[Object]:
+    """The first manifest of docs/frameworks/PAGE, or the first below this heading. The node has its image."""
+    found = re.search(re.escape(heading) + r".*?```yaml\n(.*?)```", (ROOT / "docs/frameworks" / page).read_text(), re.DOTALL)
     assert found, f"{page} has a manifest"
     return list(yaml.safe_load_all(found.group(1)))
 

@@ -14,7 +14,12 @@ from frameworks.runs import (
     steps,
     workflow,
 )
+from harness.gated_pods import opening_gates
+from harness.kinds import semaphore
+from harness.node import most_granted, span
+from harness.transitions import watched
 from harness.world import ApiError
+from stage import most_at_once
 
 pytestmark = pytest.mark.usefixtures("argo")
 VERSION = "argoproj.io/v1alpha1"
@@ -186,3 +191,27 @@ def test_the_workflow_of_a_cronworkflow_waits(runs):
     has_no_pod_before_its_turn(runs, name)
     runs.succeed(name)
     runs.until_no_permit_is_left()
+
+
+def test_the_gated_steps_of_the_manual_run_two_at_a_time(runs):
+    with opening_gates(runs.world), watched(runs.world, runs.ns, "permits") as permits:
+        *_, name = runs.create(*manifest_of("argo.md", "## Limit single steps"))
+        runs.succeed(name)
+        spans = [span(runs.times(name, one)) for one in runs.pods(name)]
+        assert len(spans) == 5 and most_at_once(spans) <= 2 == most_granted(permits), spans
+        runs.until_no_permit_is_left()
+
+
+def test_a_gated_step_of_a_template_has_its_key_and_leaves_the_line_when_terminated(runs):
+    spec = {**steps(BRIEF), "arguments": {"parameters": [{"name": "customer", "value": "acme"}]}}
+    spec["templates"][1].update(podSpecPatch="schedulingGates: [{name: semaphore.sync.konductor.io/closed}]",
+                                metadata={"annotations": {"sync.konductor.io/key": "{{workflow.parameters.customer}}"}})
+    with opening_gates(runs.world):
+        runs.create(semaphore("closed", 0, perKey={"permits": 1}),
+                    {"apiVersion": VERSION, "kind": "WorkflowTemplate", "metadata": {"name": "template"}, "spec": spec},
+                    {"apiVersion": VERSION, "kind": "Workflow", "metadata": {"name": "waits"}, "spec": {"workflowTemplateRef": {"name": "template"}}})
+        claim, = runs.until("the step asks", runs.permits).values()
+        assert claim["spec"]["key"] == "acme"
+        argo_verb(runs, "terminate", "waits")
+        assert runs.finished("waits") == "Failed"
+        runs.until_no_permit_is_left()
