@@ -116,6 +116,8 @@ void ClaimAcquirer::take_step(const Step& step, const Job& job, const Terms& ter
 }
 
 bool ClaimAcquirer::verify(const Job& job, const KeptClaim& claim) {
+  // A claim that was written after this state of the Pod has existed since then. That spares a handoff one request.
+  if (job.type->is_pod() && job.rv != 0 && claim.claim.metadata.rv > job.rv) return true;
   auto& state = jobs_[job.key()];
   if (std::exchange(state.verified_for, job.resource_version) != job.resource_version) state.verified.clear();
   if (state.verified.contains(claim.claim.metadata.uid)) return true;

@@ -134,13 +134,20 @@ TEST(GatedPod, gets_its_token_behind_that_of_its_job_in_the_write_that_opens_the
     json object = pod({gate}, {{"token", "3"}});
     object["metadata"]["labels"][label] = "x";
     PodBench bench(object, {claim("Granted")});
-    bench.answer(bench.only(), claim("Granted"));
     const json patch = body(bench.only());
     EXPECT_EQ(patch["spec"], (json{{"schedulingGates", nullptr}}));
     EXPECT_EQ(patch["metadata"]["resourceVersion"], "200");
     EXPECT_EQ(patch["metadata"]["annotations"][jobs::token_annotation], tokens);
     EXPECT_EQ(patch["metadata"]["annotations"][jobs::started_annotation], "t1,held-t1");
   }
+}
+
+TEST(GatedPod, reads_a_grant_again_that_is_older_than_its_own_last_change) {
+  PodBench bench(patched(pod({gate}), "{}", 400), {claim("Granted")});
+  const auto read = bench.only();
+  EXPECT_EQ(about(read), "GET tickets/nightly-w-j1");
+  bench.refuse(read, 404, "NotFound");
+  EXPECT_EQ(about(bench.only()), "POST tickets");
 }
 
 TEST(GatedPod, does_not_lose_the_item_of_its_job) {
