@@ -83,7 +83,7 @@ def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas
     scene.api.create(scene.ns, "deployments", {
         "metadata": {"name": "web"}, "spec": {"replicas": replicas, "selector": {"matchLabels": {"app": "web"}}, "template": template}})
     wait_for("two Pods run", lambda: runs_only("none"), every=0.2)
-    scene.why("deployment/web", "InUse" if replicas > 2 else None)
+    scene.why("deployment/web", "HeldByReplicas" if replicas > 2 else None)
     world.kubectl("set", "image", "deployment/web", "c=new", "-n", scene.ns)
     answer = scene.why("deployment/web", "RolloutDeadlock").says(cure)
     assert {one["deadlocked"] for one in scene.waiting("-A").values()} == {True}
@@ -125,7 +125,7 @@ def test_owners_lead_to_their_gated_pods(world, scene):
         "replicas": 8, "podManagementPolicy": "Parallel", "serviceName": "db", "selector": {"matchLabels": {"app": "db"}}, "template": template}})
     type_cure(scene, answer)
     wait_for("one Pod of db holds", lambda: [name[:2] for name in open_pods(scene)] == ["db"] and len(scene.q.claims()) == 8)
-    assert "and 6 more like pod/db-" in scene.why("statefulset/db", "InUse").text
+    assert "and 6 more like pod/db-" in scene.why("statefulset/db", "HeldByReplicas").text
 
 
 def test_kondctl_in_a_gated_pod_leaves_the_claim_of_the_gate_alone(world, scene):
