@@ -69,6 +69,16 @@ observe:
 # Priority levels for the operator's requests, for a busy API server.
 flowControl: false
 
+# A NetworkPolicy for Konductor's Pods: metrics may come in; requests to the API server and to DNS may go out.
+networkPolicy:
+  enabled: false
+  # Who may read the metrics, as the `from` of a NetworkPolicy. Empty: everybody.
+  metricsFrom: []
+  # The ports of `kubectl get endpointslice kubernetes -n default`. 443 is always open. If Helm can ask the cluster, it adds them itself.
+  apiServerPorts: [6443]
+  # The addresses of those endpoints, and that of the Service `kubernetes`. Empty: any address. Read docs/install.md first.
+  apiServerCIDRs: []
+
 # More flags for the operator: `konductor --help` lists them.
 args: []
 
@@ -77,9 +87,11 @@ resources:
   requests: {cpu: 50m, memory: 64Mi}
   limits: {memory: 512Mi}
 
+# The PriorityClass of the operator, `konductor jobs` and `konductor pods`. It must exist.
+priorityClassName: ""
+
 podAnnotations: {}
 podLabels: {}
-priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 affinity: {}
