@@ -251,8 +251,8 @@ json primitive_status_properties(const KindDeclaration& kind) {
          "it."}}}};
   if (!kind.own_not_ready) {
     properties[not_ready_field] = text(
-        "notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place "
-        "of phase.",
+        "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a "
+        "condition such as HolderUnreachable. kubectl get shows it in place of phase.",
         128);
   }
   properties["stateTime"] = date_time("stateTime is when state was last written, by the API server's clock.");

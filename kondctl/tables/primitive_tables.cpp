@@ -1,5 +1,6 @@
 #include "kondctl/tables/primitive_tables.hpp"
 
+#include "core/model/problems.hpp"
 #include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -86,6 +87,7 @@ Colour colour_of(const json& primitive, const core::KindDeclaration& kind) {
   if (phase == kind.wait.failed_phase) return Colour::bad;
   if (phase == kind.wait.open_phase) return Colour::good;
   if (condition_with(primitive, "Ready", "False") != nullptr) return Colour::bad;
+  if (!core::problems_of(primitive).empty()) return Colour::attention;
   // If a kind has a phase "Ready", it means the same as the standard condition.
   if (phase == "Ready") return Colour::good;
   // A kind that opens does not serve before. Others serve if they are ready, unless a condition is about this phase.

@@ -1,6 +1,7 @@
 #include "operator/primitives/status_writer.hpp"
 
 #include "core/model/apply_manifests.hpp"
+#include "core/model/problems.hpp"
 #include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 #include "operator/primitives/write_outcome.hpp"
@@ -75,6 +76,7 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   } else {
     core::retract_refusal(content.shown, primitive);
   }
+  core::show_problem(content.shown, use_.kind, primitive);
   write(entry, ledger, content, now);
   return content.state.has_value();
 }

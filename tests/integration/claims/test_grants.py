@@ -201,6 +201,7 @@ def test_grants_go_on_where_the_status_of_the_plugin_does_not_fit_its_schema(wor
             conditions = {c["type"]: c for c in world.api.get(ns, "semaphores", "q")["status"]["conditions"]}
             assert conditions["StatusStored"]["status"] == "False", conditions
             assert "status.inUse: Invalid value" in conditions["StatusStored"]["message"], conditions
+            assert "StatusRefused" in world.kubectl("get", "semaphore", "q", "-n", ns).stdout
         finally:
             edit(op="remove")
 

@@ -1,14 +1,20 @@
 """What the status of an object tells: people by the columns of `kubectl get`, GitOps tools by its conditions."""
+import contextlib
 import json
 import pathlib
 import re
 import tempfile
+from collections.abc import Iterator
 from typing import Any
 
 from go_program import go_program
+from harness.checks import condition
 from harness.jobs import STOP, job, starting_jobs
-from harness.kinds import arrival, barrier, permit, semaphore
+from harness.kinds import BOOKSHELF, LEASE, ONCE, POOL, RW_LOCK, SEMAPHORE, arrival, barrier, permit, semaphore
 from harness.pipelines import fail, follower, plain, reason
+from harness.pods import pod, pod_exists
+from harness.primitive import Primitive
+from harness.releases import V0_3_0, Release, crds_as_before, needs_release
 from harness.world import ROOT, Operator, World, wait_for
 
 HEALTH = ROOT / "tests/integration/health"
@@ -45,6 +51,57 @@ def test_phase_is_not_ready_where_nothing_is_granted(world: World) -> None:
             wait_for("who waits is told, too", lambda: rows(world, ns, "permits")["a"]["REASON"] == "GrantsWithheld")
             ready = next(c for c in world.api.get(ns, "semaphores", "q")["status"]["conditions"] if c["type"] == "Ready")
             assert re.match(r"nothing is granted before \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ, ", ready["message"]), ready
+
+
+@contextlib.contextmanager
+def pod_on_lost_node(world: World, ns: str) -> Iterator[dict[str, str]]:
+    """Gives the Pod as a claim names it."""
+    world.api.request("POST", "/api/v1/nodes", {"metadata": {"name": ns}, "status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}})
+    try:
+        pod_exists(world, ns)
+        made = world.api.create(ns, "pods", pod("worker", nodeName=ns))
+        yield {"name": "worker", "uid": made["metadata"]["uid"]}
+    finally:
+        world.api.request("DELETE", f"/api/v1/nodes/{ns}")
+
+
+def phase_column(one: Primitive) -> str:
+    return rows(one.world, one.ns, f"{one.kind.plural}.sync.konductor.io")[one.name]["PHASE"]
+
+
+def test_phase_of_each_kind_names_a_holder_on_a_lost_node(world: World, operator: Operator, ns: str) -> None:
+    usual = {"semaphore": "Ready", "pool": "Ready", "lease": "Held", "once": "Running", "rwlock": "Writing", "bookshelf": "Writing"}
+    subjects = [Primitive(world, ns, kind).create(ttl="1s") for kind in (SEMAPHORE, POOL, LEASE, ONCE, RW_LOCK, BOOKSHELF)]
+    with pod_on_lost_node(world, ns) as worker:
+        for one in subjects:
+            one.ask("mine", pod=worker, lifetime="Pod")
+        for one in subjects:
+            wait_for(f"the {one.kind.word} has the condition", lambda one=one: condition(world, ns, one.kind.plural, "q", "HolderUnreachable"))
+            assert (phase_column(one), one.get()["status"]["phase"]) == ("HolderUnreachable", usual[one.kind.word])
+        assert world.kondctl("status", "-n", ns, check=True).stdout.count("HolderUnreachable") >= len(subjects)
+        world.api.request("PATCH", f"/api/v1/nodes/{ns}/status", {"status": {"conditions": [{"type": "Ready", "status": "True"}]}},
+                          "application/merge-patch+json")
+        for one in subjects:
+            wait_for("the node is back", lambda one=one: phase_column(one) == usual[one.kind.word])
+
+
+@needs_release
+def test_phase_follows_a_lost_holder_through_an_upgrade_and_back(world: World) -> None:
+    former = Release(world, V0_3_0)
+    with crds_as_before(world), world.namespace() as ns, pod_on_lost_node(world, ns) as worker:
+        former.apply_manifests()
+        with former.operator():
+            lost = Primitive(world, ns, SEMAPHORE).create(ttl="1s")
+            lost.ask("mine", pod=worker, lifetime="Pod")
+            wait_for("it has the condition", lambda: condition(world, ns, "semaphores", "q", "HolderUnreachable"))
+            world.apply_manifests()
+            assert phase_column(lost) == "Ready" and "HolderUnreachable" in world.kondctl("semaphore", "list", "-n", ns).stdout
+        with world.operator():
+            wait_for("kubectl shows it", lambda: phase_column(lost) == "HolderUnreachable")
+        former.apply_manifests()
+        with former.operator():
+            lost.release("mine")
+            wait_for("the word does not stay", lambda: phase_column(lost) == "Ready")
 
 
 def test_a_column_shows_why_a_claim_ended(world: World, operator: Operator, ns: str) -> None:

@@ -13,6 +13,7 @@ konductor_test(NAME unit_model
     model/event_write_test.cpp
     model/identity_test.cpp
     model/primitive_status_test.cpp
+    model/problems_test.cpp
     model/readiness_test.cpp
   LINK konductor::core_model nlohmann_json::nlohmann_json)
 

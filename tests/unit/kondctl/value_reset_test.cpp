@@ -71,6 +71,9 @@ TEST_F(ValueResets, keep_elements_unless_the_operator_has_decided_on_this_genera
     EXPECT_THAT(of({"a", "b"}).why_full(unseen), testing::HasSubstr("1 of at most 2"));
   }
   EXPECT_EQ(of({"a", "b"}).why_full(object), "");
+  object["status"]["notReady"] = "HolderUnreachable";
+  object["status"]["conditions"].push_back({{"type", "HolderUnreachable"}, {"status", "True"}});
+  EXPECT_EQ(of({"a", "b"}).why_full(object), "") << "the plugin decides beside a lost holder";
 }
 
 TEST_F(ValueResets, differ_from_a_former_one_of_the_same_second_and_are_found_after_a_lost_answer) {

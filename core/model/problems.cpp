@@ -1,0 +1,68 @@
+#include "core/model/problems.hpp"
+
+#include "core/model/kind.hpp"
+#include "core/model/primitive.hpp"
+#include "core/model/primitive_status.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace konductor::core {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::string_view ready_word = "Ready";  // the type of a condition, and a phase that means the same
+
+/// Returns the problems of a primitive after `changes` have replaced its stored conditions of their types.
+std::vector<Problem> problems_after(const json& primitive, const std::vector<PlanCondition>& changes) {
+  std::vector<Problem> problems;
+  for (const ProblemCondition& rule : problem_conditions) {
+    if (rule.type == "Stalled" && !problems.empty() && problems.front().type == ready_word) continue;
+    std::string reason;
+    if (const auto change = std::ranges::find(changes, rule.type, &PlanCondition::type); change != changes.end()) {
+      if (change->status != (rule.status == "True" ? ConditionStatus::true_ : ConditionStatus::false_)) continue;
+      reason = change->reason;
+    } else {
+      const json* stored = kube::condition_of(primitive, rule.type);
+      if (stored == nullptr || kube::text_at(*stored, "status") != rule.status) continue;
+      reason = kube::text_at(*stored, "reason");
+    }
+    problems.push_back({rule.type, reason, rule.is_named_by_reason ? reason : std::string(rule.type)});
+  }
+  return problems;
+}
+
+}  // namespace
+
+std::vector<Problem> problems_of(const json& primitive) {
+  return problems_after(primitive, {});
+}
+
+std::string word_in_place_of(std::string_view phase, const std::vector<Problem>& problems,
+                             const KindDeclaration& kind) {
+  if (problems.empty()) return {};
+  if (phase.empty() || phase == ready_word) return problems.front().word;
+  if (phase == kind.wait.open_phase || phase == kind.wait.failed_phase) return {};
+  // A plugin that says that it is not ready has chosen a phase for that. explain_readiness() knows the exceptions.
+  const auto unnamed = std::ranges::find_if(problems, [](const Problem& one) { return one.type != ready_word; });
+  return unnamed == problems.end() ? std::string{} : unnamed->word;
+}
+
+void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive) {
+  if (kind.own_not_ready || (shown.not_ready && !shown.not_ready->empty())) return;
+  const auto problems = problems_after(*primitive.object, shown.conditions);
+  if (problems.empty()) return;
+  std::string word = word_in_place_of(phase_after(shown, primitive), problems, kind);
+  if (!word.empty()) shown.not_ready = std::move(word);
+}
+
+std::string phase_after(const ShownStatus& shown, const Primitive& primitive) {
+  const json fields = json::parse(shown.fields, nullptr, false);
+  const bool given = fields.is_object() && fields.contains("phase");
+  return given ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
+}
+
+}  // namespace konductor::core

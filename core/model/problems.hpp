@@ -1,0 +1,55 @@
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// The one definition of the conditions that say that something is wrong with a primitive. The column PHASE and the
+/// metrics both use it. It holds for every kind: the host writes these conditions, or the ABI gives them their meaning.
+namespace konductor::core {
+
+struct KindDeclaration;
+struct Primitive;
+struct ShownStatus;
+
+struct ProblemCondition {
+  std::string_view type;
+  std::string_view status;  // the status that means a problem
+  bool is_named_by_reason;  // false: its type says more to people than its reason
+};
+
+/// The most urgent comes first.
+inline constexpr std::array<ProblemCondition, 6> problem_conditions{{{"Ready", "False", true},
+                                                                     {"Stalled", "True", true},
+                                                                     {"HolderUnreachable", "True", false},
+                                                                     {"ControllerSilent", "True", false},
+                                                                     {"StatusStored", "False", true},
+                                                                     {"HolderAskedBack", "True", false}}};
+
+struct Problem {
+  std::string_view type;  // refers to problem_conditions
+  std::string reason;
+  std::string word;  // names the problem to people: the type or the reason
+
+  bool operator==(const Problem&) const = default;
+};
+
+/// Returns the problems in the stored status of a primitive, the most urgent first. One cause is one problem: Stalled
+/// is left out beside a Ready that is False.
+[[nodiscard]] std::vector<Problem> problems_of(const nlohmann::json& primitive);
+
+/// Returns the word that the column PHASE shows for these problems. Empty: it shows `phase`.
+[[nodiscard]] std::string word_in_place_of(std::string_view phase, const std::vector<Problem>& problems,
+                                           const KindDeclaration& kind);
+
+/// Sets `notReady` of a status that will be written, if the primitive then has a problem that nothing else names. Call
+/// it after explain_readiness(), when `shown` has all its conditions.
+void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive);
+
+/// Returns the phase that the status will have after `shown` is written.
+[[nodiscard]] std::string phase_after(const ShownStatus& shown, const Primitive& primitive);
+
+}  // namespace konductor::core
