@@ -123,6 +123,7 @@ konductor_library(kondctl_terminal
     commands/unknown_word.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
+    edits/deletion_warning.cpp
     edits/field_schema.cpp
     edits/primitive_edit.cpp
     edits/value_reset.cpp
@@ -154,6 +155,7 @@ konductor_library(kondctl_terminal
     commands/unknown_word.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
+    edits/deletion_warning.hpp
     edits/field_schema.hpp
     edits/primitive_edit.hpp
     edits/value_reset.hpp

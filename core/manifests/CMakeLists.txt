@@ -4,6 +4,7 @@ konductor_library(core_manifests
     claim_policies.cpp
     claim_rules.cpp
     crd.cpp
+    deletion_hints.cpp
     guards.cpp
     host_fields.cpp
     ledger_schema.cpp
@@ -19,6 +20,7 @@ konductor_library(core_manifests
     claim_policies.hpp
     claim_rules.hpp
     crd.hpp
+    deletion_hints.hpp
     guards.hpp
     host_fields.hpp
     ledger_schema.hpp

@@ -1,5 +1,7 @@
 #include "core/decision/description.hpp"
+#include "core/model/primitive.hpp"
 #include "kondctl/dialogue/retry_delay.hpp"
+#include "kondctl/edits/deletion_warning.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/edits/value_reset.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
@@ -10,12 +12,16 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
 #include <thread>
+#include <utility>
+#include <vector>
 
 namespace konductor::kondctl {
 
@@ -68,6 +74,28 @@ void remark_on(Session& session, const json& object) {
   const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
   if (!facts) return session.console.detail("cannot describe " + subject(session) + ": " + facts.error().detail);
   for (const std::string& remark : facts->remarks) session.console.note(remark);
+}
+
+/// Warns of those who wait for the primitive that was just deleted. It is gone, so nothing here fails the command.
+void warn_of_waiters(Session& session, const json& object, kube::MonoTime until) {
+  constexpr auto longest_list = std::chrono::seconds{3};
+  const core::KindDeclaration& kind = *session.invocation.kind;
+  if (session.invocation.global.quiet) return;
+  std::optional<std::vector<json>> claims;
+  if (kind.mode == core::Mode::granted) {
+    const std::string ns = core::may_be_held_elsewhere(object) ? std::string{} : session.primitive().ns;
+    const auto selector =
+        fmt::format("spec.{}={},status.phase!=Granted", kind.primitive_field, session.invocation.name);
+    auto listed = session.list(kind.claim_resource(), ns, selector,
+                               std::min<kube::MonoTime>(until, kube::mono_now() + longest_list));
+    if (listed) {
+      claims = std::move(*listed);
+    } else {
+      session.console.detail(listed.error().detail);
+    }
+  }
+  const std::string warning = deletion_warning(kind, object, std::move(claims));
+  if (!warning.empty()) session.console.warning(warning);
 }
 
 ExitCode reset_values(Session& session, const ValueReset& reset) {
@@ -184,6 +212,7 @@ ExitCode remove(Session& session) {
     print(session, stays ? *gone : *object,
           (stays ? "deleting " : "deleted ") + subject(session) +
               (stays ? ": it stays until its finalizers are done (" + finalizers_of(*gone) + ")" : std::string{}));
+    warn_of_waiters(session, *object, until);
     return ExitCode::done;
   }
 }

@@ -1,6 +1,7 @@
 #include "operator/program/manifests.hpp"
 
 #include "core/manifests/crd.hpp"
+#include "core/manifests/deletion_hints.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/yaml_printer.hpp"
@@ -32,6 +33,8 @@ std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclarati
   for (const auto& own : core::by_plugin(kinds)) {
     core::append_objects(objects, core::plugin_roles(own));
     core::append_objects(objects, core::plugin_policies(own));
+    // The operator does not ask for this policy: a plugin with the manifests of a former release works without it.
+    core::append_objects(objects, core::of_plugin(own.front(), core::deletion_hints(own)));
   }
   return objects;
 }

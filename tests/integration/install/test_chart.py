@@ -24,6 +24,7 @@ REFUSED = {
     "guards=deny": "'/guards': value must be one of 'refuse', 'warn', 'off'",
     "crds.kept=true": "'kept' not allowed",
     "crds.keep=always": "'/keep': got string, want boolean",
+    "networkPolicy.apiServerCIDRs={10.0.0.1}": "'/networkPolicy/apiServerCIDRs/0': '10.0.0.1' does not match",
     "image.tag=11": "'/image/tag': got number, want string",
     "registry=https://registry.example.com": "'/registry': 'https://registry.example.com' does not match",
 }
@@ -71,7 +72,7 @@ def test_guards_have_three_levels(world: World) -> None:
             policies = {name.partition(".")[0] for kind, name in helm.objects(CHART, off) if kind == "ValidatingAdmissionPolicy"}
             # These are no guards that anybody chooses.
             assert policies == {"konductor-kept-claims", "konductor-held-claims", "konductor-keys", "konductor-job-hints",
-                                "konductor-pod-hints", "konductor-template-hints"}, policies
+                                "konductor-pod-hints", "konductor-template-hints", "konductor-waiters"}, policies
 
 
 @pytest.mark.long

@@ -76,7 +76,7 @@ def test_the_network_policy_has_both_ports_of_this_api_server(world: World, ns: 
     service = world.api.request("GET", "/api/v1/namespaces/default/services/kubernetes")["spec"]["ports"][0]
     assert service["targetPort"] not in (443, 6443), "no default value opens it"
     for helm in helms(world):
-        api_server, _ = stored_policy(helm, ns, "--dry-run=server")["egress"]
+        api_server, _ = stored_policy(helm, ns, "--dry-run=server", "--take-ownership")["egress"]
         assert api_server == {"ports": tcp(service["port"], 6443, service["targetPort"])}
 
 

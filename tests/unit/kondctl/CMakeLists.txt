@@ -37,6 +37,7 @@ konductor_test(NAME unit_kondctl
     claim_tables_test.cpp
     command_line_test.cpp
     console_test.cpp
+    deletion_warning_test.cpp
     identity_test.cpp
     object_name_test.cpp
     reserved_name_test.cpp

@@ -5,6 +5,90 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: barrier
+  name: konductor-waiters.barrier
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - barriers
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'barriers' || dyn(oldObject).?status.?phase.orValue('') in ['Open', 'Failed'] || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'barrier ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start, and a waiting kondctl exits with 4. Create the Barrier again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: barrier
+  name: konductor-waiters.barrier
+spec:
+  policyName: konductor-waiters.barrier
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: gate
+  name: konductor-waiters.gate
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - gates
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'gates' || dyn(oldObject).?status.?phase.orValue('') in ['Open', 'Failed'] || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'gate ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start, and a waiting kondctl exits with 4. Create the Gate again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: gate
+  name: konductor-waiters.gate
+spec:
+  policyName: konductor-waiters.gate
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
     sync.konductor.io/plugin: lease
   name: konductor-held-claims.lease
 spec:
@@ -48,6 +132,48 @@ spec:
   policyName: konductor-held-claims.lease
   validationActions:
   - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-waiters.lease
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - leases
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'leases' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'lease ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Lease again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: lease
+  name: konductor-waiters.lease
+spec:
+  policyName: konductor-waiters.lease
+  validationActions:
+  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -149,6 +275,48 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-waiters.once
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - onces
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'onces' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'once ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Once again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: once
+  name: konductor-waiters.once
+spec:
+  policyName: konductor-waiters.once
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
     sync.konductor.io/plugin: pool
   name: konductor-held-claims.pool
 spec:
@@ -192,6 +360,48 @@ spec:
   policyName: konductor-held-claims.pool
   validationActions:
   - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-waiters.pool
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - pools
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'pools' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'pool ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Pool again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: pool
+  name: konductor-waiters.pool
+spec:
+  policyName: konductor-waiters.pool
+  validationActions:
+  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -293,6 +503,48 @@ kind: ValidatingAdmissionPolicy
 metadata:
   labels:
     app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-waiters.ratelimit
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - ratelimits
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'ratelimits' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'ratelimit ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the RateLimit again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: ratelimit
+  name: konductor-waiters.ratelimit
+spec:
+  policyName: konductor-waiters.ratelimit
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
     sync.konductor.io/plugin: rwlock
   name: konductor-held-claims.rwlock
 spec:
@@ -336,6 +588,48 @@ spec:
   policyName: konductor-held-claims.rwlock
   validationActions:
   - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-waiters.rwlock
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - rwlocks
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'rwlocks' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'rwlock ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the RWLock again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: rwlock
+  name: konductor-waiters.rwlock
+spec:
+  policyName: konductor-waiters.rwlock
+  validationActions:
+  - Warn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -429,6 +723,48 @@ metadata:
   name: konductor-keys.semaphore
 spec:
   policyName: konductor-keys.semaphore
+  validationActions:
+  - Warn
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-waiters.semaphore
+spec:
+  failurePolicy: Ignore
+  matchConditions:
+  - expression: "!request.?options.?preconditions.?uid.hasValue()"
+    name: has-no-precondition
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
+      - semaphores
+      scope: "*"
+  validations:
+  - expression: "request.resource.resource != 'semaphores' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'semaphore ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Semaphore again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+    sync.konductor.io/plugin: semaphore
+  name: konductor-waiters.semaphore
+spec:
+  policyName: konductor-waiters.semaphore
   validationActions:
   - Warn
 ---

@@ -236,7 +236,7 @@ spec:
                 description: missing lists the participants that have not arrived, as in 3, 7. It is set only if the participants are numbered from 0.
                 type: string
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -1044,7 +1044,7 @@ spec:
                 description: met is how many of the conditions are met, as in 2/3.
                 type: string
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -1494,7 +1494,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -2264,7 +2264,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -3046,7 +3046,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -3779,7 +3779,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -4570,7 +4570,7 @@ spec:
                 format: int32
                 type: integer
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:
@@ -5442,7 +5442,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               notReady:
-                description: notReady is the reason why this object is not ready, if phase does not show it. kubectl get shows it in place of phase.
+                description: "notReady names this object's most urgent problem, if phase does not show it: why it is not ready, or a condition such as HolderUnreachable. kubectl get shows it in place of phase."
                 maxLength: 128
                 type: string
               observedGeneration:

@@ -1,0 +1,66 @@
+#include "core/manifests/deletion_hints.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "core/model/waiters.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+using nlohmann::json;
+
+struct WaiterTest {
+  std::string is_unawaited;  // CEL: nobody waits
+  std::string finding;       // CEL: the text that follows the primitive's name if somebody may
+};
+
+std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
+  if (counts_waiting(kind)) {
+    const std::string count = fmt::format("dyn(oldObject).?status.?{}.orValue(0)", waiting_field);
+    return WaiterTest{count + " <= 0",
+                      fmt::format("' has ' + string({0}) + ' waiting claim' + ({0} == 1 ? '' : 's')", count)};
+  }
+  if (kind.mode == Mode::granted || kind.wait.open_phase.empty()) return std::nullopt;
+  std::vector<std::string> ends{kind.wait.open_phase};
+  if (!kind.wait.failed_phase.empty()) ends.push_back(kind.wait.failed_phase);
+  return WaiterTest{"dyn(oldObject).?status.?phase.orValue('') in " + cel_list(ends),
+                    cel_text(" is not " + kind.wait.open_phase + " yet")};
+}
+
+}  // namespace
+
+std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
+  json rules = json::array();
+  json validations = json::array();
+  for (const auto& kind : kinds) {
+    const auto test = waiter_test(kind);
+    if (!test) continue;
+    rules.push_back(resource_rule(kind.primitive_resource(), json::array({"DELETE"})));
+    validations.push_back(
+        {{"expression", fmt::format("request.resource.resource != {} || {} || "
+                                    "has(namespaceObject.metadata.deletionTimestamp)",
+                                    cel_text(kind.names.plural), test->is_unawaited)},
+         {"messageExpression",
+          fmt::format("{} + request.namespace + '/' + oldObject.metadata.name + {} + {} + request.namespace",
+                      cel_text(kind.names.singular + " "), test->finding,
+                      cel_text(". " + fate_of_waiters(kind) + " "))}});
+  }
+  if (rules.empty()) return {};
+  // kubectl and Helm send no precondition. kondctl does, and has a better warning of its own. So does the garbage
+  // collector, which deletes a primitive with the workload that it was made for.
+  const json by_name = named("has-no-precondition", "!request.?options.?preconditions.?uid.hasValue()");
+  return with_binding("konductor-waiters",
+                      {{"failurePolicy", "Ignore"},
+                       {"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                       {"matchConditions", json::array({by_name})},
+                       {"validations", std::move(validations)}},
+                      "Warn");
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,66 @@
+#include "kondctl/edits/deletion_warning.hpp"
+
+#include "core/model/wait_verdict.hpp"
+#include "core/model/waiters.hpp"
+#include "kondctl/tables/claim_tables.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::size_t most_named_waiters = 3;
+constexpr std::size_t longest_waiter = 100;  // so that the advice at the end of the warning is never cut off
+
+std::string has_waiting(std::int64_t count) {
+  return count <= 0 ? std::string{} : fmt::format("has {} waiting claim{}", count, count == 1 ? "" : "s");
+}
+
+/// Returns "has 5 waiting claims (a, b, c and 2 more)", or an empty text.
+std::string about_waiters(const std::vector<ShownClaim>& waiting) {
+  if (waiting.empty()) return {};
+  const std::size_t named = std::min(waiting.size(), most_named_waiters);
+  std::string names;
+  for (std::size_t i = 0; i < named; ++i) {
+    const core::Claim& claim = waiting[i].view.claim;
+    names += (i == 0 ? "" : ", ") +
+             kube::one_line(claim.spec.holder.empty() ? claim.metadata.key : claim.spec.holder, longest_waiter);
+  }
+  if (named < waiting.size()) names += fmt::format(" and {} more", waiting.size() - named);
+  return fmt::format("{} ({})", has_waiting(std::ssize(waiting)), names);
+}
+
+}  // namespace
+
+std::string deletion_warning(const core::KindDeclaration& kind, const json& primitive,
+                             std::optional<std::vector<json>> claims) {
+  const kube::NamespacedName name = name_of(primitive);
+  std::string finding;
+  if (kind.mode != core::Mode::granted) {
+    // Those who wait for such a kind only watch it. They leave no trace in the cluster.
+    const bool is_awaited = !kind.wait.open_phase.empty() &&
+                            core::wait_verdict(primitive, kind.wait, {}).kind == core::WaitVerdict::Kind::waiting;
+    if (is_awaited) finding = fmt::format("was not {} yet", kind.wait.open_phase);
+  } else if (claims) {
+    finding = about_waiters(sorted_claims(std::move(*claims), kind, name).waiting);
+  } else if (core::counts_waiting(kind)) {
+    finding = has_waiting(kube::integer_at(primitive, fmt::format("status.{}", core::waiting_field)).value_or(0));
+  } else {
+    finding = "may have waiting claims, which kondctl could not list";
+  }
+  if (finding.empty()) return {};
+  return fmt::format("{} {} {}. {} {}", kind.names.singular, kube::to_string(name), finding,
+                     core::fate_of_waiters(kind), name.ns);
+}
+
+}  // namespace konductor::kondctl
