@@ -11,6 +11,7 @@
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/commands/explanation.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
+#include "kondctl/commands/typed_names.hpp"
 #include "kondctl/commands/typed_words.hpp"
 #include "kondctl/os/file.hpp"
 #include "kondctl/os/full_screen.hpp"
@@ -291,6 +292,7 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   for (const core::RefusedPlugin& plugin : understood->plugins.refused) {
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
+  if (const std::string warning = warning_on_as(args); !warning.empty()) console.warning(warning);
   const ExitCode code = carry_out(invocation, *understood, console, started);
   if (invocation.purpose != Invocation::Purpose::action) blame_missing_kind(code, args, *understood, console);
   return exit_code(console, code);

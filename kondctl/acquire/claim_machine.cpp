@@ -45,11 +45,10 @@ ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWi
   if (core::is_terminal(claim.status.phase)) return {Use::replace, {}, {}};
   const std::string other = other_container(object, wish.container);
   if (!other.empty()) {
-    return {
-        Use::refuse, ExitCode::usage,
-        fmt::format(
-            "the claim {} belongs to the container {} of this Pod: use --as SLOT to give each container its own claim",
-            kube::to_string(claim.metadata.name), other)};
+    return {Use::refuse, ExitCode::usage,
+            fmt::format("the claim {} belongs to the container {} of this Pod: use --slot NAME to give each container "
+                        "its own claim",
+                        kube::to_string(claim.metadata.name), other)};
   }
   // An earlier process may have used this grant. A crash then wastes a start, and never adds one.
   if (claim.is_used_up()) return {Use::replace, {}, {}};
@@ -58,7 +57,7 @@ ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWi
   if (!core::holds(claim.status.phase)) return {Use::replace, {}, {}};
   return {Use::refuse, ExitCode::failed,
           fmt::format("this holder already holds {} with claim {}, which has a different {}: release that claim first, "
-                      "or use another --as or --holder",
+                      "or use another --slot or --holder",
                       subject_of(wish), claim.metadata.name.name, differs)};
 }
 

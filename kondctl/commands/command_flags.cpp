@@ -43,8 +43,7 @@ const CommandDeclaration* command_for(const KindDeclaration& kind, Action action
 
 void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   const bool acquires = leaf.action == Action::acquire || leaf.action == Action::run || leaf.action == Action::hold;
-  // A program that uses --stdio can tell "busy" from "done", and so may ask without waiting.
-  if (acquires) add_acquire_flags(app, *leaf.kind, leaf.kind->always_waits && leaf.action != Action::hold);
+  if (acquires) add_acquire_flags(app, leaf);
   // If the kind declares a flag of this name, the kind's flag counts.
   if (leaf.action == Action::acquire && leaf.kind->offers_lifetime() && !leaf.kind->consumes() &&
       !declares(leaf.command, "lifetime")) {
@@ -59,8 +58,7 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
     add_stdio_flags(app, leaf.command);
   }
   const bool hands_over = leaf.action == Action::hand_over || leaf.action == Action::step_down;
-  if (leaf.action == Action::release || leaf.action == Action::renew || hands_over)
-    add_known_claim_flags(app, *leaf.kind);
+  if (leaf.action == Action::release || leaf.action == Action::renew || hands_over) add_known_claim_flags(app, leaf);
   if (leaf.action == Action::hand_over) {
     add_host_flag(app, "to", "CLAIM",
                   "The successor: the name of a waiting claim, or of a holder that has one waiting claim")
@@ -89,7 +87,10 @@ void CommandTree::Impl::add_primitive_flags(CLI::App& app, const KindDeclaration
   }
 }
 
-void CommandTree::Impl::add_acquire_flags(CLI::App& app, const KindDeclaration& kind, bool always_waits) {
+void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
+  const KindDeclaration& kind = *leaf.kind;
+  // A program that uses --stdio can tell "busy" from "done", and so may ask without waiting.
+  const bool always_waits = kind.always_waits && leaf.action != Action::hold;
   app.add_flag("--wait", raw_.wait,
                always_waits
                    ? "Has no effect: this command always waits"
@@ -111,7 +112,7 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const KindDeclaration& 
   add_host_flag(
       app, "holder", "TEXT",
       "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
-  add_host_flag(app, "as", "SLOT", "Name of a slot, so that one holder can have several claims");
+  add_slot_flags(app, leaf.command, "Name of a slot, so that one holder can have several claims");
   add_host_flag(app, "conflict-exit-code", "N", "Exit with this code instead of 3 if the claim cannot be granted now");
 }
 
@@ -159,14 +160,23 @@ void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration*
                 "With --parent-pid: send this signal, such as KILL, if the parent's work outlasts the claim");
 }
 
-void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const KindDeclaration& kind) {
+void CommandTree::Impl::add_known_claim_flags(CLI::App& app, const Leaf& leaf) {
+  const KindDeclaration& kind = *leaf.kind;
   const bool granted = kind.mode == core::Mode::granted;
   const CommandDeclaration* command = command_for(kind, granted ? Action::acquire : Action::join);
   const std::string maker = command == nullptr ? std::string("kondctl") : "`" + command->verb + "`";
   add_host_flag(app, "claim", "CLAIM", fmt::format("Name of the claim, as {} printed it", maker));
   add_host_flag(app, "holder", "TEXT", fmt::format("Name of the holder, as given to {}", maker));
-  if (granted) add_host_flag(app, "as", "SLOT", fmt::format("Name of the slot, as given to {}", maker));
+  if (granted) add_slot_flags(app, leaf.command, fmt::format("Name of the slot, as given to {}", maker));
   add_host_flag(app, "timeout", "DURATION", "Give up after this time, with exit code 124 (default 30s)");
+}
+
+// --as is the former name, and is hidden. If the kind declares --slot, the kind's flag counts, and --as is shown.
+void CommandTree::Impl::add_slot_flags(CLI::App& app, const CommandDeclaration* command, const std::string& help) {
+  CLI::Option* former = add_host_flag(app, "as", "NAME", help);
+  if (declares(command, "slot")) return;
+  former->group("");
+  add_host_flag(app, "slot", "NAME", help);
 }
 
 void CommandTree::Impl::add_join_flags(CLI::App& app, const KindDeclaration& kind) {

@@ -119,7 +119,9 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     claim.conflict_exit_code = static_cast<int>(*code);
   }
   if (const auto ok = take_duration(raw, "stop-grace", stop_grace_range, claim.holding.stop_grace); !ok) return ok;
-  claim.slot = raw.text("as");
+  if (raw.has("slot") && raw.has("as"))
+    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot", 0};
+  claim.slot = raw.text(raw.has("as") ? "as" : "slot");
   claim.to = raw.text("to");
   if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty", 0};
   if (!raw.has("claim")) return {};

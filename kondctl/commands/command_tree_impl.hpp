@@ -48,12 +48,13 @@ class CommandTree::Impl {
 
   // Flags.
   void add_flags(CLI::App& app, const Leaf& leaf);
-  void add_acquire_flags(CLI::App& app, const core::KindDeclaration& kind, bool always_waits);
+  void add_acquire_flags(CLI::App& app, const Leaf& leaf);
   void add_run_flags(CLI::App& app, const core::CommandDeclaration* command);
   void add_view_flags(CLI::App& app, bool of_namespaces);
   void add_hold_flags(CLI::App& app);
   void add_stdio_flags(CLI::App& app, const core::CommandDeclaration* command);
-  void add_known_claim_flags(CLI::App& app, const core::KindDeclaration& kind);
+  void add_known_claim_flags(CLI::App& app, const Leaf& leaf);
+  void add_slot_flags(CLI::App& app, const core::CommandDeclaration* command, const std::string& help);
   void add_join_flags(CLI::App& app, const core::KindDeclaration& kind);
   void add_primitive_flags(CLI::App& app, const core::KindDeclaration& kind);
   CLI::Option* add_host_flag(CLI::App& app, const std::string& flag, const std::string& placeholder,

@@ -2,6 +2,8 @@
 
 #include "core/model/identity.hpp"
 #include "kondctl/commands/flag_value.hpp"
+#include "kondctl/commands/typed_words.hpp"
+#include "kube/values/text.hpp"
 
 #include <fmt/format.h>
 #include <string>
@@ -39,9 +41,21 @@ Result<void> resolve_typed_names(Invocation& invocation) {
   ClaimOptions& claim = invocation.claim;
   if (const auto ok = resolve_field(invocation.kind->identity_field, claim.identity, invocation); !ok) return ok;
   if (const auto ok = resolve_field(invocation.kind->participant_field, claim.participant, invocation); !ok) return ok;
-  if (const auto ok = resolve_name("--as", invocation.action, claim.slot); !ok) return ok;
+  if (const auto ok = resolve_name("--slot", invocation.action, claim.slot); !ok) return ok;
   if (const auto ok = resolve_name("--to", invocation.action, claim.to); !ok) return ok;
   return claim.holder ? resolve_name("--holder", invocation.action, *claim.holder) : Result<void>{};
+}
+
+std::string warning_on_as(std::span<const std::string> args) {
+  for (const std::string& value : given_to("--as", args)) {
+    // Users of Kubernetes are called system:..., like mail addresses, PROVIDER:NAME, or after the administrator.
+    if (value.find_first_of(":@") == std::string::npos && !value.ends_with("admin")) continue;
+    return fmt::format(
+        "--as {} names a slot, and kondctl does not act as that user. Write --slot for a slot. To test the rights of "
+        "a user, use `kubectl auth can-i --as`",
+        kube::quoted(value));
+  }
+  return {};
 }
 
 }  // namespace konductor::kondctl

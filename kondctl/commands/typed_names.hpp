@@ -3,10 +3,16 @@
 #include "kondctl/commands/options.hpp"
 #include "kube/values/error.hpp"
 
+#include <span>
+#include <string>
+
 namespace konductor::kondctl {
 
-/// Turns the typed key, holder, --as and participant into what a claim stores. A command that makes a claim refuses a
+/// Turns the typed key, holder, slot and participant into what a claim stores. A command that makes a claim refuses a
 /// variable that was not expanded. Other commands take any name, so that they can reach each claim that exists.
 [[nodiscard]] Result<void> resolve_typed_names(Invocation& invocation);
+
+/// kubectl takes --as for a user to act as. Returns a warning if its value looks like one, or else an empty text.
+[[nodiscard]] std::string warning_on_as(std::span<const std::string> args);
 
 }  // namespace konductor::kondctl

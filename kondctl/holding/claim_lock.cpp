@@ -10,7 +10,7 @@ void ClaimLock::reserve(ClaimStep& step, const kube::NamespacedName& claim) {
   if (taken && *taken) return;
   const std::string name = "the claim " + kube::to_string(kube::NamespacedName{claim.ns, step.claim_name});
   const std::string why =
-      taken ? name + " is in use by another process of this holder: use --as SLOT to give each process its own claim"
+      taken ? name + " is in use by another process of this holder: use --slot NAME to give each process its own claim"
             : name + " cannot be locked for this process: " + taken.error().detail;
   step = {};
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};

@@ -200,7 +200,7 @@ def test_two_containers_of_one_pod_never_share_a_permit(world, ns):
         same = world.wait_for_pod(ns, "same", "has one that is refused", lambda one: 2 in (exit_code(one, "a"), exit_code(one, "b")))
         refused, other = ("a", "b") if exit_code(same, "a") == 2 else ("b", "a")
         said = world.logs(ns, "same", refused)
-        assert f"belongs to the container {other} of this Pod" in said and "--as SLOT" in said and not times(said), said
+        assert f"belongs to the container {other} of this Pod" in said and "--slot NAME" in said and not times(said), said
         wait_for("the other one works", lambda: times(world.logs(ns, "same", other)), 180)
         assert state(world.api.get(ns, "pods", "same"), other) == "running" and most_granted(permits) == 1
         world.api.delete(ns, "pods", "same")
@@ -219,7 +219,7 @@ def test_two_containers_of_one_pod_that_acquire_are_not_told_of_one_permit(world
         assert sorted(codes.values()) == [0, 0, 2] and codes["first"] == 0, codes
         granted, refused = ("a", "b") if codes["b"] == 2 else ("b", "a")
         said = world.logs(ns, "same", refused)
-        assert f"belongs to the container {granted} of this Pod" in said and "--as SLOT" in said, said
+        assert f"belongs to the container {granted} of this Pod" in said and "--slot NAME" in said, said
         claims = {one["metadata"].get("annotations", {}).get("sync.konductor.io/container") for _, _, one in permits.events}
         assert claims == {granted, None}, "who gave a slot named no container"
 

@@ -42,7 +42,7 @@ def test_hold_renews_and_is_one_process_of_its_claim(world, operator, ns):
         said = kondctl(world, ns, "semaphore", "hold", "q", "--holder", "you", "--ready-file", str(hold.ready), expect=2).stderr
         assert "belongs to another process" in said and hold.ready.exists(), "one that is refused takes nothing from who holds: " + said
         done = world.kondctl("semaphore", "run", "q", "-n", ns, "--holder", "me", "--", "true")
-        assert done.returncode == 2 and "--as SLOT" in done.stderr
+        assert done.returncode == 2 and "--slot NAME" in done.stderr
         seen = set()
 
         def renewed():

@@ -159,8 +159,8 @@ def test_the_same_holder_finds_the_same_claim_again(world, operator, ns):
     again = acquired(world, ns, "q", "--holder", "ci-job-77")
     assert again["adopted"] and (again["claim"], again["uid"], again["token"]) == (first["claim"], first["uid"], first["token"])
     assert "still granted" in acquire(world, ns, "q", "--holder", "ci-job-77").stdout
-    process, claim = waiting(world, ns, "q", "--holder", "ci-job-77", "--as", "second")
-    assert claim != first["claim"], "--as is another claim"
+    process, claim = waiting(world, ns, "q", "--holder", "ci-job-77", "--slot", "second")
+    assert claim != first["claim"], "a slot is another claim"
     process.kill()
     process.wait()
     kondctl(world, ns, "semaphore", "release", "q", "--holder", "ci-job-77")
@@ -170,6 +170,16 @@ def test_the_same_holder_finds_the_same_claim_again(world, operator, ns):
     world.api.patch(ns, "permits", claim, {"status": {"phase": "Expired"}}, "status")
     anew = acquired(world, ns, "q", "--holder", "ci-job-77", "--as", "second")
     assert not anew["adopted"] and anew["uid"] != found["uid"] and anew["token"] > found["token"], "one that is over is replaced"
+
+
+def test_as_is_the_former_name_of_slot_and_warns_of_a_user(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 9))
+    for value, warns in (("second", False), ("system:serviceaccount:ci:runner", True), ("jane@example.com", True)):
+        new, former = (acquire(world, ns, "q", "--holder", "h", flag, value, "-o", "name") for flag in ("--slot", "--as"))
+        assert new.stdout == former.stdout and "Warning" not in new.stderr
+        assert ("does not act as that user" in former.stderr) == warns, former
+    done = world.kondctl("-n", ns, "semaphore", "acquire", "q", "--as", "a", "--slot", "b")
+    assert done.returncode == 2 and "only --slot" in done.stderr, done
 
 
 def test_names_of_63_characters_work(world):
@@ -480,7 +490,7 @@ def test_a_claim_that_a_process_waits_for_is_refused_to_another(world, operator,
     process, claim = waiting(world, ns, "q", "--holder", "both")
     wait_for("it knows of its claim, and keeps others from it", lambda: "waiting for" in process.stderr.readline())
     said = acquire(world, ns, "q", "--wait", "--holder", "both", expect=2).stderr
-    assert "in use by another process" in said and "--as SLOT" in said, said
+    assert "in use by another process" in said and "--slot NAME" in said, said
     kondctl(world, ns, "semaphore", "release", "q", "--holder", "shared")
     assert end_of(process)[0] == 0 and phase(world.api.get(ns, "permits", claim)) == "Granted"
 

@@ -192,7 +192,7 @@ def test_two_runs_never_share_one_claim(world, operator, ns):
         claim, = permits(world, ns)
         for flags in ((), ("--wait",), ("--wait", "--timeout", "30s")):
             done = run(world, ns, "q", "true", flags=("--holder", "me", *flags), expect=2)
-            assert "--as SLOT" in done.stderr and "in use by another process" in done.stderr, done.stderr
+            assert "--slot NAME" in done.stderr and "in use by another process" in done.stderr, done.stderr
         done = world.kondctl("semaphore", "acquire", "q", "-n", ns, "--holder", "me")
         assert done.returncode == 2 and "in use by another process" in done.stderr, f"one permit for two: {done}"
         run(world, ns, "q", "true", flags=("--holder", "me", "--as", "2"), expect=3)
@@ -217,7 +217,7 @@ def test_in_a_pod_the_claim_is_the_pods(world, operator, ns):
         claim, = permits(world, ns)
         assert claim["spec"]["pod"] == {"name": "worker", "uid": meta["uid"]} and claim["spec"]["holder"] == "worker"
         assert claim["metadata"]["ownerReferences"][0]["uid"] == meta["uid"]
-        assert "--as SLOT" in run(world, ns, "q", "true", expect=2, **of_pod).stderr, "a second container does not share it silently"
+        assert "--slot NAME" in run(world, ns, "q", "true", expect=2, **of_pod).stderr, "a second container does not share it silently"
         uids = []
         for end in (lambda c: (c.signal(signal.SIGTERM), c.end(143)), lambda c: (first.touch("go"), c.end(0))):
             with Command(world, ns, "q", "--wait", "--as", "b", script="true", **of_pod) as second:

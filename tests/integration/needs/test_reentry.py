@@ -23,7 +23,7 @@ def test_an_inner_claim_ends_at_once_if_its_caller_leaves_no_room(world, ns):
         verb, *flags = inner.split()
         said = it.kondctl("run", *outer.split(), "--", str(BUILD / "bin/kondctl"), f"--plugin-dir={world.plugins}", f"--kubeconfig={world.kubeconfig}",
                           "-n", ns, kind.word, verb, it.name, *flags, expect=code).stderr
-        assert ("its own caller holds" in said) == (code != 0) and "--as" not in said, said
+        assert ("its own caller holds" in said) == (code != 0) and "--slot" not in said, said
 
 
 def test_a_python_block_does_not_wait_for_the_blocks_around_it(world, ns):

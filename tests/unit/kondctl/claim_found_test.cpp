@@ -153,9 +153,10 @@ TEST(ClaimMachine, does_not_share_a_claim_with_another_container_of_its_pod) {
     world.wish.container = "b";
     const ClaimOutcome outcome = world.run();
     EXPECT_EQ(outcome.code, ExitCode::usage);
-    EXPECT_EQ(outcome.message,
-              "the claim team/q-1 belongs to the container a of this Pod: use --as SLOT to give each container its own "
-              "claim");
+    EXPECT_EQ(
+        outcome.message,
+        "the claim team/q-1 belongs to the container a of this Pod: use --slot NAME to give each container its own "
+        "claim");
     EXPECT_EQ(world.claim, claim_of_container(phase, "a")) << "it is left alone";
     EXPECT_THAT(world.sent, ElementsAre("GET widgets", "POST tickets", "GET tickets"));
   }

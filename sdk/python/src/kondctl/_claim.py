@@ -67,7 +67,7 @@ class _Reusable:
     def _new_block(self) -> Block:
         if self._command.flags.get("holder") is None:
             return Block(self._command)
-        # All who use one holder's name would otherwise share one claim.
+        # All who use one holder's name would otherwise share one claim. Older kondctls have --as, and no --slot.
         return Block(dataclasses.replace(self._command, flags={**self._command.flags, "as": os.urandom(8).hex()}))
 
     def _decorate(self, function: Callable[..., Any], skips_if_done: bool) -> Callable[..., Any]:
