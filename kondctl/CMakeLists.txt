@@ -195,13 +195,18 @@ add_custom_command(OUTPUT ${embedded_dashboard}
 
 konductor_library(kondctl_views
   SOURCES
+    why/advice/circles.cpp
+    why/advice/findings.cpp
+    why/advice/prospects.cpp
+    why/advice/queue_cures.cpp
+    why/advice/root_causes.cpp
+    why/advice/trial.cpp
     why/graph/build.cpp
     why/graph/absence.cpp
+    why/graph/cause.cpp
     why/graph/claim_links.cpp
-    why/graph/cures.cpp
     why/graph/deadlock.cpp
     why/graph/facts.cpp
-    why/graph/findings.cpp
     why/graph/gated_pods.cpp
     why/graph/graph.cpp
     why/graph/inventory.cpp
@@ -216,6 +221,7 @@ konductor_library(kondctl_views
     why/graph/source.cpp
     why/graph/wait_links.cpp
     why/graph/wording.cpp
+    why/graph/work_signs.cpp
     why/graph/worker_node.cpp
     why/views/feed.cpp
     why/views/keys.cpp
@@ -226,13 +232,18 @@ konductor_library(kondctl_views
     why/views/why_answer.cpp
     ${embedded_dashboard}
   HEADERS
+    why/advice/circles.hpp
+    why/advice/findings.hpp
+    why/advice/prospects.hpp
+    why/advice/queue_cures.hpp
+    why/advice/root_causes.hpp
+    why/advice/trial.hpp
     why/graph/build.hpp
     why/graph/absence.hpp
+    why/graph/cause.hpp
     why/graph/claim_links.hpp
-    why/graph/cures.hpp
     why/graph/deadlock.hpp
     why/graph/facts.hpp
-    why/graph/findings.hpp
     why/graph/gated_pods.hpp
     why/graph/graph.hpp
     why/graph/inventory.hpp
@@ -247,6 +258,7 @@ konductor_library(kondctl_views
     why/graph/source.hpp
     why/graph/wait_links.hpp
     why/graph/wording.hpp
+    why/graph/work_signs.hpp
     why/graph/worker_node.hpp
     why/views/feed.hpp
     why/views/keys.hpp

@@ -42,14 +42,14 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
   description.aliases = app.get_aliases();
   description.summary = app.get_description();
   description.footer = app.get_footer();
+  // Options and commands with an empty group are hidden, in the help and here.
   for (const CLI::Option* option : app.get_options()) {
     if (option->get_positional()) {
       description.positional = option->get_name(true);
-    } else {
+    } else if (!option->get_group().empty()) {
       description.options.push_back(describe(*option));
     }
   }
-  // Commands with an empty group are hidden, in the help and here.
   const auto shown = [](const CLI::App* command) { return !command->get_group().empty(); };
   for (const CLI::App* command : app.get_subcommands(shown)) {
     description.commands.push_back(describe(*command, enrich));

@@ -31,6 +31,7 @@ struct CommandDescription {
   std::vector<std::string> values;              // all possible values of the positional argument, if there are few
   const core::KindDeclaration* kind = nullptr;  // the kind of its objects, or null; must outlive this
   std::vector<CommandDescription> commands;
+  bool takes_any_object = false;  // as TYPE/NAME, or as TYPE NAME
 
   /// Returns the option with this name, or null.
   [[nodiscard]] OptionDescription* option(const std::string& flag);

@@ -132,14 +132,16 @@ void CommandTree::Impl::add_view_commands(std::span<const KindDeclaration> kinds
   const auto add_view = [&](const std::string& word, Purpose purpose, const std::string& help) {
     CLI::App* command = is_view_word(word, kinds) ? add_command(app_, word, help) : nullptr;
     if (command == nullptr) return command;
-    add_view_flags(*command, purpose != Purpose::why);
+    add_view_flags(*command, true);
     leaves_.push_back({command, purpose});
     return command;
   };
   if (CLI::App* why =
           add_view("why", Purpose::why, "Say what an object waits for, to the end of the chain, and what to do")) {
-    why->add_option("OBJECT", raw_.topic, "TYPE/NAME of a Job or another workload, a Pod, a claim or a primitive")
-        ->required()
+    why->add_option("OBJECT", raw_.topic,
+                    "TYPE/NAME of a Job or another workload, a Pod, a claim or a primitive (default: all that is in "
+                    "trouble in the namespace)")
+        ->check([](const std::string& text) { return text.empty() ? "is empty: check that its variable is set" : ""; })
         ->type_name("");
     why->add_option("NAME", raw_.name, "The name, if OBJECT is only a type")->type_name("");
   }
@@ -313,6 +315,7 @@ CommandDescription CommandTree::Impl::describe() const {
 
 void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& leaf) const {
   description.kind = leaf.kind;
+  description.takes_any_object = leaf.purpose == Invocation::Purpose::why;
   if (leaf.purpose == Invocation::Purpose::completion) description.values = {"bash", "zsh", "fish"};
   if (leaf.purpose == Invocation::Purpose::explain || leaf.purpose == Invocation::Purpose::manual) {
     description.values.reserve(groups_.size());

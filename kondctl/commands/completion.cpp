@@ -15,7 +15,7 @@ using Also = Completion::Also;
 struct Place {
   std::vector<const CommandDescription*> path;  // from the root to the command that is typed
   const OptionDescription* open = nullptr;      // the next word is its value
-  std::size_t positionals = 0;
+  std::vector<std::string> positionals = {};
   bool verbatim = false;  // the words after `--` belong to another program
 };
 
@@ -62,7 +62,7 @@ void pass(Place& place, GlobalOptions& global, const std::string& word) {
   } else if (const CommandDescription* command = find_command(*place.path.back(), word)) {
     place.path.push_back(command);
   } else {
-    ++place.positionals;
+    place.positionals.push_back(word);
   }
 }
 
@@ -89,8 +89,24 @@ void take_namespace(Completion& completion) {
   const std::string ns = completion.prefix.substr(0, slash);
   if (slash == std::string::npos || !kube::why_not_dns_label(ns).empty()) return;
   completion.global.ns = ns;
-  completion.before = ns + "/";
+  completion.before += ns + "/";
   completion.prefix.erase(0, slash + 1);
+}
+
+// Splits TYPE/NAME, or takes the word before for the type.
+void take_object(Completion& completion, const std::vector<std::string>& positionals) {
+  const bool is_type = positionals.size() == 1 && positionals.front().find('/') == std::string::npos;
+  if (!positionals.empty() && !is_type) return;
+  completion.also = Also::objects;
+  const std::size_t slash = completion.prefix.find('/');
+  if (is_type) {
+    completion.type = positionals.front();
+  } else if (slash != std::string::npos) {
+    completion.type = completion.prefix.substr(0, slash);
+    completion.before = completion.type + "/";
+    completion.prefix.erase(0, slash + 1);
+  }
+  take_namespace(completion);
 }
 
 }  // namespace
@@ -127,9 +143,10 @@ Completion complete(const CommandDescription& root, std::span<const std::string>
   }
   const CommandDescription& command = *place.path.back();
   for (const CommandDescription& next : command.commands) {
-    if (place.positionals == 0) add(completion, next.name, next.summary);
+    if (place.positionals.empty()) add(completion, next.name, next.summary);
   }
-  if (place.positionals > 0 || command.positional.empty()) return completion;
+  if (command.takes_any_object) take_object(completion, place.positionals);
+  if (!place.positionals.empty() || command.positional.empty()) return completion;
   if (command.positional == "FILE") completion.also = Also::files;
   if (completion.kind != nullptr) {
     completion.also = Also::primitives;

@@ -20,13 +20,15 @@ struct Completion {
   enum class Also {
     nothing,
     files,       // the shell finds them itself
-    namespaces,  // from the API server, like the next two
+    namespaces,  // from the API server, like the next three
     primitives,
-    claims
+    claims,
+    objects  // of `type`
   };
   std::vector<Word> words;
   Also also = Also::nothing;
   const core::KindDeclaration* kind = nullptr;  // the kind whose primitives or claims can follow
+  std::string type;                             // as it was typed; empty: `prefix` is the beginning of TYPE/NAME
   std::string prefix;                           // names must begin with it
   std::string before;                           // goes before each word, such as "--claim="
   GlobalOptions global;                         // namespace, context and kubeconfig, if they were typed

@@ -12,6 +12,8 @@ Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) 
   if (raw.view.waiting && raw.watch)
     return mistake("--waiting cannot be used with --watch: `kondctl top` shows the queues live");
   if (raw.purpose == Purpose::why && format == Format::name) return mistake("why has no -o name: use -o json");
+  if (raw.purpose == Purpose::why && raw.all_namespaces && !raw.topic.empty())
+    return mistake("-A cannot be used with an object: use -n to select its namespace");
   if ((raw.purpose == Purpose::top || raw.purpose == Purpose::dashboard) && format != Format::table &&
       format != Format::wide)
     return mistake("this command has no other output format: use `kondctl status --waiting -o json`");

@@ -2,6 +2,7 @@
 
 #include "jobs/workloads/workload_table.hpp"
 #include "kondctl/client/elections.hpp"
+#include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/graph/build.hpp"
 #include "kondctl/why/graph/lookup.hpp"
 

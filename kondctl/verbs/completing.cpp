@@ -1,5 +1,7 @@
+#include "jobs/workloads/workload_table.hpp"
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/why/graph/graph.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -27,37 +29,86 @@ bool is_harmless(const std::string& name) {
       name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.'; });
 }
 
-std::vector<std::string> names_of(const Completion& completion, Session& session) {
-  const bool cluster_wide = completion.also == Also::namespaces;
-  if (!cluster_wide && completion.kind == nullptr) return {};
-  kube::Resource resource = namespaces;
-  if (completion.also == Also::primitives) resource = completion.kind->primitive_resource();
-  if (completion.also == Also::claims) resource = completion.kind->claim_resource();
-  if (resource.plural.empty()) return {};
-  const auto objects = session.list(resource, cluster_wide ? "" : session.ns(), {}, session.limit(for_a_tab));
+/// Objects whose names can be at the cursor.
+struct Offer {
+  kube::Resource resource;
+  std::string before = {};  // goes before each name: "job/"
+};
+
+/// A type that `why` takes.
+struct ObjectType {
+  std::vector<std::string> words;  // the usual one is first
+  kube::Resource resource;
+  bool is_common = false;  // it is offered before a letter is typed
+};
+
+/// Pods come last: there may be too many to list in time.
+std::vector<ObjectType> object_types(const CommandDescription& commands) {
+  std::vector<ObjectType> types;
+  for (const jobs::WorkloadType& type : jobs::built_in_types())
+    types.push_back({{type.singular, type.resource.plural}, type.resource, type.is_batch_job()});
+  for (const CommandDescription& command : commands.commands) {
+    if (command.kind == nullptr) continue;
+    const core::KindDeclaration& kind = *command.kind;
+    types.push_back(
+        {{kind.word(), kind.names.plural, kind.names.short_name, kind.full_name()}, kind.primitive_resource(), true});
+    if (!kind.claim.plural.empty())
+      types.push_back({{kind.claim.singular, kind.claim.plural, kind.claim.short_name}, kind.claim_resource()});
+  }
+  for (const std::string word : {"deployment", "statefulset", "daemonset"})
+    types.push_back({{word}, {"apps", "v1", word + "s"}});
+  types.push_back({{"cronjob"}, {"batch", "v1", "cronjobs"}});
+  types.push_back({{pod_type}, {"", "v1", "pods"}, true});
+  return types;
+}
+
+std::vector<Offer> offers_for(const Completion& completion, const CommandDescription& commands) {
+  if (completion.also == Also::namespaces) return {{namespaces}};
+  if (completion.also != Also::objects) {
+    if (completion.kind == nullptr) return {};
+    return {
+        {completion.also == Also::claims ? completion.kind->claim_resource() : completion.kind->primitive_resource()}};
+  }
+  const std::string typed = builtin_type(completion.type).value_or(completion.type);
+  std::vector<Offer> offers;
+  for (const ObjectType& type : object_types(commands)) {
+    if (!typed.empty() && std::ranges::count(type.words, typed) > 0) return {{type.resource}};
+    if (typed.empty() &&
+        (completion.prefix.empty() ? type.is_common : type.words.front().starts_with(completion.prefix)))
+      offers.push_back({type.resource, type.words.front() + "/"});
+  }
+  return offers;
+}
+
+std::vector<std::string> names_of(const std::vector<Offer>& offers, Session& session) {
+  const kube::MonoTime until = session.limit(for_a_tab);
   std::vector<std::string> names;
-  if (!objects) return names;
-  names.reserve(objects->size());
-  for (const nlohmann::json& object : *objects) {
-    const std::string& name = kube::text_at(object, "metadata.name");
-    if (is_harmless(name)) names.push_back(name);
+  for (const auto& [resource, before] : offers) {
+    if (resource.plural.empty()) continue;
+    const auto objects = session.list(resource, resource == namespaces ? "" : session.ns(), {}, until);
+    if (!objects) continue;
+    for (const nlohmann::json& object : *objects) {
+      const std::string& name = kube::text_at(object, "metadata.name");
+      if (is_harmless(name)) names.push_back(before + name);
+    }
   }
   return names;
 }
 
-std::string line_of(const std::string& text, const std::string& help) {
+std::string completion_line(const std::string& text, const std::string& help) {
   return text + (help.empty() ? "" : "\t" + kube::one_line(help, longest_help)) + "\n";
 }
 
-void offer_names(const Completion& completion, Console& console, kube::MonoTime started) {
+void offer_names(const Completion& completion, const std::vector<Offer>& offers, Console& console,
+                 kube::MonoTime started) {
   std::ostringstream unheard;
   Invocation invocation;
   invocation.global = completion.global;
   Console silent(unheard, unheard, invocation.global);
   const auto session = Session::open(invocation, silent, started, Session::Asks::nothing);
   if (!session) return;
-  for (const std::string& name : names_of(completion, **session)) {
-    if (name.starts_with(completion.prefix)) console.print(line_of(completion.before + name, {}));
+  for (const std::string& name : names_of(offers, **session)) {
+    if (name.starts_with(completion.prefix)) console.print(completion_line(completion.before + name, {}));
   }
 }
 
@@ -68,8 +119,9 @@ ExitCode offer(const CommandDescription& commands, std::span<const std::string> 
   const Completion completion = complete(commands, words);
   const bool files = completion.also == Also::files;
   if (files && asker == Asker::script) console.print(":files\n");
-  for (const Completion::Word& word : completion.words) console.print(line_of(word.text, word.help));
-  if (!files && completion.also != Also::nothing) offer_names(completion, console, started);
+  for (const Completion::Word& word : completion.words) console.print(completion_line(word.text, word.help));
+  if (!files && completion.also != Also::nothing)
+    offer_names(completion, offers_for(completion, commands), console, started);
   if (asker == Asker::kubectl) console.print(files ? kubectl_and_files : kubectl_no_files);
   return ExitCode::done;
 }

@@ -32,9 +32,29 @@ void note_gaps(Session& session, const Graph& graph) {
     session.console.note(note_on_operator(graph.operator_leader));
 }
 
+template <class Answer>
+ExitCode print_answer(Session& session, const Answer& answer, const Graph& graph) {
+  const GlobalOptions& options = session.invocation.global;
+  session.console.print(wants_object(options) ? to_text(as_json(answer, graph), options.output)
+                                              : as_text(answer, graph, options.colours));
+  return ExitCode::done;
+}
+
+ExitCode explain_namespace(Session& session, const Catalogue& catalogue) {
+  const std::string ns = session.invocation.all_namespaces ? std::string{} : session.ns();
+  Inventory wanted(catalogue, ns, first_sources(catalogue, ns, operator_namespace(), Pods::whole));
+  return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
+    const kube::WallTime now = session.client->server_now();
+    const Graph graph = build_graph(inventory, Workers::all, now);
+    if (graph.nodes.empty()) session.console.note(nothing_waits(inventory));
+    return print_answer(session, trouble_answer(graph, now), graph);
+  });
+}
+
 }  // namespace
 
 ExitCode why(Session& session, const Catalogue& catalogue) {
+  if (session.invocation.topic.empty()) return explain_namespace(session, catalogue);
   const auto question = parse_question(session.invocation.topic, session.ns(), catalogue);
   if (!question) return report(session.console, question.error());
   const std::string& ns = question->ref.ns;
@@ -44,11 +64,7 @@ ExitCode why(Session& session, const Catalogue& catalogue) {
     Graph graph = build_graph(inventory, Workers::all, now);
     const auto subject = look_up(graph, *question, inventory);
     if (!subject) return report(session.console, subject.error());
-    const WhyAnswer answer = answer_for(graph, *subject, now);
-    const GlobalOptions& options = session.invocation.global;
-    session.console.print(wants_object(options) ? to_text(as_json(answer, graph), options.output)
-                                                : as_text(answer, graph, options.colours));
-    return ExitCode::done;
+    return print_answer(session, answer_for(graph, *subject, now), graph);
   });
 }
 

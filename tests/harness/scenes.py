@@ -4,7 +4,7 @@ import dataclasses
 import json
 import os
 import re
-import shlex
+import subprocess
 
 from harness.credentials import operator_user
 from harness.jobs import NODE, Jobs
@@ -13,7 +13,7 @@ from harness.pods import pod
 from harness.primitive import Primitive
 from harness.replicas import holder
 from harness.workloads import team
-from harness.world import wait_for
+from harness.world import BUILD, wait_for
 
 AGE = r"\d+[smhd](?:\d+[smh])?"
 MARKUP = "<script>alert(1)</script>"
@@ -54,15 +54,20 @@ class Answer:
     def culprits(self):
         return {label(one) for one in self.cause["objects"]}
 
+    @property
+    def cures(self):
+        """Of all causes, in the order of the text. Steps that only read are left out."""
+        return [cure for cause in self.json["causes"] for cure in cause["cures"] if cure["effect"] != "None"]
+
+    @property
+    def effects(self):
+        return [cure["effect"] for cure in self.cures]
+
     def says(self, *words):
         """The most urgent cause has these words."""
-        said = f"{self.cause['message']} {self.cause['advice']}"
+        said = " ".join([self.cause["message"], *(f"{cure['text']}: {cure['command']}" for cure in self.cause["cures"])])
         assert all(word in said for word in words), f"{words} in:\n{self.text}"
         return self
-
-    def command(self):
-        """The words of the command with which the advice ends."""
-        return shlex.split(re.search(r": ((?:kondctl|kubectl) .*)", self.cause["advice"])[1])
 
 
 class Scene(Jobs):
@@ -80,6 +85,19 @@ class Scene(Jobs):
         made = self.api.create(self.ns, "pods", pod(name, nodeName=NODE, **spec))
         self.api.patch(self.ns, "pods", name, {"status": {"phase": "Running"}}, "status")
         return made
+
+    def runs(self, name, **status):
+        """Says of the Pod of a Job what a kubelet would. Returns the Pod."""
+        made = self.pod(name)
+        self.api.patch(self.ns, "pods", made["metadata"]["name"], {"status": {"phase": "Running", **status}}, "status")
+        return made
+
+    def confirm_deletions(self):
+        """Does what a kubelet does when the containers of a deleted Pod have ended."""
+        for one in self.api.list(self.ns, "pods"):
+            if "deletionTimestamp" in one["metadata"] and one["spec"].get("nodeName") == NODE:
+                path = self.api.path(self.ns, "pods", one["metadata"]["name"])
+                self.api.request("DELETE", path, {"gracePeriodSeconds": 0}, expect_ok=False)
 
     def claim(self, primitive, who, phase, **spec):
         """Asks for a Pod, or for the name of a holder. Returns the claim's name once it has this phase."""
@@ -104,23 +122,70 @@ class Scene(Jobs):
         return done
 
     def why(self, target, reason, *flags, **options):
-        """Waits until `reason` is the most urgent cause, or until there is none for None. The text must say all that the JSON says."""
+        """Waits until `reason` is the most urgent cause, or until there is none for None. The text must say all that the JSON says.
+
+        An empty target stands for the namespace.
+        """
         seen = []
+        words = ("why", *([target] if target else []), *flags)
 
         def has_reason():
-            seen[:] = [json.loads(self.kondctl("why", target, *flags, "-o", "json", **options).stdout)]
+            seen[:] = [json.loads(self.kondctl(*words, "-o", "json", **options).stdout)]
             return next((cause["reason"] for cause in seen[0]["causes"]), None) == reason
 
         def agrees():
             if not has_reason():
                 return None
-            seen.append(self.kondctl("why", target, *flags, **options).stdout)
-            parts = [*lines_of(seen[0]["chain"]), *(cause[key] for cause in seen[0]["causes"] for key in ("message", "advice"))]
+            seen.append(self.kondctl(*words, **options).stdout)
+            parts = [*(lines_of(seen[0]["chain"]) if target else []), *(cause[key] for cause in seen[0]["causes"] for key in ("message", "advice")),
+                     *(cure[key] for cause in seen[0]["causes"] for cure in cause["cures"] for key in ("text", "command"))]
             return all(ageless(part).lower() in ageless(seen[1]).lower() for part in parts) and Answer(seen[1], seen[0])
 
         answer = wait_for(lambda: f"the cause for {target} is {reason}, in both forms: {seen}", agrees, 60, every=0.3)
         print(f"$ kondctl why {target}\n{answer.text}")
         return answer
+
+    def type_in_shell(self, answer, cure, edit=""):
+        """Types a command as the text of the answer has it. `edit` is a script for sed, which stands for the user's editor."""
+        (command,) = {line.partition(cure["text"] + ": ")[2] for line in answer.text.splitlines() if line.endswith(": " + cure["command"])}
+        editor = self.world.dir / "editor"
+        editor.write_text('#!/bin/sh\nexec sed -i -e "$EDIT" "$1"\n')
+        editor.chmod(0o755)
+        env = {"PATH": f"{BUILD / 'bin'}:{os.environ['PATH']}", "KUBECONFIG": str(self.world.kubeconfig),
+               "KONDUCTOR_PLUGIN_DIR": str(self.world.plugins), "KUBE_EDITOR": str(editor), "EDIT": edit}
+        print(f"$ {command}")
+        with subprocess.Popen(["sh", "-c", command], env={**os.environ, **env}, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True) as shell:
+            try:
+                wait_for("the command ends", lambda: self.confirm_deletions() or shell.poll() is not None, 60, every=0.1)
+            finally:
+                shell.kill()
+            assert shell.returncode == 0, f"{command}: {shell.stdout.read()}"
+
+    def cure(self, answer, waiter=None, edit="", then=None, meanwhile=None, timeout=60):
+        """Types the first cure that `why` has printed. The wait of `waiter` must then end, or move up in its queue.
+
+        The default waiter is the object of the answer. `then` does what the text leaves to people, such as to create a Job again.
+        `meanwhile` plays the kubelet.
+        """
+        waiter = waiter or label(answer.json["object"])
+        before = self.waiting()[waiter]
+        self.type_in_shell(answer, answer.cures[0], edit)
+        if then:
+            then()
+
+        def goes_on():
+            self.confirm_deletions()
+            if meanwhile:
+                meanwhile()
+            if now := self.waiting().get(waiter):
+                return now["waitsFor"] == before["waitsFor"] and 0 < (now["place"] or 0) < (before["place"] or 0)
+            # It must not have left the queue because it is gone, has failed, or asks for nothing any more.
+            after = json.loads(self.kondctl("why", waiter, "-o", "json").stdout)
+            return not after["waits"] and not any(cause["reason"] in ("Failed", "Suspended") and label(cause["objects"][0]) == waiter
+                                                  for cause in after["causes"])
+
+        wait_for(lambda: f"{waiter} goes on after the cure: {self.kondctl('why', waiter).stdout}", goes_on, timeout, every=0.3)
 
     def waiting(self, *flags, **options):
         """The items of `status --waiting` in this namespace, by the label of the object that waits."""

@@ -1,12 +1,34 @@
 #include "kondctl/why/graph/absence.hpp"
 
 #include "jobs/workloads/workload_table.hpp"
+#include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kube/values/text.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
+#include <set>
 
 namespace konductor::kondctl {
+namespace {
+
+/// The claim of a process and the scheduling gates of a Pod cannot be changed.
+bool can_correct_name(const Graph& graph, NodeId asker) {
+  const Node& node = graph.nodes[graph.nodes[asker].made_for.value_or(asker)];
+  const bool is_workload = node.needs_controller && node.ref.type != pod_type;
+  return node.presence == Node::Presence::exists && (graph.nodes[asker].kind != nullptr || is_workload);
+}
+
+/// Returns nothing if the kind needs values that only its owner knows.
+std::optional<Cure> creation_of(const Node& missing) {
+  const auto* create = missing.kind == nullptr ? nullptr : command_for(*missing.kind, core::Action::create);
+  if (create == nullptr || std::ranges::any_of(create->flags, &core::FlagDeclaration::required)) return std::nullopt;
+  return owners_decision("If the name is right, create it with the default settings",
+                         fmt::format("kondctl {} {} {} -n {}", missing.ref.type, create->verb,
+                                     shell_word(missing.ref.name), shell_word(missing.ref.ns)));
+}
+
+}  // namespace
 
 Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Listing& others) {
   constexpr std::size_t most_compared = 200;  // many names may be missing, and each is compared with all
@@ -22,15 +44,32 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
       near = kind.word() + " " + ref.name;
   }
   const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
-  std::string advice = near.empty() ? "Check the name and the namespace. If both are right, create it."
-                                    : "Correct the name, or create it. Did you mean " + near + "?";
+  std::string message = subject_in(cluster.inventory.home(), node) + " does not exist" + where;
+  std::vector<Cure> cures;
   if (node.role == Node::Role::worker) {
-    advice += " It may also have run already and been deleted";
-    advice += ref.type == jobs::workload_types().front().singular ? ", by its ttlSecondsAfterFinished." : ".";
+    const bool is_job = ref.type == jobs::workload_types().front().singular;
+    cures.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
+                                     is_job ? ", by its ttlSecondsAfterFinished" : "")));
   } else if (near.empty()) {
-    advice += " To look in all namespaces: kondctl status -A";
+    cures.push_back(hint("Check the name and the namespace. To look in all namespaces", "kondctl status -A"));
   }
-  return {"NotFound", subject_in(cluster.inventory.home(), node) + " does not exist" + where, advice};
+  if (!near.empty()) message += ". Did you mean " + near + "?";
+  return {not_found_reason, std::move(message), std::move(cures)};
+}
+
+void advise_on_missing(Graph& graph) {
+  std::set<NodeId> done;
+  for (const Link& link : graph.links) {
+    Node& missing = graph.nodes[link.to];
+    const bool is_absent = missing.presence == Node::Presence::missing || missing.role == Node::Role::other;
+    if (link.is_met || !is_absent || !missing.cause || missing.cause->reason != not_found_reason) continue;
+    if (!done.insert(link.to).second) continue;
+    std::vector<Cure>& cures = missing.cause->cures;
+    if (can_correct_name(graph, link.from))
+      cures.insert(cures.begin(), fix("If that is misspelled, correct it", graph.edit_command(link.from)));
+    if (missing.kind == nullptr) continue;
+    cures.push_back(creation_of(missing).value_or(hint("If the name is right, create it")));
+  }
 }
 
 Cause why_hidden(const Snapshot& cluster, const Node& node, const kube::Resource& resource, const std::string& ns) {
@@ -38,7 +77,7 @@ Cause why_hidden(const Snapshot& cluster, const Node& node, const kube::Resource
   return {"Hidden",
           fmt::format("kondctl cannot look behind {}: you may not list {} in {}",
                       subject_in(cluster.inventory.home(), node), kube::to_string(resource), where),
-          "Ask somebody who has the role view in " + where + "."};
+          {hint("Ask somebody who has the role view in " + where)}};
 }
 
 }  // namespace konductor::kondctl

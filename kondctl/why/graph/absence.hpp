@@ -11,4 +11,7 @@ namespace konductor::kondctl {
 [[nodiscard]] Cause why_hidden(const Snapshot& cluster, const Node& node, const kube::Resource& resource,
                                const std::string& ns);
 
+/// Adds to the cause of each missing object the commands that correct its name, or create it.
+void advise_on_missing(Graph& graph);
+
 }  // namespace konductor::kondctl

@@ -2,6 +2,7 @@
 
 #include "core/manifests/rbac.hpp"
 #include "kondctl/tables/claim_order.hpp"
+#include "kondctl/why/graph/absence.hpp"
 #include "kondctl/why/graph/claim_links.hpp"
 #include "kondctl/why/graph/deadlock.hpp"
 #include "kondctl/why/graph/gated_pods.hpp"
@@ -10,6 +11,7 @@
 #include "kondctl/why/graph/primitive_node.hpp"
 #include "kondctl/why/graph/rollouts.hpp"
 #include "kondctl/why/graph/wait_links.hpp"
+#include "kondctl/why/graph/work_signs.hpp"
 #include "kondctl/why/graph/worker_node.hpp"
 
 #include <algorithm>
@@ -78,6 +80,9 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   for (NodeId id = 0; id < stored; ++id)
     add_needs(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);
+  judge_work(graph, cluster);
+  note_work_that_must_finish(graph, cluster);
+  advise_on_missing(graph);
   for (Node& node : graph.nodes) node.waiting = std::max(node.waiting, node.queue.size());
   const WhatIf what_if = [&](NodeId id, const auto& links) { return served_among(graph, cluster, id, links); };
   graph.deadlocks = find_deadlocks(graph, what_if);

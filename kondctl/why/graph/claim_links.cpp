@@ -52,35 +52,42 @@ void order_as_served(std::vector<const ClaimRecord*>& waiting, const std::vector
   std::ranges::stable_sort(waiting, {}, [&places](const ClaimRecord* one) { return places.of(one->view.claim); });
 }
 
+std::vector<Cure> cures_for_refusal(const Graph& graph, const Link& link, const std::string& reason) {
+  if (reason == core::unknown_field) return {hint("Compare the versions", "kondctl version")};
+  const Node& asker = graph.nodes[link.from];
+  const Node& primitive = graph.nodes[link.to];
+  if (reason == core::not_available) {
+    if (primitive.presence == Node::Presence::missing) return {};
+    return {owners_decision(
+        fmt::format("If the name is right, add {} to spec.allowedNamespaces", kube::one_line(link.claim.ns)),
+        graph.edit_command(link.to))};
+  }
+  const bool is_workload = asker.needs_controller && asker.ref.type != pod_type;
+  return {is_workload ? fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less"),
+          owners_decision(fmt::format("A higher {} protects less. To raise it", primitive.kind->facts.limit_word),
+                          graph.edit_command(link.to))};
+}
+
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
   if (view.answered && reason != core::exceeds_limit && reason != core::not_available && reason != core::unknown_field)
     return std::nullopt;
-  const Node& primitive = graph.nodes[link.to];
   const std::string asker = graph.label(link.from);
   const std::string asked = graph.subject(link.to);
   if (!view.answered)
     return Cause{
         "NoOperator", fmt::format("no operator has answered {} for {}", asker, asked), {}, *link.since + usual_silence};
   return Cause{reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
-               reason == core::exceeds_limit ? fmt::format("Ask for less, or raise the {}: kubectl edit {} {} -n {}",
-                                                           primitive.kind->facts.limit_word,
-                                                           kube::to_string(primitive.kind->primitive_resource()),
-                                                           shell_word(primitive.ref.name), shell_word(primitive.ref.ns))
-               : reason == core::unknown_field
-                   ? "Compare the versions: kondctl version"
-                   : "Check the name, or ask its owner to add your namespace to spec.allowedNamespaces."};
+               cures_for_refusal(graph, link, reason)};
 }
 
 /// For a claim that neither time nor the end of another claim will serve.
 Cause cause_in_spec(const Graph& graph, const Link& link, const std::string& reason) {
-  const Node& primitive = graph.nodes[link.to];
   return {kube::one_line(reason),
           fmt::format("{} cannot get {}{}{}", graph.label(link.from), graph.subject(link.to),
                       link.key.empty() ? "" : " for " + link.key, after_colon(link.message)),
-          fmt::format("No holder is in its way. If that is not on purpose, change the spec: kubectl edit {} {} -n {}",
-                      kube::to_string(primitive.kind->primitive_resource()), shell_word(primitive.ref.name),
-                      shell_word(primitive.ref.ns))};
+          {owners_decision("No holder is in its way. If that is not on purpose, change the spec",
+                           graph.edit_command(link.to))}};
 }
 
 LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, NodeId primitive,
@@ -160,6 +167,15 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
   }
 }
 
+/// The graph outlives the objects of the inventory, so it gets copies.
+void keep_for_trials(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<LinkId>& claims) {
+  auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
+  if (primitive->ledger) primitive->ledger->pending.clear();
+  graph.nodes[id].stored = std::move(primitive);
+  for (const LinkId link : claims)
+    graph.links[link].stored = std::make_shared<const Claim>(cluster.claim_at(graph, link)->view.claim);
+}
+
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const core::KindDeclaration& kind = *graph.nodes[id].kind;
   const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
@@ -195,6 +211,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   std::vector<LinkId> all = node.links;
   all.insert(all.end(), node.queue.begin(), node.queue.end());
   add_facts(graph, cluster, id, sees_all ? std::optional(all) : std::nullopt);
+  if (node.places > 0) keep_for_trials(graph, cluster, id, all);
   if (kind.consumes() && held > 0) node.state.insert(0, fmt::format("{} reserved; ", held));
 }
 

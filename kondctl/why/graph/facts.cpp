@@ -57,6 +57,15 @@ std::vector<core::Dependency> stated_dependencies(const core::KindDeclaration& k
   return facts ? std::move(facts->dependencies) : std::vector<core::Dependency>{};
 }
 
+void read_running_job(const json& job, WorkloadFacts& facts) {
+  facts.has_ready_pod = kube::integer_at(job, "status.ready") > 0;
+  const std::string& account = text_at(job, "spec.template.spec.serviceAccountName");
+  facts.service_account = account.empty() ? "default" : account;
+  const json* containers = kube::find_path(job, "spec.template.spec.containers");
+  if (containers == nullptr || !containers->is_array()) return;
+  for (const json& container : *containers) facts.containers.push_back(text_at(container, "name"));
+}
+
 /// Reads a number of Pods, or a percentage of `all`, which it rounds down.
 std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all) {
   if (const auto number = kube::integer_at(object, path)) return *number;
@@ -121,6 +130,10 @@ DeploymentFacts read_deployment(const json& object) {
   return facts;
 }
 
+RefusalFacts read_refusal(const json& event) {
+  return {text_at(event, "involvedObject.uid"), text_at(event, "message"), time_at(event, "lastTimestamp")};
+}
+
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
   auto primitive = core::parse_primitive(std::move(object));
   if (!primitive) return std::nullopt;
@@ -154,9 +167,11 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   const bool lacks_pod =
       type.is_batch_job() && job->wants_pods &&
       std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
-  return WorkloadFacts{std::move(*job),    std::move(needs),
-                       std::move(failure), controller_of(object, catalogue),
-                       is_superseded,      lacks_pod ? time_at(object, "status.startTime") : std::nullopt};
+  WorkloadFacts facts{std::move(*job),    std::move(needs),
+                      std::move(failure), controller_of(object, catalogue),
+                      is_superseded,      lacks_pod ? time_at(object, "status.startTime") : std::nullopt};
+  if (type.is_batch_job() && !facts.job.is_held && !facts.job.finished) read_running_job(object, facts);
+  return facts;
 }
 
 }  // namespace konductor::kondctl

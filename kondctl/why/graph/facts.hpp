@@ -42,6 +42,17 @@ struct WorkloadFacts {
   std::optional<Incarnation> owner;
   bool is_superseded = false;                          // it has failed because newer work has displaced it
   std::optional<kube::WallTime> lacks_pod_since = {};  // the start of a batch/v1 Job that has never had a Pod
+  // Only a batch/v1 Job that runs has these.
+  bool has_ready_pod = false;
+  std::string service_account = {};
+  std::vector<std::string> containers = {};  // the names in its template
+};
+
+/// An Event that says why the API server has refused a Pod of a workload.
+struct RefusalFacts {
+  std::string uid;  // of the workload
+  std::string message;
+  std::optional<kube::WallTime> time;
 };
 
 struct DeploymentFacts {
@@ -62,6 +73,7 @@ struct DeploymentFacts {
 [[nodiscard]] std::vector<std::string> creators_of(const nlohmann::json& pod, const Catalogue& catalogue);
 
 [[nodiscard]] DeploymentFacts read_deployment(const nlohmann::json& object);
+[[nodiscard]] RefusalFacts read_refusal(const nlohmann::json& event);
 
 // These return nothing for an object that cannot be read.
 [[nodiscard]] std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const nlohmann::json> object,

@@ -35,10 +35,11 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
   const bool is_pending = pod.phase == "Pending";
   if (is_pending) held.message = "pending";
   if (is_pending && !pod.runs_container && !node.cause)
-    held.cause = Cause{"PodNotRunning",
+    held.cause = Cause{not_running_reason,
                        fmt::format("{} holds {}, but runs no container yet. It may wait for its image or a volume",
                                    graph.label(held.to), graph.subject(held.from)),
-                       "Read its Events: " + kubectl_command("describe", node.ref), opened.since + usual_creation};
+                       {hint("Read its Events", kubectl_command("describe", node.ref))},
+                       opened.since + usual_creation};
   held.is_of_replica = !opened.holds_until_ready && pod.owner && is_for_replicas(pod.owner->ref.type);
   if (!opened.holds_until_ready) return;
   node.needs_controller = true;
@@ -49,8 +50,9 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
   held.cause =
       Cause{"HolderNotReady",
             fmt::format("{} is not ready, and holds {} until it is", graph.label(held.to), graph.subject(held.from)),
-            fmt::format("Give it a deadline, also in its template: {} {}={}m", kubectl_command("annotate", node.ref),
-                        jobs::ready_timeout_annotation, usual_start.count()),
+            {fix("Give it a deadline, also in its template",
+                 fmt::format("{} {}={}m", kubectl_command("annotate", node.ref), jobs::ready_timeout_annotation,
+                             usual_start.count()))},
             node.cause ? kube::WallTime{} : opened.since + usual_start};
 }
 
@@ -86,8 +88,8 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
   for (const jobs::Need& need : facts.needs.all) {
     const auto own = graph.ids.find(id_of({need.kind->word(), name.ns, need.primitive}));
     if (!need.is_own() || own == graph.ids.end()) continue;
-    if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == "Failed")
-      cause->advice = "Repeat the work that has failed. The Pod goes on by itself when that succeeds.";
+    if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == failed_reason)
+      cause->cures = {hint("Repeat the work that has failed. The Pod goes on by itself when that succeeds")};
   }
 }
 
@@ -133,7 +135,7 @@ void judge_uncounted_pods(Graph& graph, const Snapshot& cluster) {
                                 : fmt::format("{} has not waited, because somebody has removed its scheduling gates. "
                                               "{} counts it only from its turn on",
                                               graph.label(id), graph.subject(skipped.at(id))),
-                       "If that does harm, end it: " + kubectl_command("delete", node.ref)};
+                       {deletion(node.ref, "If that does harm, end it")}};
   }
 }
 

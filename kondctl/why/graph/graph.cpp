@@ -10,6 +10,14 @@
 #include <utility>
 
 namespace konductor::kondctl {
+namespace {
+
+bool names_only_holders(const Graph& graph, const Link& link) {
+  return !link.behind.empty() &&
+         std::ranges::all_of(link.behind, [&graph](LinkId id) { return graph.links[id].kind == Link::Kind::held_by; });
+}
+
+}  // namespace
 
 std::string label_in(const std::string& home, const ObjectRef& ref) {
   constexpr std::size_t longest = 330;  // a type, a namespace and the longest name
@@ -19,13 +27,8 @@ std::string label_in(const std::string& home, const ObjectRef& ref) {
   return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), longest);
 }
 
-std::string kubectl_command(std::string_view verb, const ObjectRef& ref) {
-  return fmt::format("kubectl {} {} {} -n {}", verb, shell_word(ref.type), shell_word(ref.name), shell_word(ref.ns));
-}
-
-std::string status_command(const ObjectRef& primitive) {
-  return fmt::format("kondctl status {} {} -n {}", primitive.type, shell_word(primitive.name),
-                     shell_word(primitive.ns));
+ObjectRef Node::resource() const {
+  return {kind == nullptr ? ref.type : kube::to_string(kind->primitive_resource()), ref.ns, ref.name};
 }
 
 Node new_node(Node::Role role, ObjectRef ref, std::string id) {
@@ -83,8 +86,15 @@ std::vector<LinkId> Graph::chain_links(NodeId node) const {
 
 std::vector<LinkId> Graph::links_behind(const Link& link) const {
   if (link.is_behind_nobody) return {};
-  const auto holds = [this](LinkId id) { return links[id].kind == Link::Kind::held_by; };
-  return !link.behind.empty() && std::ranges::all_of(link.behind, holds) ? link.behind : chain_links(link.to);
+  return names_only_holders(*this, link) ? link.behind : chain_links(link.to);
+}
+
+bool Graph::is_behind(const Link& link, LinkId held) const {
+  return !link.is_behind_nobody && (!names_only_holders(*this, link) || std::ranges::count(link.behind, held) > 0);
+}
+
+std::string Graph::edit_command(NodeId node) const {
+  return kubectl_command("edit", nodes[nodes[node].made_for.value_or(node)].resource());
 }
 
 bool Graph::concerns_home(NodeId primitive) const {

@@ -1,7 +1,10 @@
 #pragma once
 
+#include "core/model/claim.hpp"
 #include "core/model/kind.hpp"
+#include "core/model/primitive.hpp"
 #include "kondctl/tables/colour.hpp"
+#include "kondctl/why/graph/cause.hpp"
 #include "kondctl/why/graph/leadership.hpp"
 #include "kondctl/why/graph/wording.hpp"
 #include "kube/values/resource.hpp"
@@ -9,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -17,38 +21,23 @@
 /// Who holds what, and who waits for whom. Texts for people in it are safe for a terminal; ObjectRef and ids are not.
 namespace konductor::kondctl {
 
-using NodeId = std::size_t;
 using LinkId = std::size_t;
 
 inline constexpr const char* pod_type = "pod";
 inline constexpr const char* deployment_type = "deployment";
 inline constexpr const char* holder_type = "holder";  // a process outside of Pods
 
-struct ObjectRef {
-  std::string type;  // "job", or the word of a kind
-  std::string ns;
-  std::string name;
-  bool operator==(const ObjectRef&) const = default;
-};
-
 /// Returns "job/load", or "job/NAMESPACE/load" outside of the namespace `home`. `why` takes that.
 [[nodiscard]] std::string label_in(const std::string& home, const ObjectRef& ref);
 
-// These return a command that people can paste.
-[[nodiscard]] std::string kubectl_command(std::string_view verb, const ObjectRef& ref);
-[[nodiscard]] std::string status_command(const ObjectRef& primitive);
+/// Returns the id of the first node of this name.
+[[nodiscard]] std::string id_of(const ObjectRef& ref);
 
-/// Something that keeps work from going on.
-struct Cause {
-  std::string reason;
-  std::string message;
-  std::string advice;
-  kube::WallTime from{};  // it is normal before this time, for example that a new claim has no answer
-  bool operator==(const Cause&) const = default;
+/// What a question is about: a node, or only one claim of it.
+struct Subject {
+  NodeId node = 0;
+  std::optional<LinkId> claim = {};
 };
-
-/// The reason for a Pod that also has the scheduling gate of another controller.
-inline constexpr const char* other_gate_reason = "OtherGate";
 
 /// A cause, and the nodes that it is about.
 struct Finding {
@@ -82,7 +71,8 @@ struct Link {
   bool is_of_replica = false;       // such a claim is held until a controller such as a Deployment ends the Pod
   std::vector<LinkId> behind = {};  // the claims that its kind says it waits behind; empty: all holders
   bool is_behind_nobody = false;    // its kind says that no claim is in its way
-  std::optional<kube::WallTime> until = {};  // when time alone will serve it
+  std::optional<kube::WallTime> until = {};        // when time alone will serve it
+  std::shared_ptr<const core::Claim> stored = {};  // null unless its primitive has Node::stored
 };
 
 struct Node {
@@ -102,6 +92,7 @@ struct Node {
   bool is_done = false;  // a worker has succeeded, or a primitive has opened
   bool is_deadlocked = false;
   std::vector<LinkId> links;  // that start here
+  std::string doubt;          // a sign that its work does not go on: "it has no Pod"; empty: kondctl sees none
 
   // Only workers.
   std::optional<kube::WallTime> since;  // when it began to wait
@@ -109,14 +100,22 @@ struct Node {
   bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims; for a Pod, `konductor pods`
   std::size_t repeats = 0;        // gated Pods of the same owner that wait as this one does
   bool is_repeat = false;         // it is one of those, so chains leave it out
+  bool is_seen_working = false;   // a Pod of it runs, and shows no sign that its work has ended
+  bool can_be_repeated = false;   // it has failed, and people may delete it and create it again
 
   // Only primitives.
   const core::KindDeclaration* kind = nullptr;
   std::vector<LinkId> queue;  // the unmet links `waits` that end here: those with a place first
   std::int64_t used = 0;
   std::optional<std::int64_t> capacity;
-  std::size_t places = 0;   // links of the queue that have a place
-  std::size_t waiting = 0;  // more than the queue has if claims are hidden
+  std::size_t places = 0;          // links of the queue that have a place
+  std::size_t waiting = 0;         // more than the queue has if claims are hidden
+  std::optional<NodeId> made_for;  // the workload for which Konductor has made it
+  /// For questions to its plugin. Null unless claims wait, and all claims are known.
+  std::shared_ptr<const core::Primitive> stored;
+
+  /// Returns `ref` with the type that kubectl takes. The word of a kind may mean another type there.
+  [[nodiscard]] ObjectRef resource() const;
 };
 
 /// Returns a node that says nothing yet.
@@ -139,6 +138,8 @@ struct Graph {
   std::vector<IdleClaim> idle_claims;
   std::vector<std::vector<NodeId>> deadlocks;
   std::vector<Finding> stuck_rollouts;
+  /// By id_of(): workers whose end would cut off the work of a holder that reports its outcome. With its primitive.
+  std::unordered_map<std::string, NodeId> must_finish;
   std::vector<std::string> hidden;  // sentences about lists that cannot be read, and plugins that fail or are missing
   Leadership operator_leader;
   Leadership jobs_leader;
@@ -161,6 +162,11 @@ struct Graph {
   [[nodiscard]] std::vector<LinkId> chain_links(NodeId node) const;
   /// Returns the links by which a chain goes on after this one. A claim leads only to the holders that block it.
   [[nodiscard]] std::vector<LinkId> links_behind(const Link& link) const;
+  /// Returns whether links_behind() has this link `held_by` of the same primitive.
+  [[nodiscard]] bool is_behind(const Link& link, LinkId held) const;
+  [[nodiscard]] bool may_be_ended(NodeId worker) const { return !must_finish.contains(id_of(nodes[worker].ref)); }
+  /// Returns the command that changes what this worker or primitive waits for.
+  [[nodiscard]] std::string edit_command(NodeId node) const;
   /// Returns whether the worker, or a part of it, waits.
   [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }
   /// Returns whether views of `home` show this primitive: it is there, or somebody there holds it or waits for it.
@@ -170,9 +176,6 @@ struct Graph {
   /// Returns why a link `waits` is unmet, in a few words.
   [[nodiscard]] std::string why_of(const Link& link) const;
 };
-
-/// Returns the id of the first node of this name.
-[[nodiscard]] std::string id_of(const ObjectRef& ref);
 
 /// Returns the singular of a type of Kubernetes that owns Pods, or of Pods, by any of the names that kubectl takes.
 [[nodiscard]] std::optional<std::string> builtin_type(const std::string& word);

@@ -60,6 +60,9 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   if (pod != nullptr && known != objects.end() && *pod == std::get<PodFacts>(known->second)) return false;
   if (!home_.empty() && name.ns == home_) follow_references(source, *facts);
   if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(home_));
+  const auto* workload = std::get_if<WorkloadFacts>(&*facts);
+  if (workload != nullptr && workload->lacks_pod_since && !workload->job.is_held && !workload->job.is_over())
+    listings_.try_emplace(refusal_source(home_));
   objects.insert_or_assign(known, name, std::move(*facts));
   return true;
 }
@@ -71,6 +74,7 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
     case Of::claims: return read_claim(*event.object, *source.kind, catalogue_);
     case Of::workloads: return read_workload(*event.object, *source.type, catalogue_);
     case Of::deployments: return read_deployment(*event.object);
+    case Of::refusals: return read_refusal(*event.object);
     default: return pods_.read(*event.object);
   }
 }
@@ -117,7 +121,8 @@ std::vector<std::string> Inventory::gaps() const {
   const bool sees_no_kind =
       std::ranges::none_of(listings_, [](const auto& one) { return one.first.kind != nullptr && !one.second.refusal; });
   for (const auto& [source, listing] : listings_) {
-    const bool is_optional = source.of == Of::election || (source.type != nullptr && !source.type->is_batch_job());
+    const bool is_optional = source.of == Of::election || source.of == Of::refusals ||
+                             (source.type != nullptr && !source.type->is_batch_job());
     if (!listing.refusal || listing.refusal->code == Errc::not_installed || is_optional || source.ns != home_) continue;
     if (listing.refusal->code != Errc::forbidden) {
       gaps.push_back(kube::one_line(listing.refusal->detail));

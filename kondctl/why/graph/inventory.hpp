@@ -19,7 +19,8 @@ namespace konductor::kondctl {
 /// The objects that the viewer may see, and what the viewer may not see. Events of watches keep it up to date.
 class Inventory {
  public:
-  using Facts = std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, DeploymentFacts, PodFacts>;
+  using Facts =
+      std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, DeploymentFacts, RefusalFacts, PodFacts>;
   using Objects = std::map<kube::NamespacedName, Facts>;
 
   struct Listing : kube::Store<Objects> {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/why/graph/findings.hpp"
+#include "kondctl/why/graph/graph.hpp"
 #include "kondctl/why/graph/inventory.hpp"
 #include "kube/values/error.hpp"
 

@@ -1,5 +1,6 @@
 #include "kondctl/why/graph/need_links.hpp"
 
+#include "core/manifests/rbac.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/why/graph/absence.hpp"
@@ -12,6 +13,7 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <set>
 
 namespace konductor::kondctl {
 namespace {
@@ -77,9 +79,9 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
       found.push_back(add_worker(graph, cluster, {{ref.type, ref.ns, one->first.name}, {}}));
   if (!found.empty()) return found;
   const NodeId none = unread(graph, primitive, what, "there is none");
-  graph.nodes[none].cause =
-      Cause{"NotFound", fmt::format("no {} has the labels {}", ref.type, kube::one_line(need.label_selector)),
-            "Create it, or correct the labels."};
+  graph.nodes[none].cause = Cause{not_found_reason,
+                                  fmt::format("no {} has the labels {}", ref.type, kube::one_line(need.label_selector)),
+                                  {hint("If the labels are right, create it")}};
   return {none};
 }
 
@@ -105,10 +107,33 @@ void note_missing(Graph& graph, NodeId id, const json& object) {
   };
   Node& node = graph.nodes[id];
   if (node.cause || missing == nullptr || std::ranges::any_of(node.links, is_missing)) return;
-  node.cause = Cause{
-      "NotFound",
-      graph.subject(id) + " waits for an object that does not exist" + after_colon(text_at(*missing, "message")),
-      "Create it, or correct the name. An object of another namespace must allow this one in spec.allowedNamespaces."};
+  node.cause =
+      Cause{not_found_reason,
+            graph.subject(id) + " waits for an object that does not exist" + after_colon(text_at(*missing, "message")),
+            {fix("If that is misspelled, correct it", graph.edit_command(id)),
+             hint("If the name is right, create it. An object of another namespace must allow this one in "
+                  "spec.allowedNamespaces")}};
+}
+
+/// Offers the right only if one type can be meant: the operator must not be allowed more than it needs.
+void offer_right(Cause& cause, const Catalogue& catalogue, const std::vector<core::Dependency>& dependencies) {
+  std::set<std::string> types;
+  for (const core::Dependency& one : dependencies) {
+    const std::string word = type_word(one.type, one.group, catalogue);
+    const bool is_allowed =
+        kind_named(catalogue.kinds, word) != nullptr || word == jobs::workload_types().front().singular;
+    if (one.progress != Stage::met && !one.type.empty() && !is_allowed)
+      types.insert(kube::in_lower_case(one.type) + (one.group.empty() ? "" : "." + one.group));
+  }
+  if (types.size() != 1) return;
+  const std::string& type = *types.begin();
+  cause.cures.insert(
+      cause.cures.begin(),
+      owners_decision(
+          fmt::format("To let the operator read each {} of the cluster", kube::one_line(type)),
+          fmt::format("kubectl create clusterrole {0} --verb=get,list,watch --resource={1} && kubectl label "
+                      "clusterrole {0} {2}=true",
+                      shell_word("konductor-observes-" + type), shell_word(type), core::observer_label)));
 }
 
 }  // namespace
@@ -126,6 +151,8 @@ void add_needs(Graph& graph, const Snapshot& cluster, NodeId id, std::vector<cor
   }
   const auto* stored = dependencies.empty() ? nullptr : cluster.primitive_at(graph.nodes[id]);
   if (stored != nullptr) note_missing(graph, id, *stored->primitive.object);
+  if (auto& cause = graph.nodes[id].cause; cause && cause->reason == "Forbidden")
+    offer_right(*cause, cluster.inventory.catalogue(), dependencies);
 }
 
 }  // namespace konductor::kondctl

@@ -56,7 +56,7 @@ void add_orphans(Graph& graph, const Snapshot& cluster) {
       pod.cause = Cause{"Orphaned",
                         fmt::format("{} was deleted, but it keeps its claims until {} has ended", graph.label(holder),
                                     graph.label(id)),
-                        "If the queue cannot wait, end the Pod: " + kubectl_command("delete", pod.ref)};
+                        {deletion(pod.ref, "If the queue cannot wait, end the Pod")}};
     graph.connect({.kind = Link::Kind::runs, .from = holder, .to = id, .since = pod.since});
   });
 }

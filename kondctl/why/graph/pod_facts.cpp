@@ -23,8 +23,6 @@ using core::Action;
 using kube::text_at;
 using nlohmann::json;
 
-constexpr const char* not_running = "PodNotRunning";
-
 const json& list_at(const json& object, std::string_view path) {
   static const json none = json::array();
   const json* list = kube::find_path(object, path);
@@ -74,6 +72,10 @@ std::string about(const json& pod, std::string_view command) {
                      shell_word(text_at(pod, "metadata.namespace")));
 }
 
+Cure log_of(const json& pod, const std::string& container) {
+  return hint("Read its log", fmt::format("{} -c {}", about(pod, "logs"), shell_word(container)));
+}
+
 /// The exit code of `run` may be that of its command.
 std::optional<Cause> failure_of_client(const json& pod, const json& status, bool runs_command) {
   const json* end = kube::find_path(status, "state.terminated");
@@ -85,29 +87,47 @@ std::optional<Cause> failure_of_client(const json& pod, const json& status, bool
   const bool is_refused = code == static_cast<int>(ExitCode::refused) &&
                           (said.empty() ? !runs_command : said.find("forbidden") != std::string::npos);
   const std::string meaning = is_refused ? "it was refused, usually because its service account lacks a right" : "";
-  return Cause{is_refused ? "Forbidden" : not_running,
+  return Cause{is_refused ? "Forbidden" : not_running_reason,
                fmt::format("has a kondctl that exited with {}{}", code, after_colon(said.empty() ? meaning : said)),
-               fmt::format("Read its log: {} -c {}", about(pod, "logs"), shell_word(container))};
+               {log_of(pod, container)}};
 }
 
 Cause cannot(const json& pod, std::string_view what, const json& state) {
   return {
-      not_running,
+      not_running_reason,
       fmt::format("cannot {}{}{}", what, after_colon(text_at(state, "reason")), after_colon(text_at(state, "message"))),
-      "Read its Events: " + about(pod, "describe pod")};
+      {hint("Read its Events", about(pod, "describe pod"))}};
 }
 
 /// `deadline` is the end of the grace period.
 Cause still_terminating(const json& pod, kube::WallTime deadline) {
   constexpr auto usual_delay = std::chrono::seconds{10};
   const std::string& node = text_at(pod, "spec.nodeName");
+  std::vector<Cure> cures = {
+      hint("A lost node or a finalizer can keep it. Look first",
+           node.empty() ? about(pod, "describe pod") : "kubectl describe node " + shell_word(node))};
+  if (!node.empty())
+    cures.push_back(
+        ending({pod_type, text_at(pod, "metadata.namespace"), text_at(pod, "metadata.name")},
+               "Only if the node is switched off for good, let Kubernetes end all its Pods",
+               "kubectl taint node " + shell_word(node) + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"));
   return {"PodTerminating",
           fmt::format("is still terminating{}, and its grace period has ended at {}",
                       node.empty() ? "" : " on node " + kube::one_line(node), kube::to_rfc3339(deadline)),
-          "A lost node or a finalizer can keep it. If the node is lost for good, give it the taint "
-          "node.kubernetes.io/out-of-service. Look first: " +
-              (node.empty() ? about(pod, "describe pod") : "kubectl describe node " + shell_word(node)),
-          deadline + usual_delay};
+          std::move(cures), deadline + usual_delay};
+}
+
+/// The kubelet starts a container again unless the restartPolicy says that its end is final.
+void read_ended_containers(const json& pod, PodFacts& facts) {
+  const std::string& policy = text_at(pod, "spec.restartPolicy");
+  for (const json& status : list_at(pod, "status.containerStatuses")) {
+    const json* end = kube::find_path(status, "state.terminated");
+    const bool is_final =
+        end != nullptr && (policy == "Never" || (policy == "OnFailure" && kube::integer_at(*end, "exitCode") == 0));
+    (is_final ? facts.ended_containers : facts.other_containers).push_back(text_at(status, "name"));
+    if (is_final) facts.work_ended = std::max(facts.work_ended, time_at(*end, "finishedAt"));
+  }
+  if (facts.ended_containers.empty()) facts.other_containers = {};
 }
 
 void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts& facts) {
@@ -141,6 +161,7 @@ PodFacts PodReader::read(const json& pod) {
   }
   read_scheduling_gates(pod, catalogue_, facts);
   if (facts.gated) return facts;
+  if (!facts.has_ended()) read_ended_containers(pod, facts);
   if (const json* scheduled = condition_with(pod, "PodScheduled", "False")) {
     // The reason SchedulingGated stays until the scheduler has looked at the Pod.
     if (!facts.opened || text_at(*scheduled, "reason") != "SchedulingGated")
@@ -173,7 +194,7 @@ void PodReader::read_container(const json& pod, const json& container, const jso
     facts.script = Cause{
         "NotFollowed",
         fmt::format("is in its init container {}, and kondctl cannot see what its script waits for", shell_word(name)),
-        fmt::format("Read its log: {} -c {}", about(pod, "logs"), shell_word(name))};
+        {log_of(pod, name)}};
   }
   const std::string& reason = text_at(status, "state.waiting.reason");
   if (facts.trouble || reason.empty() || reason == "PodInitializing" || reason == "ContainerCreating") return;

@@ -46,6 +46,10 @@ struct PodFacts {
   std::optional<Cause> trouble;    // its message has no subject: "cannot be scheduled: ..."
   bool client_has_failed = false;  // that is the trouble
   bool runs_container = false;
+  // Only set if a container has ended for good. Init containers are in neither list.
+  std::vector<std::string> ended_containers;
+  std::vector<std::string> other_containers;
+  std::optional<kube::WallTime> work_ended;  // the last of those ends
   /// Null unless it has a scheduling gate of Konductor, or a misspelled one. Each change of such a Pod makes a new one.
   std::shared_ptr<const WorkloadFacts> gated;
   std::optional<OpenedPod> opened;

@@ -31,9 +31,10 @@ void show_usage(const core::Usage& usage, const std::string& subject, Node& node
   if (node.kind->mode != core::Mode::granted) {
     if (node.is_done || node.tone == Colour::bad) node.state = phase + ", " + node.state;
   } else if (usage.limit == 0 && !node.cause) {
-    node.cause = Cause{"NotGranting", subject + " is paused: its limit is 0",
-                       fmt::format("Raise the limit, if nobody has paused it on purpose: kubectl edit {} {} -n {}",
-                                   kube::to_string(node.kind->primitive_resource()), node.ref.name, node.ref.ns)};
+    node.cause = Cause{"NotGranting",
+                       subject + " is paused: its limit is 0",
+                       {owners_decision("If nobody has paused it on purpose, raise the limit",
+                                        kubectl_command("edit", node.resource()))}};
   } else if (usage.is_over_limit()) {
     node.state += ", over the limit";
     node.tone = Colour::bad;
@@ -44,8 +45,9 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
   const std::string subject = subject_in(cluster.inventory.home(), node);
   const KindDeclaration& kind = *node.kind;
   const auto complaint = [&](std::string reason, std::string_view verb, const std::string& message) {
-    return Cause{std::move(reason), fmt::format("{} {}{}", subject, verb, after_colon(message)),
-                 "Correct what the message names. Its status has more: " + status_command(node.ref)};
+    return Cause{std::move(reason),
+                 fmt::format("{} {}{}", subject, verb, after_colon(message)),
+                 {hint("Correct what the message names. Its status has more", status_command(node.ref))}};
   };
   if (!core::has_status(object)) {
     return Cause{"NoOperator",
@@ -54,20 +56,24 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
                  time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + usual_silence};
   }
   if (const auto verdict = core::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
-    Cause failure = complaint("Failed", "has failed", verdict.words);
+    Cause failure = complaint(failed_reason, "has failed", verdict.words);
     const auto* reset = command_for(kind, core::Action::reset);
     const ObjectRef& ref = node.ref;
-    failure.advice = reset == nullptr ? "It does not open any more. Delete it, create it again, and repeat the work."
-                                      : fmt::format("Fix the cause, and then let it try again: kondctl {} {} {} -n {}",
-                                                    kind.word(), reset->verb, ref.name, ref.ns);
+    failure.cures = {reset == nullptr
+                         ? fix(fmt::format("{} does not open any more. Delete it, create it again, and repeat the work",
+                                           label_in(cluster.inventory.home(), ref)),
+                               kubectl_command("delete", node.resource()))
+                         : fix(fmt::format("When the cause is fixed, let {} try again", subject),
+                               fmt::format("kondctl {} {} {} -n {}", kind.word(), reset->verb, shell_word(ref.name),
+                                           shell_word(ref.ns)))};
     return failure;
   }
   if (const json* ready = condition_with(object, "Ready", "False")) {
     Cause cause = complaint(kube::one_line(text_at(*ready, "reason")), "is not ready", text_at(*ready, "message"));
     if (cause.reason == "Forbidden")
-      cause.advice =
-          "An administrator can let the operator read more types. For Deployments, Pods and Services that is the "
-          "setting observe-workloads of the installation.";
+      cause.cures = {
+          hint("An administrator can let the operator read more types. For Deployments, Pods and Services that is the "
+               "setting observe-workloads of the installation")};
     return cause;
   }
   for (const char* type : {core::holder_unreachable, core::holder_asked_back, core::controller_silent})
@@ -125,8 +131,9 @@ Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& f
     node.state +=
         after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind->wait, {}).words);
   } else if (!node.cause) {
-    node.cause = Cause{"PluginFailed", "kondctl cannot describe " + subject + after_colon(facts.error().detail),
-                       "Check that kondctl has the operator's version of this plugin: kondctl plugin list"};
+    node.cause = Cause{"PluginFailed",
+                       "kondctl cannot describe " + subject + after_colon(facts.error().detail),
+                       {hint("Check that kondctl has the operator's version of this plugin", "kondctl plugin list")}};
   }
   return node;
 }

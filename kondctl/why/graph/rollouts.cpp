@@ -64,22 +64,27 @@ Cause cause_of_rollout(const Graph& graph, NodeId id, NodeId primitive, const Ro
       "the rollout of {} is in a deadlock: its new Pods wait for {}, which its old Pods hold. Kubernetes ends no old "
       "Pod, because",
       graph.label(id), graph.subject(primitive));
-  const std::string patch = kubectl_command("patch", graph.nodes[id].ref) + " -p ";
-  const std::string other_ways = graph.nodes[primitive].kind->limits_starts
-                                     ? fmt::format(
-                                           "A limit with room for {} Pods would do, also for their key if they have "
-                                           "one. If only starts need a limit, give the old Pods and the "
-                                           "template the annotation {}: Ready. ",
-                                           deployment.replicas + 1, jobs::until_annotation)
-                                     : std::string{};
-  if (rollout.started == deployment.replicas)
-    return {"RolloutDeadlock", fact + " maxUnavailable comes to 0",
-            other_ways + "To let one old Pod end first: " + patch +
-                R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')"};
-  return {"RolloutDeadlock",
-          fmt::format("{} only {} of {} replicas can run", fact, rollout.started, deployment.replicas),
-          other_ways + "To let all old Pods end first, with a downtime: " + patch +
-              R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"};
+  const ObjectRef& ref = graph.nodes[id].ref;
+  const std::string patch = kubectl_command("patch", ref) + " -p ";
+  const bool has_all = rollout.started == deployment.replicas;
+  Cause cause{"RolloutDeadlock",
+              has_all ? fact + " maxUnavailable comes to 0"
+                      : fmt::format("{} only {} of {} replicas can run", fact, rollout.started, deployment.replicas)};
+  // A rollout replaces its old Pods in any case. So only the end of all of them at once counts as lost work.
+  cause.cures.push_back(has_all
+                            ? fix("To let one old Pod end first",
+                                  patch + R"('{"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}}')")
+                            : ending(ref, "To let all old Pods end first, with a downtime",
+                                     patch + R"('{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}')"));
+  if (!graph.nodes[primitive].kind->limits_starts) return cause;
+  cause.cures.push_back(owners_decision(
+      fmt::format("A higher limit protects less. It needs room for {} Pods, also for their key if they have one",
+                  deployment.replicas + 1),
+      graph.edit_command(primitive)));
+  cause.cures.push_back(
+      hint(fmt::format("If only starts need a limit, give the old Pods and the template the annotation {}: Ready",
+                       jobs::until_annotation)));
+  return cause;
 }
 
 /// Returns the waiting claims of an owner's gated Pods, by primitive. Returns none if one of the Pods is about to

@@ -53,6 +53,10 @@ const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
       listed_in(inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
 }
 
+bool Snapshot::sees_whole_pods(const std::string& ns) const {
+  return inventory.listing_of(Source::Of::pods, pods(), ns) != nullptr;
+}
+
 void Snapshot::each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const {
   for (const Source::Of of : {Source::Of::pods, Source::Of::pending_pods})
     inventory.each<PodFacts>(of, [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });

@@ -21,6 +21,8 @@ struct Snapshot {
   [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
+  /// Returns whether each_pod() has the Pods of this namespace that are running.
+  [[nodiscard]] bool sees_whole_pods(const std::string& ns) const;
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;
 };
 

@@ -25,6 +25,10 @@ Source deployment_source(const std::string& ns) {
   return {Of::deployments, {"apps", "v1", "deployments"}, ns};
 }
 
+Source refusal_source(const std::string& ns) {
+  return {Of::refusals, {"", "v1", "events"}, ns};
+}
+
 std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
                                   Pods pods) {
   std::vector<Source> sources = {election_source({operator_ns, core::lock_name}),
@@ -46,6 +50,7 @@ kube::WatchSettings watch_of(const Source& source) {
   watch.poll_every = std::chrono::seconds{5};
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
+  if (source.of == Of::refusals) watch.field_selector = "reason=FailedCreate";
   if (source.of == Of::pending_pods) watch.field_selector = "status.phase=Pending";
   if (source.of == Of::pod_metadata) {
     watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";

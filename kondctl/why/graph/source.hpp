@@ -29,6 +29,7 @@ struct Source {
     claims,
     workloads,
     deployments,   // only if one of them has a gated Pod
+    refusals,      // Events about Pods that were not created; only if a Job has no Pod
     pods,          // all Pods, whole
     pod_metadata,  // of the Pods that have not ended
     pending_pods   // whole, because their init containers may wait
@@ -48,6 +49,7 @@ struct Source {
 
 [[nodiscard]] Source election_source(const kube::NamespacedName& lease);
 [[nodiscard]] Source deployment_source(const std::string& ns);
+[[nodiscard]] Source refusal_source(const std::string& ns);
 
 /// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
 enum class Pods { whole, in_part };

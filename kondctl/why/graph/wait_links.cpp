@@ -31,11 +31,16 @@ void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fact
   const jobs::Job& job = facts.job;
   for (const jobs::Need& need : facts.needs.all) {
     const auto known = graph.ids.find(id_of(primitive_of(need, job)));
+    if (need.kind->holders_report && known != graph.ids.end() && job.finished && !job.succeeded)
+      graph.nodes[known->second].doubt = graph.label(incarnation_of(job).ref) + " has asked for it, and has failed";
     if (need.kind->mode == Mode::granted || known == graph.ids.end()) continue;
     const NodeId passed = known->second;
     const NodeId id = add_worker(graph, cluster, incarnation_of(job));
+    if (need.is_own()) graph.nodes[passed].made_for = id;
     const bool has_failed_there =
         job.finished && !job.succeeded && job.is_held && !lets_pass(cluster, graph.nodes[passed], need.round);
+    // A new workload gets a new primitive of its own, so nothing must be done about this one.
+    if (auto& cause = graph.nodes[passed].cause; need.is_own() && job.finished && cause) cause->cures.clear();
     if (!graph.link_between(id, passed))
       graph.connect({.kind = has_failed_there ? Link::Kind::needs : Link::Kind::waits,
                      .from = id,
@@ -50,7 +55,7 @@ std::string queue_key(const WorkloadFacts& facts) {
 }
 
 /// A primitive has refused a Pod if the message of `konductor pods` begins with its name.
-std::string advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
+Cure advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
   const std::string_view message = kube::trimmed(note.substr(note.find(':') + 1));
   for (const jobs::Need& need : facts.needs.all) {
     const std::string name = to_string(need);
@@ -58,10 +63,11 @@ std::string advice_on_refusal(const WorkloadFacts& facts, std::string_view note)
     if (!facts.job.type->is_pod() || need.is_own() || !is_named) continue;
     ObjectRef ref = primitive_of(need, facts.job);
     ref.type = kube::to_string(need.kind->primitive_resource());
-    return fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself: {}", need.kind->word(),
-                       kubectl_command("edit", ref));
+    return owners_decision(
+        fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->word()),
+        kubectl_command("edit", ref));
   }
-  return "Read its Events: " + kubectl_command("describe", incarnation_of(facts.job).ref);
+  return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
 }
 
 /// Without a claim, the annotation "REASON: MESSAGE" of its controller says why a workload waits.
@@ -84,8 +90,9 @@ void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
         graph.links[link].message = kube::one_line(note.substr(reason.size() + 1));
   } else if (waits.empty() || !graph.nodes[graph.links[waits.front()].to].cause) {
     if (reason != "Deadlock" && reason != "NotFound")
-      node.cause = Cause{kube::one_line(reason), graph.label(id) + " cannot start" + after_colon(note),
-                         advice_on_refusal(facts, note)};
+      node.cause = Cause{kube::one_line(reason),
+                         graph.label(id) + " cannot start" + after_colon(note),
+                         {advice_on_refusal(facts, note)}};
     if (node.cause && job.type->is_pod() && !waits.empty())
       graph.links[waits.front()].message = "refused: " + node.cause->reason;
   }
@@ -101,6 +108,7 @@ bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const job
   link.from = id;
   link.since = waiting_since(facts.job);
   link.claim = {};
+  link.stored.reset();
   link.place = 0;
   link.message = "it has not asked yet";
   link.is_plain = false;
@@ -134,6 +142,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (need.is_own() && !graph.ids.contains(id_of(ref))) continue;
     const NodeId asked = add_primitive(graph, cluster, *need.kind, {ref.ns, ref.name});
     needs.emplace_back(&need, asked);
+    if (need.is_own()) graph.nodes[asked].made_for = id;
     // Most Jobs have a waiting claim, which spares them the search through all holders.
     met.push_back(!graph.link_between(id, asked) &&
                   (need.kind->mode == Mode::granted ? graph.link_between(asked, id).has_value()
@@ -205,7 +214,7 @@ void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fa
     graph.nodes[id].cause = Cause{"RunsWithoutClaim",
                                   fmt::format("{} is running without a claim on {}, so the limit does not count it",
                                               graph.label(id), to_string(need)),
-                                  "Read its Events: " + kubectl_command("describe", graph.nodes[id].ref)};
+                                  {hint("Read its Events", kubectl_command("describe", graph.nodes[id].ref))}};
   }
 }
 

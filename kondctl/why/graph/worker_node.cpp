@@ -38,61 +38,78 @@ std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::str
   return Cause{"PluginMissing",
                fmt::format("{} cannot be explained, because {}{}", subject, lack,
                            said.empty() ? "" : fmt::format(". `konductor {}` says{}", facts.job.type->program(), said)),
-               missing_plugin_advice};
+               {hint(missing_plugin_advice)}};
 }
 
 Cause why_stopped(const ObjectRef& ref, const std::string& subject) {
-  return {"Suspended", fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
-          fmt::format("To let it go on: {} {}-", kubectl_command("annotate", ref), jobs::stop_annotation)};
+  return {"Suspended",
+          fmt::format("{} is stopped by the annotation {}", subject, jobs::stop_annotation),
+          {fix("To let it go on", fmt::format("{} {}-", kubectl_command("annotate", ref), jobs::stop_annotation))}};
 }
 
 /// Returns why a suspended workload asks for nothing. `subject` names it.
 Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const jobs::Job& job = facts.job;
   if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_queued())
-    return {jobs::invalid_request, subject + " cannot start" + after_colon(event.message),
-            "Correct it: " + kubectl_command("edit", ref)};
+    return {jobs::invalid_request,
+            subject + " cannot start" + after_colon(event.message),
+            {fix("Correct it", kubectl_command("edit", ref))}};
   if (job.is_queued())
-    return {"Suspended", subject + " waits until Kueue admits it",
-            "Ask Kueue why: kubectl describe workloads -n " + ref.ns};
+    return {"Suspended",
+            subject + " waits until Kueue admits it",
+            {hint("Ask Kueue why", "kubectl describe workloads -n " + shell_word(ref.ns))}};
   if (job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
-  return {"Suspended", subject + " is suspended, and no label makes it wait for Konductor",
-          fmt::format("Add the label that is missing, or change {}: {}", job.type->hold.path,
-                      kubectl_command("edit", ref))};
+  return {"Suspended",
+          subject + " is suspended, and no label makes it wait for Konductor",
+          {fix("Add the label that is missing, or change " + job.type->hold.path, kubectl_command("edit", ref))}};
 }
 
 /// The API server lets nobody add or rename a scheduling gate, or change the template of a Job that has started.
-std::string how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
+Cure how_to_correct_pod(const WorkloadFacts& facts, const ObjectRef& pod) {
   if (!facts.owner)
-    return "Create the Pod again. If only an annotation is wrong, correct it: " + kubectl_command("edit", pod);
+    return fix("Create the Pod again. If only an annotation is wrong, correct it", kubectl_command("edit", pod));
   const ObjectRef& owner = facts.owner->ref;
-  if (owner.type == deployment_type) return "Correct the Pod template: " + kubectl_command("edit", owner);
+  if (owner.type == deployment_type) return fix("Correct the Pod template", kubectl_command("edit", owner));
   if (builtin_type(owner.type))
-    return "Correct the Pod template, and then delete the Pod: " + kubectl_command("edit", owner);
-  return fmt::format(
-      "Correct the Pod template of {}, and create it again. To correct an annotation of this Pod alone: {}",
-      label_in(pod.ns, owner), kubectl_command("edit", pod));
+    return fix("Correct the Pod template, and then delete the Pod", kubectl_command("edit", owner));
+  return fix(
+      fmt::format("Correct the Pod template of {}, and create it again. To correct an annotation of this Pod alone",
+                  label_in(pod.ns, owner)),
+      kubectl_command("edit", pod));
 }
 
 /// Returns why a gated Pod asks for nothing. `subject` names it.
 Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const auto& event = facts.needs.event;
   const std::string fact = subject + " cannot start" + after_colon(event.message);
-  if (event.warning) return {jobs::invalid_request, fact, how_to_correct_pod(facts, ref)};
+  if (event.warning) return {jobs::invalid_request, fact, {how_to_correct_pod(facts, ref)}};
   const auto& all = facts.job.scheduling_gates;
   const auto other = std::ranges::find_if(all, [](const auto& one) { return !jobs::parse_gate_name(one); });
   if (other == all.end() || facts.job.has_annotation(jobs::stop_annotation)) return why_stopped(ref, subject);
   // By its name and not by its index: typed twice, that command would remove Konductor's scheduling gate.
   const std::string patch = R"({"spec":{"schedulingGates":[{"$patch":"delete","name":")" + *other + R"("}]}})";
-  return {other_gate_reason, fact,
-          fmt::format("Ask that controller why. Only if there is none, remove its scheduling gate: {} -p {}",
-                      kubectl_command("patch", ref), shell_word(patch))};
+  return {other_gate_reason,
+          fact,
+          {owners_decision("Ask that controller why. Only if there is none, remove its scheduling gate",
+                           fmt::format("{} -p {}", kubectl_command("patch", ref), shell_word(patch)))}};
 }
 
 const char* state_of(const PodFacts& pod) {
   if (pod.has_ended()) return pod.phase == "Succeeded" ? "has succeeded" : "has failed";
   if (pod.is_terminating) return "is terminating";
   return pod.phase == "Pending" ? "is pending" : "is running";
+}
+
+std::vector<Cure> cures_for_failure(const WorkloadFacts& facts, const ObjectRef& ref) {
+  constexpr std::size_t longest_stem = 57;  // the name of a Job has at most 63 characters
+  if (facts.is_superseded) return {hint("Do not create it again, unless it is to displace the newer work")};
+  std::vector<Cure> cures = {hint("Find out why", kubectl_command("describe", ref))};
+  if (!facts.owner || facts.owner->ref.type != "cronjob") return cures;
+  const ObjectRef& owner = facts.owner->ref;
+  const ObjectRef again{ref.type, ref.ns, ref.name.substr(0, longest_stem) + "-again"};
+  cures.push_back(fix(fmt::format("To run {} again before its schedule does", label_in(ref.ns, owner)),
+                      fmt::format("{} --from=cronjob/{}", kubectl_command("create", again), shell_word(owner.name))));
+  return cures;
 }
 
 Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
@@ -106,16 +123,17 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   };
   if (job.succeeded) return is("is complete", Colour::good);
   if (job.finished) {
-    node.cause = Cause{"Failed", label + " has failed" + after_colon(facts.failure),
-                       "Find the cause, and then create it again: " + kubectl_command("describe", node.ref)};
-    if (facts.is_superseded) node.cause->advice = "Do not create it again, unless it is to displace the newer work.";
+    node.cause =
+        Cause{failed_reason, label + " has failed" + after_colon(facts.failure), cures_for_failure(facts, node.ref)};
+    node.can_be_repeated = !facts.is_superseded && !facts.owner;
     return is("has failed", Colour::bad);
   }
   if (job.deleting) return is("is being deleted", Colour::none);
   node.is_running = !job.is_held;
   if (node.is_running && facts.lacks_pod_since)
-    node.cause = Cause{"NoPod", label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
-                       "Its Events say why: " + kubectl_command("describe", node.ref),
+    node.cause = Cause{no_pod_reason,
+                       label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
+                       {hint("Its Events say why", kubectl_command("describe", node.ref))},
                        *facts.lacks_pod_since + std::chrono::minutes{1}};
   if (node.is_running) return is("is running", Colour::none);
   node.state = "is suspended";

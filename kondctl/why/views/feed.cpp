@@ -1,6 +1,6 @@
 #include "kondctl/why/views/feed.hpp"
 
-#include "kondctl/why/graph/findings.hpp"
+#include "kondctl/why/advice/findings.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>

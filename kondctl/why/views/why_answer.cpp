@@ -1,8 +1,11 @@
 #include "kondctl/why/views/why_answer.hpp"
 
+#include "kondctl/why/views/waiting_list.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <fmt/format.h>
 #include <set>
@@ -34,10 +37,10 @@ class Chain {
 
  private:
   ChainLine of_held_claim(const Link& held) {
-    ChainLine line{
-        fmt::format("{} holds {}{}", graph_.label(held.to), graph_.subject(held.from), for_how_long(held.since)),
-        held.to,
-        {}};
+    ChainLine line{fmt::format("{} {} {}{}", graph_.label(held.to), held.since ? "has held" : "holds",
+                               graph_.subject(held.from), held.since ? " for " + age_of(held.since, now_) : ""),
+                   held.to,
+                   {}};
     if (graph_.waits(held.to)) line.children.push_back(unfolded(held.to, graph_.chain_links(held.to), {}, 1));
     return line;
   }
@@ -76,9 +79,7 @@ class Chain {
     for (std::size_t i = 0; i < std::min(primitive.queue.size(), most_children); ++i) {
       const Link& link = graph_.links[primitive.queue[i]];
       queue.children.push_back(
-          {graph_.label(link.from) + " waits" + for_how_long(link.since) + after_colon(position_of(link)),
-           link.from,
-           {}});
+          {graph_.label(link.from) + has_waited(link.since) + after_colon(position_of(link)), link.from, {}});
     }
     if (!queue.children.empty()) count_rest(queue, primitive.waiting);
     if (primitive.waiting > 0) root.children.push_back(std::move(queue));
@@ -103,8 +104,8 @@ class Chain {
            graph_.open_links(link.to).empty();
   }
 
-  [[nodiscard]] std::string for_how_long(const std::optional<kube::WallTime>& since) const {
-    return since ? " for " + age_of(since, now_) : std::string{};
+  [[nodiscard]] std::string has_waited(const std::optional<kube::WallTime>& since) const {
+    return since ? " has waited " + age_of(since, now_) : " waits";
   }
 
   [[nodiscard]] std::string position_of(const Link& link) const {
@@ -127,7 +128,7 @@ class Chain {
     if (waits != links.end()) {
       const Link& link = graph_.links[*waits];
       const bool is_missing = graph_.nodes[link.to].presence == Node::Presence::missing;
-      return subject + " waits" + for_how_long(links.size() == 1 && !node.needs_controller ? link.since : node.since) +
+      return subject + has_waited(links.size() == 1 && !node.needs_controller ? link.since : node.since) +
              after_colon(is_missing ? "" : position_of(link));
     }
     if (node.state.empty()) return subject + after_colon(message);
@@ -183,14 +184,48 @@ std::string as_sentence(std::string text) {
   const bool begins_with_name = text.find('/') < text.find(' ') || text.starts_with("kondctl");
   if (!begins_with_name && !text.empty())
     text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  return text.ends_with('.') ? text : text + ".";
+  return text.ends_with('.') || text.ends_with('?') ? text : text + ".";
 }
 
-json as_json(const ChainLine& line, const Graph& graph) {
+std::string about_stopped(const Cause& cause, const Graph& graph) {
+  constexpr std::size_t most_named = 8;
+  if (cause.stops.empty()) return {};
+  std::vector<std::string> named;
+  for (std::size_t i = 0; i < std::min(cause.stops.size(), most_named); ++i)
+    named.push_back(graph.label(cause.stops[i]));
+  return fmt::format("  It {} {}.\n", cause.reason == failed_reason ? "stops" : "delays",
+                     in_prose(std::move(named), cause.stops.size()));
+}
+
+std::string paragraphs_of(const std::vector<Finding>& findings, const Graph& graph, bool colours) {
+  std::string text;
+  for (const Finding& finding : findings) {
+    const Cause& cause = finding.cause;
+    const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
+    text += "\n" + painted(as_sentence(cause.message), colour) + "\n" + about_stopped(cause, graph);
+    for (const Cure& cure : cause.cures) text += "  " + line_of(cure) + "\n";
+  }
+  for (const std::string& hidden : graph.hidden) text += "\nThe answer may be incomplete: " + hidden + ".\n";
+  return text;
+}
+
+json objects_at(const std::vector<NodeId>& nodes, const Graph& graph) {
+  json objects = json::array();
+  for (const NodeId id : nodes) objects.push_back(object_of(graph.nodes[id]));
+  return objects;
+}
+
+json causes_of(const std::vector<Finding>& findings, const Graph& graph) {
+  json causes = json::array();
+  for (const Finding& finding : findings) causes.push_back(as_json(finding, graph));
+  return causes;
+}
+
+json json_of_line(const ChainLine& line, const Graph& graph) {
   json shown = line.node ? object_of(graph.nodes[*line.node]) : json::object();
   shown["text"] = line.text;
   json& children = shown["children"] = json::array();
-  for (const ChainLine& child : line.children) children.push_back(as_json(child, graph));
+  for (const ChainLine& child : line.children) children.push_back(json_of_line(child, graph));
   return shown;
 }
 
@@ -203,32 +238,56 @@ WhyAnswer answer_for(const Graph& graph, const Subject& subject, kube::WallTime 
 std::string as_text(const WhyAnswer& answer, const Graph& graph, bool colours) {
   std::string text = answer.chain.text + "\n";
   draw(answer.chain, {}, text);
-  for (const Finding& finding : answer.findings) {
-    const Cause& cause = finding.cause;
-    const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
-    text += "\n" + painted(as_sentence(cause.message), colour) + "\n" +
-            (cause.advice.empty() ? "" : "  " + cause.advice + "\n");
-  }
-  for (const std::string& hidden : graph.hidden) text += "\nThe answer may be incomplete: " + hidden + ".\n";
-  return text;
+  return text + paragraphs_of(answer.findings, graph, colours);
 }
 
 json as_json(const WhyAnswer& answer, const Graph& graph) {
-  json causes = json::array();
-  for (const auto& [cause, nodes] : answer.findings) {
-    json objects = json::array();
-    for (const NodeId id : nodes) objects.push_back(object_of(graph.nodes[id]));
-    causes.push_back({{"reason", cause.reason},
-                      {"message", cause.message},
-                      {"advice", cause.advice},
-                      {"objects", std::move(objects)}});
-  }
   const NodeId subject = *answer.chain.node;
   return {{"object", object_of(graph.nodes[subject])},
           {"waits", graph.waits(subject)},
-          {"chain", as_json(answer.chain, graph)},
-          {"causes", std::move(causes)},
+          {"chain", json_of_line(answer.chain, graph)},
+          {"causes", causes_of(answer.findings, graph)},
           {"hidden", graph.hidden}};
+}
+
+TroubleAnswer trouble_answer(const Graph& graph, kube::WallTime now) {
+  std::set<NodeId> waiting;
+  for (const Waiting& one : waiting_in(graph, {})) waiting.insert(one.worker);
+  return {waiting.size(), trouble_in(graph, now)};
+}
+
+std::string as_text(const TroubleAnswer& answer, const Graph& graph, bool colours) {
+  const std::size_t causes = answer.findings.size();
+  const std::string head = fmt::format(
+      "{}: {} waiting, {}\n", graph.home.empty() ? "all namespaces" : "namespace " + graph.home, answer.waiting,
+      causes == 0 ? "and kondctl sees no trouble"
+                  : fmt::format("{} cause{} of trouble", causes, causes == 1 ? "" : "s"));
+  const std::string list = fmt::format("\nTo list all that waits: kondctl status --waiting {}\n",
+                                       graph.home.empty() ? "-A" : "-n " + shell_word(graph.home));
+  return head + paragraphs_of(answer.findings, graph, colours) + (answer.waiting == 0 ? "" : list);
+}
+
+json as_json(const TroubleAnswer& answer, const Graph& graph) {
+  return {{"namespace", graph.home},
+          {"waiting", answer.waiting},
+          {"causes", causes_of(answer.findings, graph)},
+          {"hidden", graph.hidden}};
+}
+
+json as_json(const Finding& finding, const Graph& graph) {
+  constexpr std::array effects = {"None", "Changes", "OwnersDecision", "EndsWork"};  // in the order of Cure::Effect
+  const Cause& cause = finding.cause;
+  json cures = json::array();
+  for (const Cure& cure : cause.cures)
+    cures.push_back({{"effect", effects.at(static_cast<std::size_t>(cure.effect))},
+                     {"text", cure.text},
+                     {"command", cure.command}});
+  return {{"reason", cause.reason},
+          {"message", cause.message},
+          {"advice", cause.advice},
+          {"cures", std::move(cures)},
+          {"objects", objects_at(finding.nodes, graph)},
+          {"stops", objects_at(cause.stops, graph)}};
 }
 
 json object_of(const Node& node) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/why/graph/findings.hpp"
+#include "kondctl/why/advice/findings.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -26,6 +26,20 @@ struct WhyAnswer {
 
 [[nodiscard]] std::string as_text(const WhyAnswer& answer, const Graph& graph, bool colours);
 [[nodiscard]] nlohmann::json as_json(const WhyAnswer& answer, const Graph& graph);
+
+/// The answer of `why` without an object.
+struct TroubleAnswer {
+  std::size_t waiting = 0;  // workers in the graph's home
+  std::vector<Finding> findings;
+};
+
+[[nodiscard]] TroubleAnswer trouble_answer(const Graph& graph, kube::WallTime now);
+
+[[nodiscard]] std::string as_text(const TroubleAnswer& answer, const Graph& graph, bool colours);
+[[nodiscard]] nlohmann::json as_json(const TroubleAnswer& answer, const Graph& graph);
+
+/// Returns {reason, message, advice, cures, objects, stops}.
+[[nodiscard]] nlohmann::json as_json(const Finding& finding, const Graph& graph);
 
 /// Returns {id, type, namespace, name}.
 [[nodiscard]] nlohmann::json object_of(const Node& node);

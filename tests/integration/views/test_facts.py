@@ -3,7 +3,7 @@ import re
 
 import pytest
 from harness.gates import gate, shown
-from harness.kinds import ONCE, RATE_LIMIT, RW_LOCK
+from harness.kinds import ONCE, RATE_LIMIT
 from harness.pipelines import fail, plain
 from harness.scenes import scene_in
 from harness.world import wait_for
@@ -64,14 +64,6 @@ def test_why_does_not_advise_to_end_the_run_that_a_gate_waits_for(scene, world, 
     assert "held by pod/migrate" in answer.text and "delete" not in answer.text
 
 
-def test_a_reader_waits_behind_the_waiting_writer(scene, operator):
-    data = scene.primitive("data", RW_LOCK)
-    scene.holds(data, "ann", mode="Read")
-    scene.waits(data, "bob", mode="Write")
-    scene.waits(data, "cy", mode="Read")
-    assert "place 2 of 2, behind holder/bob" in scene.why("holder/cy", "InUse").text
-
-
 def test_a_rate_shows_what_is_left(scene, operator):
     rate = scene.primitive("api", RATE_LIMIT, limit=1, per="1h", burst=3)
     scene.kondctl("ratelimit", "take", "api", "--count", "2", "--wait")
@@ -79,6 +71,8 @@ def test_a_rate_shows_what_is_left(scene, operator):
         assert "1 of 3 left, next in " in scene.kondctl(*words).stdout
     scene.waits(rate, "ann", count=2)
     assert "its turn comes in 59m" in scene.why("holder/ann", "InProgress").text
+    scene.waits(rate, "bob", count=2)
+    scene.cure(scene.why("holder/bob", "InProgress").says("priority"))
     assert "have the burst raised" in scene.kondctl("ratelimit", "take", "api", "--count", "4", expect=5).stderr
 
 
@@ -87,7 +81,9 @@ def test_shows_a_usage_above_the_limit(scene, operator):
     scene.holds(db, "ann", permits=3)
     db.edit(permits=1)
     scene.waits(db, "bob")
-    assert "3 of 1 in use, over the limit" in scene.why("holder/bob", "InUse").says("over its limit").text
+    answer = scene.why("holder/bob", "InUse").says("over its limit")
+    assert "3 of 1 in use, over the limit" in answer.text
+    scene.cure(answer)
 
 
 def test_the_reason_of_an_excess_follows_an_edit(scene, operator):

@@ -63,9 +63,9 @@ def test_shows_bars_and_the_queue_of_the_chosen_primitive_as_they_change(scene, 
         terminal.press(*keys)
         terminal.shows(f"holder/{shown}", without=[f"holder/{gone}"])
     terminal.press("w")
-    terminal.shows("Nothing is broken: semaphore db")
+    terminal.shows("Semaphore db is in use")
     terminal.press("w")
-    terminal.shows("holder/dan", without=["Nothing is broken"])
+    terminal.shows("holder/dan", without=["Semaphore db is in use"])
 
     scene.db.release("db-ann", "db-cyd")
     scene.waits(scene.db, "hal")
@@ -162,7 +162,7 @@ def test_names_of_holders_do_not_command_the_terminal(scene, terminal):
     terminal.enter("/keyed")
     terminal.shows("semaphore/keyed", re.escape(MARKUP), "eve.*2;title")
     terminal.press("w")
-    terminal.shows("Nothing is broken", re.escape(MARKUP))
+    terminal.shows("Semaphore keyed is in use", re.escape(MARKUP))
     assert terminal.variable("pane_title") == title
 
 

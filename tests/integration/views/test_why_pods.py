@@ -5,7 +5,7 @@ import pytest
 from harness.browser import dashboard
 from harness.gated_pods import gated_pod
 from harness.jobs import job
-from harness.kinds import LEASE
+from harness.kinds import LEASE, barrier
 from harness.pipelines import PREFIX, plain
 from harness.scenes import elected, label, leading_programs, scene_in
 from harness.world import wait_for
@@ -37,10 +37,6 @@ def until_open(scene, name):
     wait_for(f"the gates of {name} are open", lambda: name in open_pods(scene))
 
 
-def type_cure(scene, answer, **options):
-    scene.world.kubectl(*answer.command()[1:], **options)
-
-
 def test_all_views_show_gated_pods_without_a_claim(world, scene):
     scene.primitive("short", lifetime="TTL")
     scene.create(plain("migrate"))
@@ -60,9 +56,9 @@ def test_all_views_show_gated_pods_without_a_claim(world, scene):
         assert {label(node) for node in json.loads(served.request("state").body)["nodes"] if node["since"]} == waiting
     assert "PODS" in world.kondctl("version", "-n", scene.system).stdout
 
-    type_cure(scene, shared)
+    scene.cure(shared)
     until_open(scene, "shared")
-    type_cure(scene, refused, env={"KUBE_EDITOR": "sed -i /lifetime:/d"})
+    scene.cure(refused, edit="/lifetime:/d")
     until_open(scene, "refused")
     scene.api.end_pod(scene.ns, scene.pod("migrate")["metadata"]["name"], "Failed")
     wait_for("why says that the failure is not final", lambda: "The Pod goes on by itself" in scene.why("pod/later", "Failed").text)
@@ -93,7 +89,7 @@ def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas
     elif cure == "room for 3 Pods":
         scene.q.edit(permits=3)
     else:
-        type_cure(scene, answer)
+        scene.type_in_shell(answer, answer.cures[0])  # the end of the rollout shows that it works
     wait_for("two new Pods run", lambda: runs_only("new"), 60, every=0.2)
 
 
@@ -103,7 +99,7 @@ def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas
 def test_a_refused_pod_goes_on_after_the_cure(scene, reason, spec, asked, edit):
     scene.q.edit(**spec)
     create(scene, "p", Q, **asked)
-    type_cure(scene, scene.why("pod/p", reason), env={"KUBE_EDITOR": f"sed -i {edit}"})
+    scene.cure(scene.why("pod/p", reason), edit=edit)
     until_open(scene, "p")
 
 
@@ -113,7 +109,7 @@ def test_a_holder_that_never_gets_ready_leaves_after_the_cure(scene):
     create(scene, "next", Q)
     scene.why("pod/next", "InUse").says("when a holder is ready")
     scene.api.patch(scene.ns, "pods", "slow", {"metadata": {"annotations": {PREFIX + "opened-at": "2024-01-15T10:00:00Z"}}})
-    type_cure(scene, scene.why("pod/next", "HolderNotReady"))
+    scene.cure(scene.why("pod/next", "HolderNotReady"))
     until_open(scene, "next")
 
 
@@ -123,9 +119,28 @@ def test_owners_lead_to_their_gated_pods(world, scene):
     template = {"metadata": {"labels": {"app": "db"}}, "spec": gated_pod("", Q, restartPolicy="Always")["spec"]}
     world.api.request("POST", f"/apis/apps/v1/namespaces/{scene.ns}/statefulsets", {"metadata": {"name": "db"}, "spec": {
         "replicas": 8, "podManagementPolicy": "Parallel", "serviceName": "db", "selector": {"matchLabels": {"app": "db"}}, "template": template}})
-    type_cure(scene, answer)
+    wait_for("a Pod of db waits", lambda: scene.waiting().get("pod/db-0", {}).get("place"))
+    scene.cure(answer, "pod/db-0")
     wait_for("one Pod of db holds", lambda: [name[:2] for name in open_pods(scene)] == ["db"] and len(scene.q.claims()) == 8)
-    assert "and 6 more like pod/db-" in scene.why("statefulset/db", "HeldByReplicas").text
+    answer = scene.why("statefulset/db", "HeldByReplicas")
+    assert "and 6 more like pod/db-" in answer.text and "EndsWork" not in answer.effects, "a deleted replica comes back"
+    scene.cure(answer, label(answer.json["chain"]["children"][0]))
+
+
+def test_names_the_policy_of_a_statefulset_whose_only_pod_waits_at_a_barrier(world, scene):
+    scene.api.create(scene.ns, "barriers", barrier("start", 3))
+    template = {"metadata": {"labels": {"app": "db"}}, "spec": gated_pod("", "barrier.sync.konductor.io/start", restartPolicy="Always")["spec"]}
+    world.api.request("POST", f"/apis/apps/v1/namespaces/{scene.ns}/statefulsets", {"metadata": {"name": "db"}, "spec": {
+        "replicas": 3, "serviceName": "db", "selector": {"matchLabels": {"app": "db"}}, "template": template}})
+    wait_for("its first Pod waits", lambda: "pod/db-0" in scene.waiting())
+    assert "broken" not in scene.why("statefulset/db", "InProgress").says("podManagementPolicy: Parallel").text
+
+
+def test_a_priority_moves_a_gated_pod_up(scene):
+    for name in ("holds", "first", "second"):
+        create(scene, name, Q)
+        wait_for("it has asked", lambda name=name: any(one["spec"]["pod"]["name"] == name and one.get("status") for one in scene.q.claims()))
+    scene.cure(scene.why("pod/second", "InUse").says("raise its priority"))
 
 
 def test_kondctl_in_a_gated_pod_leaves_the_claim_of_the_gate_alone(world, scene):

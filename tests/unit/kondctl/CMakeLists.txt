@@ -64,6 +64,7 @@ konductor_test(NAME unit_kondctl_plugins
 
 konductor_test(NAME unit_kondctl_views
   SOURCES
+    why/cures_test.cpp
     why/deadlock_test.cpp
     why/gated_pods_test.cpp
     why/graph_world.cpp

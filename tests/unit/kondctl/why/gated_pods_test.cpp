@@ -116,7 +116,7 @@ TEST(GatedPod, stands_for_its_siblings_that_wait_alike) {
     replica(gated(world.pod("web-" + std::to_string(i)), {"widget.konductor.io/db"}));
   }
   EXPECT_THAT(world.why("job/work"), HasSubstr("job/work has started\n"
-                                               "├─ pod/work-50 waits for 12m: place 1 of 50\n"
+                                               "├─ pod/work-50 has waited 12m: place 1 of 50\n"
                                                "│  └─ widget db: 1 of 1 in use, held by holder/ann (4m)\n"
                                                "└─ and 49 more like pod/work-50\n\n"));
   EXPECT_THAT(world.reasons("deployment/web"), ElementsAre("InvalidRequest"));

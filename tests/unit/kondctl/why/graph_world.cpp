@@ -46,6 +46,7 @@ Result<core::Plan> look_at_jobs(const core::Observation& seen) {
 std::vector<core::KindDeclaration> deciding_kinds() {
   std::vector kinds = {widget_kind(), mobile_kind()};
   kinds[0].limits_starts = true;
+  kinds[0].scale = {"spec.size", "status.size"};
   kinds[0].decide = serve_in_order;
   kinds[0].facts.describe = count_tickets;
   kinds[1].decide = look_at_jobs;
@@ -132,6 +133,13 @@ json& GraphWorld::deployment(const std::string& name, int replicas) {
   return object;
 }
 
+json& GraphWorld::refusal(const std::string& of_job, const std::string& message) {
+  json& event = add("events", fmt::format("e{}", objects_.size()));
+  event["involvedObject"]["uid"] = "uid-" + of_job;
+  event["message"] = message;
+  return event;
+}
+
 json& GraphWorld::election(const std::string& name, const std::string& renewed) {
   json& lease = add("leases", name);
   lease["spec"] = {{"holderIdentity", "one"}, {"leaseDurationSeconds", 15}, {"renewTime", renewed}};
@@ -141,7 +149,7 @@ json& GraphWorld::election(const std::string& name, const std::string& renewed) 
 Inventory GraphWorld::inventory() const {
   auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
   Inventory inventory(catalogue(), "team", sources);
-  sources.push_back(deployment_source("team"));
+  sources.insert(sources.end(), {deployment_source("team"), refusal_source("team")});
   for (const Source& source : sources) {
     if (!inventory.listings().contains(source)) continue;
     const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {
@@ -167,6 +175,7 @@ Graph GraphWorld::graph() const {
 std::string GraphWorld::why(const std::string& object) const {
   const Inventory seen = inventory();
   Graph all = build_graph(seen, Workers::all, now);
+  if (object.empty()) return as_text(trouble_answer(all, now), all, false);
   const auto question = parse_question(object, "team", catalogue());
   const auto subject = question ? look_up(all, *question, seen) : question.error();
   return subject ? as_text(answer_for(all, *subject, now), all, false) : subject.error().detail;

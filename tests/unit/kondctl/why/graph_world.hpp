@@ -24,12 +24,14 @@ class GraphWorld {
   nlohmann::json& pod(const std::string& name, const std::string& of_job = {});
   /// It has the default strategy, and its controller has begun to replace its Pods.
   nlohmann::json& deployment(const std::string& name, int replicas);
+  /// The Event that says why a Job has no Pod.
+  nlohmann::json& refusal(const std::string& of_job, const std::string& message);
   nlohmann::json& election(const std::string& name, const std::string& renewed);
   void forbid(const std::string& plural) { forbidden_.push_back(plural); }
 
   [[nodiscard]] Inventory inventory() const;
   [[nodiscard]] Graph graph() const;
-  /// Returns the text of `why`, or its error.
+  /// Returns the text of `why`, or its error. An empty object stands for the namespace.
   [[nodiscard]] std::string why(const std::string& object) const;
   [[nodiscard]] std::vector<std::string> reasons(const std::string& object) const;
 

@@ -1,6 +1,6 @@
 #include "graph_world.hpp"
 #include "jobs/claims/kept_claim.hpp"
-#include "kondctl/why/graph/findings.hpp"
+#include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/views/waiting_list.hpp"
 #include "tests/unit/kondctl/table_time.hpp"
 
@@ -23,6 +23,7 @@ GraphWorld pipeline() {
   GraphWorld world;
   world.widget("db", 2);
   world.job("backup");
+  world.pod("backup-0", "backup");
   world.pod("fix-7");
   world.holds("job/backup", "db");
   world.holds("pod/fix-7", "db");
@@ -42,13 +43,17 @@ void client(json& pod, const json& command, const json& state) {
 
 TEST(Why, follows_the_chain_to_its_end) {
   EXPECT_EQ(pipeline().why("job/report"),
-            "job/report waits for 12m\n"
+            "job/report has waited 12m\n"
             "└─ mobile loaded: 1 of 2 hold\n"
-            "   └─ job/load waits for 12m: place 2 of 2\n"
+            "   └─ job/load has waited 12m: place 2 of 2\n"
             "      └─ widget db: 2 of 2 in use, held by job/backup (4m) and pod/fix-7 (4m)\n"
             "\n"
             "Nothing is broken: widget db is in use, and the queue moves when a holder ends.\n"
-            "  If the queue cannot wait, end a holder, for example: kubectl delete job backup -n team\n");
+            "  To serve job/load next, raise its priority: kubectl annotate job load -n team --overwrite "
+            "sync.konductor.io/priority=1\n"
+            "  [owner's decision] A higher limit protects less. To serve it now, also raise the limit to 3: "
+            "kubectl scale widgets.sync.konductor.io db -n team --replicas=3\n"
+            "  [ends work] If the queue cannot wait, end a holder: kubectl delete job backup -n team\n");
 }
 
 TEST(Why, names_who_keeps_free_units_from_a_claim) {
@@ -57,11 +62,13 @@ TEST(Why, names_who_keeps_free_units_from_a_claim) {
   world.holds("train", "gpu", 3);
   world.waits("big", "gpu", 3);
   world.waits("mine", "gpu");
-  EXPECT_THAT(
-      world.why("holder/mine"),
-      AllOf(HasSubstr("held by holder/train (3 units, 4m)"),
-            HasSubstr("1 is free, but holder/big is ahead in the queue, and asks for 3"),
-            HasSubstr("Only if the process holder/train is gone, release its claim: kondctl widget giveback gpu")));
+  EXPECT_THAT(world.why("holder/mine"),
+              AllOf(HasSubstr("held by holder/train (3 units, 4m)"),
+                    HasSubstr("It has room for holder/mine, but holder/big is ahead in the queue, and asks for 3"),
+                    HasSubstr("To serve holder/mine now, raise its priority"), HasSubstr("take it out of the queue"),
+                    Not(HasSubstr("holder/train is gone"))));
+  EXPECT_THAT(world.why("holder/big"),
+              HasSubstr("Only if the process holder/train is gone, release its claim: kondctl widget giveback gpu"));
 }
 
 TEST(Why, advises_to_end_a_holder_only_if_that_frees_enough) {
@@ -86,7 +93,7 @@ TEST(Why, names_the_pod_that_keeps_the_claim_of_a_deleted_job) {
   pod["spec"]["nodeName"] = "n1";
   pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:30:20Z";
   EXPECT_THAT(world.why("holder/next"),
-              AllOf(HasSubstr("└─ pod/gone-1 is terminating\n"), HasSubstr("Nothing is broken")));
+              AllOf(HasSubstr("└─ pod/gone-1 is terminating\n"), HasSubstr("Widget db is in use")));
   pod["metadata"]["deletionTimestamp"] = "2024-01-15T10:28:00Z";
   EXPECT_THAT(world.reasons("holder/next"), ElementsAre("PodTerminating"));
   EXPECT_THAT(world.why("holder/next"), HasSubstr("kubectl describe node n1\n"));
@@ -156,7 +163,7 @@ TEST(Why, takes_names_as_people_type_them) {
     EXPECT_EQ(world.why(typed), world.why("job/report")) << typed;
   for (const char* typed : {"po/fix-7", "pods./fix-7"})
     EXPECT_EQ(world.why(typed), "pod/fix-7 is running, and holds widget db\n");
-  EXPECT_THAT(world.why("tk/t00005"), StartsWith("holder/early waits for 12m: place 1 of 2\n"));
+  EXPECT_THAT(world.why("tk/t00006"), StartsWith("holder/early has waited 12m: place 1 of 2\n"));
   EXPECT_THAT(world.why("job/reprot"), AllOf(HasSubstr("there is no job"), HasSubstr("did you mean \"report\"")));
   EXPECT_THAT(world.why("wigdet/db"), HasSubstr("did you mean \"widget\""));
   EXPECT_THAT(world.why("job/a/b/c"), HasSubstr("write TYPE/NAME"));
@@ -170,7 +177,7 @@ TEST(Why, names_what_is_missing_or_has_failed) {
   world.mobile("both", {"broken", "lod"});
   world.job("wrong", "gadget/x");
   EXPECT_THAT(world.why("job/typo"),
-              AllOf(HasSubstr("Widget dbb does not exist in namespace team."), HasSubstr("Did you mean db?")));
+              AllOf(HasSubstr("Widget dbb does not exist in namespace team. "), HasSubstr("Did you mean db?")));
   EXPECT_THAT(world.why("mobile/both"), AllOf(HasSubstr("job/broken has failed: too many tries"),
                                               HasSubstr("Did you mean load?"), HasSubstr("ttlSecondsAfterFinished")));
   EXPECT_THAT(world.reasons("job/wrong"), ElementsAre("InvalidRequest"));
@@ -226,8 +233,8 @@ TEST(Why, reads_the_command_of_an_init_container) {
   client(world.pod("by-flags"), {"kondctl", "mobile", "admire", "--thread=load"}, running);
   client(world.pod("backup-1", "backup"), {"kondctl", "widget", "take", "db"}, {{"terminated", {{"exitCode", 5}}}});
   client(world.pod("other"), {"sleep", "mobile", "admire", "loaded"}, running);
-  EXPECT_THAT(world.why("pod/stored"), StartsWith("pod/stored waits for 60s\n└─ mobile loaded"));
-  EXPECT_THAT(world.why("pod/by-flags"), HasSubstr("└─ job/load waits"));
+  EXPECT_THAT(world.why("pod/stored"), StartsWith("pod/stored has waited 60s\n└─ mobile loaded"));
+  EXPECT_THAT(world.why("pod/by-flags"), HasSubstr("└─ job/load has waited"));
   EXPECT_THAT(world.reasons("job/report"), ElementsAre("Forbidden"));
   json& scripted = world.pod("scripted");
   scripted["status"]["phase"] = "Pending";

@@ -1,0 +1,94 @@
+#include "kondctl/why/advice/trial.hpp"
+
+#include "kondctl/tables/claim_order.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <unordered_map>
+#include <unordered_set>
+
+namespace konductor::kondctl {
+namespace {
+
+/// `path` is that of an integer which the primitive has, as in "spec.size".
+core::Primitive with_integer(core::Primitive primitive, std::string path, std::int64_t value) {
+  std::ranges::replace(path, '.', '/');
+  nlohmann::json object = *primitive.object;
+  object[nlohmann::json::json_pointer("/" + path)] = value;
+  primitive.spec = object["spec"].dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return primitive;
+}
+
+}  // namespace
+
+Trial::Trial(const Graph& graph, LinkId waits, kube::WallTime now)
+    : graph_(&graph), primitive_(&graph.nodes[graph.links[waits].to]), waits_(waits), now_(now) {
+  // The queue begins with the claims that have a place, in the order of their places.
+  ahead_.assign(primitive_->queue.begin(), std::ranges::find(primitive_->queue, waits));
+}
+
+std::optional<Trial> Trial::of(const Graph& graph, LinkId waits, kube::WallTime now) {
+  const Link& link = graph.links[waits];
+  if (link.place == 0 || graph.nodes[link.to].stored == nullptr) return std::nullopt;
+  Trial trial(graph, waits, now);
+  const auto outcome = trial.ask({});
+  if (!outcome) return std::nullopt;
+  trial.as_it_is_ = *outcome;
+  return trial;
+}
+
+std::int64_t Trial::highest_priority() const {
+  const std::int64_t usual = core::default_priority(*primitive_->kind, *primitive_->stored);
+  const auto priority_of = [&](LinkId id) {
+    const core::Claim::Spec& spec = graph_->links[id].stored->spec;
+    return spec.by_default ? usual : spec.priority;
+  };
+  std::int64_t highest = priority_of(waits_);
+  for (const LinkId id : ahead_) highest = std::max(highest, priority_of(id));
+  return highest;
+}
+
+std::optional<std::int64_t> Trial::limit() const {
+  const core::KindDeclaration& kind = *primitive_->kind;
+  return kind.scales() ? kube::integer_at(*primitive_->stored->object, kind.scale.spec) : std::nullopt;
+}
+
+std::optional<Trial::Outcome> Trial::ask(const Change& change) const {
+  core::Claim ours = *graph_->links[waits_].stored;
+  if (change.priority) {
+    ours.spec.priority = *change.priority;
+    ours.spec.by_default = false;
+  }
+  const std::unordered_set<LinkId> ended(change.without.begin(), change.without.end());
+  std::vector<const core::Claim*> claims = {&ours};
+  std::unordered_map<const core::Claim*, LinkId> link_of;
+  for (const auto* group : {&primitive_->links, &ahead_})
+    for (const LinkId id : *group)
+      if (const core::Claim* claim = graph_->links[id].stored.get(); claim != nullptr && !ended.contains(id))
+        link_of.emplace(claims.emplace_back(claim), id);
+  const core::KindDeclaration& kind = *primitive_->kind;
+  const core::Primitive& stored = *primitive_->stored;
+  const auto verdicts =
+      dry_run(claims, kind, change.limit ? with_integer(stored, kind.scale.spec, *change.limit) : stored, now_);
+  if (!verdicts) return std::nullopt;
+  using core::VerdictKind;
+  Outcome outcome;
+  bool is_mentioned = false;
+  for (const auto& [claim, verdict] : *verdicts) {
+    const bool is_grant = verdict == VerdictKind::grant || verdict == VerdictKind::grant_consume;
+    outcome.moves = outcome.moves || is_grant;
+    is_mentioned = is_mentioned || claim == &ours;
+    if (claim == &ours) {
+      outcome.is_served = is_grant;
+    } else if (verdict == VerdictKind::revoke) {
+      outcome.revoked = link_of.at(claim);
+    } else if (verdict == VerdictKind::wait && !is_mentioned) {
+      ++outcome.ahead;
+    }
+  }
+  return outcome;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,158 @@
+#include "kondctl/why/graph/work_signs.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <fmt/format.h>
+#include <string_view>
+#include <unordered_map>
+
+namespace konductor::kondctl {
+namespace {
+
+struct NamedPod {
+  ObjectRef ref;
+  const PodFacts* facts = nullptr;
+};
+
+/// Returns the controllers above a worker, the nearest first.
+std::vector<ObjectRef> owners_above(const Snapshot& cluster, const ObjectRef& worker) {
+  constexpr std::size_t deepest = 5;  // owner references can form a cycle
+  std::vector<ObjectRef> owners;
+  while (owners.size() < deepest) {
+    const Inventory::Facts* facts = cluster.facts_of(owners.empty() ? worker : owners.back());
+    const auto* pod = std::get_if<PodFacts>(facts);
+    const auto* workload = std::get_if<WorkloadFacts>(facts);
+    const auto* owner = pod != nullptr ? &pod->owner : workload != nullptr ? &workload->owner : nullptr;
+    if (owner == nullptr || !*owner) break;
+    owners.push_back((*owner)->ref);
+  }
+  return owners;
+}
+
+/// These proxies and agents serve the other containers of their Pod, and never end by themselves.
+bool is_known_sidecar(std::string_view container) {
+  constexpr std::array<std::string_view, 12> names{
+      "istio-proxy",     "linkerd-proxy",  "envoy",       "envoy-sidecar", "kuma-sidecar",  "consul-dataplane",
+      "cloud-sql-proxy", "cloudsql-proxy", "vault-agent", "daprd",         "otc-container", "jaeger-agent"};
+  return std::ranges::find(names, container) != names.end();
+}
+
+/// Returns a cause if only sidecars keep the Pod running. A container that its Job does not have was injected.
+std::optional<Cause> outlived_work(const Graph& graph, const Snapshot& cluster, NodeId worker, const NamedPod& pod) {
+  constexpr auto usual_stop = std::chrono::seconds{10};  // the work may have told its sidecar to stop
+  const PodFacts& facts = *pod.facts;
+  const auto* job = facts.owner ? std::get_if<WorkloadFacts>(cluster.facts_of(facts.owner->ref)) : nullptr;
+  const auto is_sidecar = [job](const std::string& name) {
+    return is_known_sidecar(name) ||
+           (job != nullptr && !job->containers.empty() && std::ranges::count(job->containers, name) == 0);
+  };
+  const auto work = std::ranges::find_if_not(facts.ended_containers, is_sidecar);
+  if (facts.is_terminating || work == facts.ended_containers.end() || facts.other_containers.empty() ||
+      !std::ranges::all_of(facts.other_containers, is_sidecar))
+    return std::nullopt;
+  const std::string where = graph.nodes[worker].ref == pod.ref ? "" : " in " + graph.label(pod.ref);
+  return Cause{
+      sidecar_reason,
+      fmt::format("{} does not end: its container {} has ended{}, but the sidecar {} is still running",
+                  graph.label(worker), kube::one_line(*work), where, kube::one_line(facts.other_containers.front())),
+      {hint("Stop the sidecar, and the Pod ends. For the next run make it an init container with "
+            "restartPolicy: Always")},
+      facts.work_ended ? *facts.work_ended + usual_stop : kube::WallTime{}};
+}
+
+/// Returns an empty text if the Pod works.
+std::string doubt_about(const PodFacts& pod) {
+  if (pod.is_terminating) return "is terminating";
+  if (pod.trouble) return "does not run";
+  if (!pod.ended_containers.empty()) return "has a container that has ended";
+  return pod.phase == "Running" || pod.runs_container ? "" : "is pending";
+}
+
+/// `pods` are those of the worker that have not ended, as far as they were read whole.
+void judge_by_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::vector<NamedPod>& pods) {
+  Node& node = graph.nodes[id];
+  for (const NamedPod& pod : pods) {
+    if (!node.cause) node.cause = outlived_work(graph, cluster, id, pod);
+    const std::string doubt = doubt_about(*pod.facts);
+    node.is_seen_working = node.is_seen_working || doubt.empty();
+    if (node.doubt.empty() && !doubt.empty())
+      node.doubt = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + doubt;
+  }
+  const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
+  const bool sees_pods = cluster.sees_whole_pods(node.ref.ns);
+  if (!sees_pods && workload != nullptr && workload->has_ready_pod) node.is_seen_working = true;
+  if (sees_pods && pods.empty() && node.is_running) node.doubt = "it has no Pod";
+  if (node.is_seen_working) node.doubt.clear();
+}
+
+/// The Job controller says in an Event why the API server refuses its Pods.
+void quote_refusal(Graph& graph, NodeId id, const WorkloadFacts& facts, const RefusalFacts& refusal) {
+  Node& node = graph.nodes[id];
+  // These are the words of the admission plugin ServiceAccount.
+  const bool lacks_account =
+      refusal.message.find(fmt::format("serviceaccount \"{}\" not found", facts.service_account)) != std::string::npos;
+  const ObjectRef account{"serviceaccount", node.ref.ns, facts.service_account};
+  node.cause = Cause{
+      no_pod_reason,
+      graph.label(id) + " has started, but has no Pod" + after_colon(refusal.message),
+      {lacks_account
+           ? fix("If that name is right, create the service account", kubectl_command("create", account))
+           : hint("Correct what the message names. Its Events have more", kubectl_command("describe", node.ref))}};
+}
+
+}  // namespace
+
+void judge_work(Graph& graph, const Snapshot& cluster) {
+  std::unordered_map<NodeId, std::vector<NamedPod>> pods;
+  cluster.each_pod([&](const kube::NamespacedName& name, const PodFacts& facts) {
+    if (facts.has_ended()) return;
+    const ObjectRef pod{pod_type, name.ns, name.name};
+    std::vector<ObjectRef> workers = owners_above(cluster, pod);
+    workers.push_back(pod);
+    for (const ObjectRef& worker : workers)
+      if (const auto id = graph.ids.find(id_of(worker)); id != graph.ids.end())
+        pods[id->second].push_back({pod, &facts});
+  });
+  std::unordered_map<std::string_view, const RefusalFacts*> refusals;  // the newest, by the UID of the workload
+  cluster.inventory.each<RefusalFacts>(Source::Of::refusals, [&](const auto&, const auto&, const RefusalFacts& one) {
+    if (const RefusalFacts*& newest = refusals[one.uid]; newest == nullptr || newest->time < one.time) newest = &one;
+  });
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const Node& node = graph.nodes[id];
+    if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) continue;
+    const auto* workload = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
+    if (workload != nullptr && !node.is_running) continue;
+    if (workload != nullptr && workload->lacks_pod_since && refusals.contains(workload->job.uid))
+      quote_refusal(graph, id, *workload, *refusals.at(workload->job.uid));
+    judge_by_pods(graph, cluster, id, pods[id]);
+  }
+}
+
+/// To delete an owner ends its Pods, and to delete a Pod ends a part of the work of its owners.
+void note_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
+  std::unordered_map<std::string, NodeId> holders;  // by id_of(), and by each result of creators_of()
+  for (LinkId id = 0; id < graph.links.size(); ++id) {
+    const Link& held = graph.links[id];
+    if (held.kind != Link::Kind::held_by || !graph.nodes[held.from].kind->holders_report) continue;
+    const ObjectRef& holder = graph.nodes[held.to].ref;
+    holders.emplace(id_of(holder), held.from);
+    graph.must_finish.emplace(id_of(holder), held.from);
+    for (const ObjectRef& owner : owners_above(cluster, holder)) graph.must_finish.emplace(id_of(owner), held.from);
+    if (const auto* known = cluster.claim_at(graph, id); known != nullptr && known->workload)
+      holders.emplace(known->workload->uid, held.from);
+  }
+  if (holders.empty()) return;
+  for (const Node& node : graph.nodes) {
+    if (node.role != Node::Role::worker) continue;
+    const PodFacts* pod = cluster.pod_at(node);
+    std::vector<std::string> above = pod != nullptr ? pod->orphan_of : std::vector<std::string>{};
+    for (const ObjectRef& owner : owners_above(cluster, node.ref)) above.push_back(id_of(owner));
+    for (const std::string& one : above)
+      if (holders.contains(one)) graph.must_finish.emplace(id_of(node.ref), holders.at(one));
+  }
+}
+
+}  // namespace konductor::kondctl
