@@ -51,8 +51,9 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
 }
 
-std::vector<std::string> jobs_awaited_by(const Need& need, const std::string& ns) {
-  const auto& type = workload_types().front();
+std::vector<std::string> jobs_awaited_by(const Need& need, const Job& job) {
+  const auto& type = *job.type;
+  const std::string& ns = job.name.ns;
   std::vector<std::string> names;
   for (auto& one : core::dependencies_in_spec(*need.kind, ns, spec_with_items(need).dump())) {
     const std::string word = kube::in_lower_case(one.type);

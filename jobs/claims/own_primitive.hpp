@@ -17,8 +17,9 @@ namespace konductor::jobs {
 /// Creates the primitive. If it exists, gives it the Job's present list.
 [[nodiscard]] kube::Request write_own_primitive(const Job& job, const Need& need);
 
-/// Asks the kind which Jobs of the namespace `ns` must run before a Job's own primitive opens. Returns their names.
-[[nodiscard]] std::vector<std::string> jobs_awaited_by(const Need& need, const std::string& ns);
+/// Asks the kind which workloads of the Job's type and namespace must run before its own primitive opens. Returns their
+/// names.
+[[nodiscard]] std::vector<std::string> jobs_awaited_by(const Need& need, const Job& job);
 
 /// Returns the Jobs through which the Job `name` waits for itself, beginning with `name`. Empty if it does not.
 /// `awaited_by` returns null for a Job that does not wait.

@@ -9,6 +9,7 @@ konductor_library(jobs_controller
     job_view.cpp
     job_writes.cpp
     next_step.cpp
+    obstacle.cpp
     outbox.cpp
     pod_lists.cpp
     reporter.cpp
@@ -27,6 +28,7 @@ konductor_library(jobs_controller
     job_writes.hpp
     list_marks.hpp
     next_step.hpp
+    obstacle.hpp
     outbox.hpp
     pod_lists.hpp
     reporter.hpp

@@ -72,7 +72,7 @@ Explanation on_silence(const Need& need) {
 Explanation on_absent(const Job& job, const Need& need) {
   if (need.is_own()) return {};  // it is being made
   const std::string fact = "there is no " + to_string(need);
-  if (need.ns.empty()) return {{false, waiting_reason, fact}, {true, "NotFound", fact}};
+  if (need.ns.empty()) return {{false, waiting_reason, fact}, {true, not_found_reason, fact}};
   return {{true, core::not_available, to_string(need) + " " + core::unavailable_to(job.name.ns)}};
 }
 
@@ -86,7 +86,7 @@ Explanation on_claim(const Need& need, const KeptClaim& kept) {
     return {{true, claim.status.reason, words_for(kept)}};
   const PlanEvent waits{false, waiting_reason, words_for(kept)};
   if (claim.status.reason == core::not_available) return {waits, {true, claim.status.reason, waits.message}};
-  if (claim.status.reason.ends_with(core::not_found_suffix)) return {waits, {true, "NotFound", waits.message}};
+  if (claim.status.reason.ends_with(core::not_found_suffix)) return {waits, {true, not_found_reason, waits.message}};
   return {waits};
 }
 
@@ -123,16 +123,21 @@ bool is_worth_telling(const KeptClaim& kept) {
          (!claim.stands_by() || claim.status.reason == core::order_unknown);
 }
 
+Explanation about_need(const Need* need, Explanation explanation) {
+  explanation.need = need;
+  return explanation;
+}
+
 Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
   std::vector<std::string> grants;
   for (const auto& need : needs.all) {
     const auto* claim = claim_for(need, claims);
     if (need.kind->mode != Mode::granted) {
-      if (!is_met(need, claims)) return on_watched(job, need, claim);
+      if (!is_met(need, claims)) return about_need(&need, on_watched(job, need, claim));
       continue;
     }
-    if (claim != nullptr && claim->would_expire()) return {needs_renewal_event(need)};
-    if (claim != nullptr && is_worth_telling(*claim)) return on_claim(need, *claim);
+    if (claim != nullptr && claim->would_expire()) return about_need(&need, {needs_renewal_event(need)});
+    if (claim != nullptr && is_worth_telling(*claim)) return about_need(&need, on_claim(need, *claim));
     grants.push_back(to_string(need));
   }
   if (is_first || std::ranges::any_of(claims, &KeptClaim::holds)) return {};
@@ -149,7 +154,8 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
     if (job.type->is_batch_job()) return {{false, core::done_already, words_for(*done)}};
     return {{true, core::done_already, words_for(*done) + ". This " + job.type->kind + " is not started: delete it"}};
   }
-  if (const auto failure = failure_of(job, claims, needs, situation.now)) return {failure->why};
+  if (const auto failure = failure_of(job, claims, needs, situation.now))
+    return about_need(failure->need, {failure->why});
   if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
   if (!job.suspended && job.type->is_pod())
     return {event_of_running_pod(job, claims, needs.terms, situation.now), lost_claim_event(job, claims)};
@@ -157,10 +163,10 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }
 
-PlanEvent deadlock_event(const std::vector<std::string>& cycle) {
+PlanEvent deadlock_event(const Job& job, const std::vector<std::string>& cycle) {
   return {true, "Deadlock",
-          fmt::format("the Job waits for itself: {} > {}. Remove one of these dependencies", joined(cycle, " > "),
-                      cycle.front())};
+          fmt::format("the {} waits for itself: {} > {}. Remove one of these dependencies", job.type->noun(),
+                      joined(cycle, " > "), cycle.front())};
 }
 
 std::vector<PlanEvent> warnings_about(const Job& job, const Needs& needs) {

@@ -10,11 +10,15 @@
 
 namespace konductor::jobs {
 
+/// The reason of a Job that waits for a primitive that does not exist.
+inline constexpr const char* not_found_reason = "NotFound";
+
 /// Tells people why a Job waits, or what is wrong. An Event without a reason says nothing.
 struct Explanation {
   core::PlanEvent event = {};
   core::PlanEvent late_warning = {};  // takes the place of `event` after a while
   std::string progress = {};          // ends the message of the Event. It changes while the reason stays
+  const Need* need = nullptr;         // that a waiting Job lacks; points into its Needs
 };
 
 /// The same state always gives the same text, so each text is published once.
@@ -22,7 +26,7 @@ struct Explanation {
                                   const Situation& situation = {});
 
 /// Returns the Warning for a Job that waits for itself, through the Jobs of `cycle`.
-[[nodiscard]] core::PlanEvent deadlock_event(const std::vector<std::string>& cycle);
+[[nodiscard]] core::PlanEvent deadlock_event(const Job& job, const std::vector<std::string>& cycle);
 
 /// Returns a Warning for each primitive whose verdict may be that of a former run.
 [[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Job& job, const Needs& needs);

@@ -38,7 +38,7 @@ std::optional<Failure> failure_of(const Job& job, const std::vector<KeptClaim>& 
     auto why = why_failed(need, claims);
     if (!why) continue;
     const bool ends_job = job.type->can_be_failed() && needs.terms.fails_with_its_need.value_or(need.is_own());
-    failure = Failure{{true, "DependencyFailed", std::move(*why)}, ends_job};
+    failure = Failure{{true, dependency_failed, std::move(*why)}, ends_job, &need};
     if (ends_job) return failure;
   }
   const auto deadline = deadline_of(job, needs);

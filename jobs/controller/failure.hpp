@@ -10,10 +10,14 @@
 
 namespace konductor::jobs {
 
+/// The reason of a Job that waits for a primitive that has failed.
+inline constexpr const char* dependency_failed = "DependencyFailed";
+
 /// Why a suspended Job waits in vain, or why a running one is to be cancelled.
 struct Failure {
   core::PlanEvent why;
-  bool ends_job = false;  // otherwise the Job goes on waiting
+  bool ends_job = false;       // otherwise the Job goes on waiting
+  const Need* need = nullptr;  // whose primitive has failed
 };
 
 [[nodiscard]] std::optional<Failure> failure_of(const Job& job, const std::vector<KeptClaim>& claims,

@@ -56,6 +56,19 @@ std::vector<Outgoing> JobMachine::work(Now now) {
   return outbox_.take_requests();
 }
 
+std::vector<BlockedJobs> JobMachine::blocked_jobs() const {
+  if (!leading_) return {};
+  std::vector<WaitingJob> waiting;
+  for (const auto& [key, known] : view_.jobs()) {
+    if (!known.job || !known.job->is_waiting()) continue;
+    waiting.push_back({&*known.job, reporter_.obstacle(key), known.awaited_jobs});
+    // The server's words name the Job. Without them the Jobs of a namespace that lacks a right have one cause.
+    if (const auto refusal = refusals_.find(key); refusal != refusals_.end())
+      waiting.back().obstacle = obstacle_of(*known.job, {{true, refusal->second.reason.reason, {}}});
+  }
+  return by_root_cause(waiting);
+}
+
 void JobMachine::wake(const std::vector<std::string>& keys) {
   for (const auto& key : keys) due_.add(key);
 }

@@ -45,6 +45,8 @@ class JobMachine {
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
 
   [[nodiscard]] const JobView& view() const { return view_; }
+  /// Returns what keeps Jobs waiting, each cause once. Only the leader knows that.
+  [[nodiscard]] std::vector<BlockedJobs> blocked_jobs() const;
   /// Returns lines for the log, and forgets them.
   std::vector<LogLine> take_log() { return reporter_.take_log(); }
 

@@ -152,8 +152,7 @@ void JobView::index(const std::string& key, KnownJob& known) {
   for (const auto& need : jobs::needs_of(*known.job, kinds_).all) {
     if (!looks_at_primitive(need)) continue;
     waits_.emplace(known.primitives.emplace_back(primitive_key(*known.job, need)), key);
-    if (need.is_own() && known.job->type->is_batch_job())
-      known.awaited_jobs = jobs_awaited_by(need, known.job->name.ns);
+    if (need.is_own() && known.job->type->is_native()) known.awaited_jobs = jobs_awaited_by(need, *known.job);
   }
   if (!known.awaited_jobs.empty()) followers_[known.job->name] = key;
 }

@@ -34,21 +34,29 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
   const std::string key = job.key();
   if (job.suspended && !job.is_over())
     for (const auto& warning : warnings_about(job, needs)) publish(key, warning, now);
-  if (const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
-      !cycle.empty()) {
-    auto warning = deadlock_event(cycle);
-    if (publish(key, warning, now))
-      for (const auto& name : cycle) use_.due.add(use_.view.key_of({job.name.ns, name}));
+  const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
+  PerJob& known = jobs_[key];
+  std::vector<kube::NamespacedName> members;
+  members.reserve(cycle.size());
+  for (const auto& name : cycle) members.push_back({job.name.ns, name});
+  note_cycle(known, std::move(members));
+  if (!cycle.empty()) {
+    known.obstacle = obstacle_of(job, explanation, cycle);
+    auto warning = deadlock_event(job, cycle);
+    publish(key, warning, now);
     return warning;
   }
   const std::string late = annotation_text(explanation.late_warning);
-  const auto warn_at = jobs_[key].late_warning.since(late, now.mono) + use_.settings.warn_after;
+  const auto warn_at = known.late_warning.since(late, now.mono) + use_.settings.warn_after;
   // A former leader may have warned already.
   if (!late.empty() && (now.mono >= warn_at || job.annotation(waiting_annotation) == late)) {
-    explanation = {explanation.late_warning};
+    explanation = {.event = explanation.late_warning, .need = explanation.need};
   } else if (!late.empty()) {
     use_.due.add(key, warn_at);
   }
+  // Between two reasons a Job has none for a moment. An alert must not resolve then.
+  if (!explanation.event.reason.empty() || needs.all.empty() || !job.suspended)
+    known.obstacle = obstacle_of(job, explanation);
   // A new leader must not repeat the Event of each Job that waits.
   if (!explanation.event.warning && job.annotation(waiting_annotation) == annotation_text(explanation.event))
     return explanation.event;
@@ -58,6 +66,24 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
       for (const auto& other : use_.view.work_order().tied_with(job, need)) publish(other, explanation.event, now);
   }
   return explanation.event;
+}
+
+/// The other Jobs of a cycle see no change of their own when it begins or ends. So this wakes them.
+void Reporter::note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle) {
+  if (of.cycle == cycle) return;
+  for (const auto* members : {&of.cycle, &cycle})
+    for (const auto& name : *members)
+      if (const auto other = use_.view.key_of(name); !other.empty()) use_.due.add(other);
+  of.cycle = std::move(cycle);
+}
+
+void Reporter::forget(const std::string& key) {
+  if (auto known = jobs_.extract(key)) note_cycle(known.mapped(), {});
+}
+
+std::optional<Obstacle> Reporter::obstacle(const std::string& key) const {
+  const auto known = jobs_.find(key);
+  return known == jobs_.end() ? std::nullopt : known->second.obstacle;
 }
 
 bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now now, const std::string& progress) {

@@ -4,11 +4,13 @@
 #include "jobs/controller/explanation.hpp"
 #include "jobs/controller/job_settings.hpp"
 #include "jobs/controller/job_view.hpp"
+#include "jobs/controller/obstacle.hpp"
 #include "jobs/controller/outbox.hpp"
 #include "jobs/controller/state_timer.hpp"
 #include "kube/client/pacer.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -41,13 +43,19 @@ class Reporter {
 
   void log_warning(std::string text) { log_.push_back({.is_warning = true, .text = std::move(text)}); }
   std::vector<LogLine> take_log() { return std::exchange(log_, {}); }
-  void forget(const std::string& key) { jobs_.erase(key); }
+  void forget(const std::string& key);
+  /// Returns what kept the Job waiting at its last report().
+  [[nodiscard]] std::optional<Obstacle> obstacle(const std::string& key) const;
 
  private:
   struct PerJob {
     StateTimer late_warning;          // of Explanation::late_warning
     std::set<std::string> published;  // reasons and messages of Events
+    std::optional<Obstacle> obstacle;
+    std::vector<kube::NamespacedName> cycle;  // the Jobs through which it waits for itself
   };
+
+  void note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle);
 
   Uses use_;
   std::map<std::string, PerJob> jobs_;  // by their keys

@@ -71,7 +71,7 @@ class JobsApp final : public core::ControllerProcess {
   }
 
   [[nodiscard]] std::string metrics() const override {
-    return render(configuration_.types.front(), job_numbers(runner_->machine().view()), may_lead(),
+    return render(configuration_.types.front(), job_numbers(runner_->machine(), client().now().server), may_lead(),
                   why_not_ready().empty());
   }
 

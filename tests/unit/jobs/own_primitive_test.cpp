@@ -66,6 +66,15 @@ struct OwnPrimitive : testing::Test {
     bench.widgets_listed();
     bench.start(jobs);
   }
+  /// "CAUSE KIND/NAME JOBS"
+  std::vector<std::string> causes() {
+    bench.work();
+    std::vector<std::string> all;
+    for (const auto& [obstacle, count, since] : bench.machine.blocked_jobs())
+      all.push_back(std::string(obstacle.cause) + " " + obstacle.kind + "/" + obstacle.object.name + " " +
+                    std::to_string(count));
+    return all;
+  }
   JobBench bench{{made_widgets()}};
 };
 
@@ -192,6 +201,38 @@ TEST_F(OwnPrimitive, warns_of_jobs_that_wait_for_each_other) {
   EXPECT_THAT(bench.events,
               testing::UnorderedElementsAre(HasSubstr("itself: a > b > c > a."), HasSubstr("itself: b > c > a > b."),
                                             HasSubstr("itself: c > a > b > c."), HasSubstr("itself: self > self.")));
+}
+
+/// A Job with this list, and its widget.
+void add_follower(JobBench& bench, const std::string& name, const std::string& list,
+                  const std::string& phase = "Waiting", const std::string& condition = {}) {
+  json widget = own_widget(phase, condition, list);
+  widget["metadata"]["name"] = name + "-" + name;
+  bench.widget(widget);
+  JobObject job = follower(list, {{jobs::on_failure_annotation, "Wait"}}, name);
+  job.rv += 10 * list.size();  // a longer list is a later change
+  bench.job(job.object());
+}
+
+TEST_F(OwnPrimitive, counts_a_cycle_as_one_cause_until_one_member_leaves_it) {
+  start({});
+  add_follower(bench, "a", "job/b");
+  add_follower(bench, "b", "job/a");
+  add_follower(bench, "behind", "job/b");
+  EXPECT_THAT(causes(), ElementsAre("Deadlock Job/a 2"));
+  add_follower(bench, "a", "job/running");
+  EXPECT_THAT(causes(), ElementsAre("Closed Job/a 1")) << "the others only wait for a Job that waits";
+  bench.machine.lead(false);
+  EXPECT_THAT(causes(), IsEmpty());
+}
+
+TEST_F(OwnPrimitive, counts_the_jobs_behind_one_failure_as_one_cause) {
+  start({});
+  add_follower(bench, "a", "job/load", "Failed", "Failed");
+  add_follower(bench, "b", "job/load", "Failed", "Failed");
+  add_follower(bench, "d", "job/typo", "Waiting", "Stalled");
+  add_follower(bench, "e", "job/typo", "Waiting", "Stalled");
+  EXPECT_THAT(causes(), ElementsAre("Failed Job/a 2", "Other Job/d 2"));
 }
 
 }  // namespace

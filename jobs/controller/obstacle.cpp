@@ -1,0 +1,73 @@
+#include "jobs/controller/obstacle.hpp"
+
+#include "jobs/controller/failure.hpp"
+#include "jobs/workloads/typed_text.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+namespace konductor::jobs {
+namespace {
+
+kube::WallTime waiting_since(const Job& job) {
+  return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
+}
+
+/// Each Job's own primitive has another name, which messages quote.
+std::string without_name_of(const Need* need, std::string message) {
+  if (need == nullptr) return message;
+  const std::string name = to_string(*need);
+  if (const auto at = message.find(name); at != std::string::npos) message.erase(at, name.size());
+  return message;
+}
+
+}  // namespace
+
+std::optional<Obstacle> obstacle_of(const Job& job, const Explanation& explanation,
+                                    const std::vector<std::string>& cycle) {
+  const std::string& ns = job.name.ns;
+  if (!cycle.empty()) return Obstacle{Obstacle::deadlock, "Deadlock", job.type->kind, {ns, std::ranges::min(cycle)}};
+  // The metrics show a missing object at once, so that an alert about the wait does not resolve when it is deleted.
+  const bool is_missing = explanation.late_warning.reason == not_found_reason;
+  const core::PlanEvent& event = is_missing ? explanation.late_warning : explanation.event;
+  const Need* need = explanation.need;
+  if (!event.warning) {
+    if (need == nullptr || !need->is_own()) return std::nullopt;
+    return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = joined(need->items)};
+  }
+  if (event.reason == core::order_unknown) return std::nullopt;  // the Job gets its turn all the same
+  const auto cause = event.reason == dependency_failed ? Obstacle::failed : Obstacle::other;
+  if (need == nullptr || need->is_own())
+    return Obstacle{cause, event.reason, {}, {ns, {}}, without_name_of(need, event.message)};
+  return Obstacle{event.reason == not_found_reason ? Obstacle::not_found : cause,
+                  event.reason,
+                  need->kind->names.kind + (need->kind->yields_name ? "." + need->kind->group : ""),
+                  {need->ns.empty() ? ns : need->ns, need->primitive}};
+}
+
+std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting) {
+  std::set<std::pair<std::string_view, std::string_view>> awaitable;
+  for (const auto& one : waiting)
+    if (one.job->type->is_native()) awaitable.emplace(one.job->name.ns, one.job->name.name);
+  std::map<Obstacle, std::vector<const Job*>> groups;
+  for (const auto& one : waiting) {
+    if (!one.obstacle) continue;
+    const auto waits_too = [&](const std::string& name) { return awaitable.contains({one.job->name.ns, name}); };
+    if (one.obstacle->cause != Obstacle::closed || std::ranges::none_of(one.awaited, waits_too))
+      groups[*one.obstacle].push_back(one.job);
+  }
+  std::vector<BlockedJobs> all;
+  for (const auto& [obstacle, jobs] : groups) {
+    const Job& first =
+        *std::ranges::min(jobs, {}, [](const Job* job) { return std::tuple(waiting_since(*job), job->name.name); });
+    all.push_back({obstacle, jobs.size(), waiting_since(first)});
+    if (!obstacle.kind.empty()) continue;
+    all.back().obstacle.kind = first.type->kind;
+    all.back().obstacle.object = first.name;
+  }
+  return all;
+}
+
+}  // namespace konductor::jobs
