@@ -3,10 +3,12 @@
 #include "core/decision/description.hpp"
 #include "core/model/upkeep.hpp"
 #include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace konductor::engine {
 namespace {
@@ -15,38 +17,56 @@ std::int64_t limit_of(const core::KindDeclaration& kind, const core::Primitive& 
   return kind.scales() ? kube::integer_at(*primitive.object, kind.scale.spec).value_or(0) : 0;
 }
 
-/// Returns whether the claims of this object have stopped waiting. Claims that are only counted do not show that, but
-/// the phase of their object does.
-bool is_over(const core::KindDeclaration& kind, const core::Primitive& primitive) {
-  if (kind.mode != core::Mode::counted || kind.wait.open_phase.empty()) return false;
-  const auto& phase = kube::text_at(*primitive.object, "status.phase");
-  return !phase.empty() && (phase == kind.wait.open_phase || phase == kind.wait.failed_phase);
+const ClaimTotals zero_totals;
+
+bool names_kind(const core::Dependency& dependency, const core::KindDeclaration& kind) {
+  const std::string type = kube::in_lower_case(dependency.type);
+  return (type == kind.names.singular || type == kind.names.plural) &&
+         (dependency.group.empty() || dependency.group == kind.group);
 }
 
 }  // namespace
 
 void Histogram::add(kube::Duration time) {
   time = std::max(time, kube::Duration{0});
-  const auto fits = [time](std::int64_t bound) { return time <= std::chrono::seconds{bound}; };
+  const auto fits = [time](double bound) { return std::chrono::duration<double>(time).count() <= bound; };
   ++counts.at(static_cast<std::size_t>(std::ranges::find_if(bounds, fits) - bounds.begin()));
   sum += time;
 }
 
+void Statistics::lead(bool leading) {
+  if (leading && !leading_) {
+    // The series begin again at zero. A former total would then count as an increase for a second time.
+    lead_serial_ = ++serial_;
+    sum_totals_ = {};
+    for (const auto& [name, object] : shown_) *object->totals = {};
+  }
+  leading_ = leading;
+}
+
 void Statistics::put(const core::Primitive& primitive) {
-  if (kind_.mode == core::Mode::observed) return;
+  if (is_made_for_job(kind_, *primitive.object)) return remove(primitive.name);
   Object& object = objects_[primitive.name];
   object.stored = primitive.object;
+  object.facts.reset();
+  object.blockage = blockage_in_status(kind_, *primitive.object);
   const std::int64_t limit = limit_of(kind_, primitive);
-  const bool over = is_over(kind_, primitive);
+  const bool over = has_verdict(kind_, *primitive.object);
+  const auto closed = closed_since(kind_, primitive);
   // An object without metrics of its own gets them when it changes, if another object has made room.
   const bool finds_room = !object.totals && shown_.size() < most_objects_;
-  if (object.exists && object.gauges.limit == limit && object.is_over == over && !finds_room) return;
+  if (object.exists && object.gauges.limit == limit && object.is_over == over && object.closed_since == closed &&
+      !finds_room)
+    return;
+  if (over && !object.is_over) count_opening(object);
   leave_sum(object);
+  set_closed(object, closed);
   object.exists = true;
   object.is_over = over;
   object.gauges.limit = limit;
   if (finds_room) {
     object.totals = std::make_unique<ClaimTotals>();
+    object.serial = ++serial_;
     shown_.emplace(primitive.name, &object);
   }
   join_sum(object);
@@ -58,7 +78,10 @@ void Statistics::remove(const kube::NamespacedName& primitive) {
   leave_sum(object->second);
   shown_.erase(primitive);
   object->second.exists = false;
+  set_closed(object->second, std::nullopt);
   object->second.stored.reset();
+  object->second.facts.reset();
+  object->second.blockage.reset();
   object->second.totals.reset();
   drop_unused(object);
 }
@@ -73,10 +96,14 @@ void Statistics::put(const core::Claim& claim, core::PodState pod, kube::WallTim
     count(known, claim, pod, now);
     leave(known);
   }
-  known.stage = stage_of(claim);
+  const Stage before = std::exchange(known.stage, stage_of(claim));
   known.units = claim.status.held_units;
-  const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.asked_at;
-  known.since = since == 0 ? now : kube::WallTime{kube::Duration{since}};
+  if (known.stage != Stage::waits || before != Stage::waits) {
+    const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.asked_at;
+    known.since = since == 0 || (before == Stage::announced && known.stage == Stage::waits)
+                      ? now
+                      : kube::WallTime{kube::Duration{since}};
+  }
   enter(known);
 }
 
@@ -93,28 +120,101 @@ void Statistics::forget_claim(const std::string& uid, kube::WallTime now) {
   drop_unused(object);
 }
 
-std::vector<ObjectNumbers> Statistics::numbers(kube::WallTime now) const {
+std::vector<ObjectNumbers> Statistics::numbers(kube::WallTime now, std::uint64_t scraped) const {
   std::vector<ObjectNumbers> all;
   if (!leading_) return all;
   const auto add = [&](const kube::NamespacedName* name, const Gauges& of, const ClaimTotals& totals, bool none_waits) {
-    const auto& waiting = of.waiting;
-    const auto oldest =
-        none_waits || waiting.empty() ? kube::Duration{0} : std::max(now - *waiting.begin(), kube::Duration{0});
-    all.push_back({name, of.limit, of.in_use, none_waits ? 0 : waiting.size(), oldest, &totals});
+    all.push_back({name, of.limit, of.in_use, none_waits ? 0 : of.waiting.size(),
+                   none_waits ? kube::Duration{0} : of.oldest_wait(now), &totals});
   };
   all.reserve(shown_.size() + 1);
   for (const auto& [name, object] : shown_) {
-    add(&name, object->gauges, *object->totals, object->is_over);
-    if (auto facts = core::describe(kind_, object->stored, now)) all.back().usage = std::move(facts->usage);
+    const bool is_new = std::max(object->serial, lead_serial_) > scraped;
+    add(&name, object->gauges, is_new ? zero_totals : *object->totals, object->is_over);
+    if (const auto* facts = facts_of(*object, now)) all.back().usage = facts->usage;
   }
-  if (has_sum_) add(nullptr, sum_, sum_totals_, false);
+  if (has_sum_) add(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
   return all;
+}
+
+std::vector<BlockedObject> Statistics::blocked(kube::WallTime now,
+                                               const std::set<kube::NamespacedName>& unwritable) const {
+  std::vector<BlockedObject> all;
+  if (!leading_) return all;
+  std::map<std::pair<std::string_view, std::string>, std::size_t> unnamed;  // by cause and reason
+  const auto add = [&](BlockedObject one) {
+    if (all.size() < most_objects_) {
+      all.push_back(std::move(one));
+    } else {
+      ++unnamed[{one.blockage.cause, one.blockage.reason}];
+    }
+  };
+  std::set<kube::NamespacedName> refused = unwritable;
+  for (const auto& known : objects_) {
+    const auto& [name, object] = known;
+    const bool is_refused = refused.erase(name) > 0;
+    if (!object.exists && !object.is_over && !object.gauges.waiting.empty()) {
+      add({name,
+           {is_refused ? Blockage::cannot_write : Blockage::not_found},
+           1,
+           true,
+           object.gauges.waiting.size(),
+           object.gauges.oldest_wait(now)});
+    } else if (is_refused) {
+      add({name, {Blockage::cannot_write}});  // its conditions may be out of date
+    } else if (object.blockage) {
+      add({name, *object.blockage});
+    } else if (waits_for_closed_object(known, now)) {
+      add({name, {Blockage::dependency}});
+    }
+  }
+  for (const auto& name : refused) add({name, {Blockage::cannot_write}});  // primitives of single Jobs
+  for (const auto& [labels, count] : unnamed) all.push_back({{}, {labels.first, labels.second}, count});
+  return all;
+}
+
+/// Returns null if the plugin does not answer. It is then asked again at the next scrape.
+const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now) const {
+  auto& facts = object.facts;
+  if (facts && (facts->changes_at == 0 || now.time_since_epoch().count() < facts->changes_at)) return facts.get();
+  auto stated = core::describe(kind_, object.stored, now);
+  facts = stated ? std::make_unique<core::Facts>(std::move(*stated)) : nullptr;
+  return facts.get();
+}
+
+bool Statistics::waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const {
+  const auto* facts = object.second.closed_since && object.second.totals ? facts_of(object.second, now) : nullptr;
+  return facts != nullptr && std::ranges::any_of(facts->dependencies, [&](const core::Dependency& one) {
+           if (one.progress != core::Dependency::Progress::unmet || !names_kind(one, kind_)) return false;
+           const auto other = objects_.find({one.ns.empty() ? object.first.ns : one.ns, one.name});
+           return other != objects_.end() && other->second.closed_since.has_value();
+         });
+}
+
+/// Counts the waits that end because an object serves them all at once.
+void Statistics::count_opening(const Object& object) {
+  auto* totals = totals_of(object);
+  const auto opened = opened_at(kind_, *object.stored);
+  if (totals == nullptr || !opened) return;
+  for (const auto since : object.gauges.waiting) totals->waited.add(*opened - since);
+}
+
+void Statistics::set_closed(Object& object, std::optional<kube::WallTime> since) {
+  if (object.closed_since) object.gauges.waiting.clear();
+  object.closed_since = since;
+  if (since) object.gauges.waiting.insert(*since);
 }
 
 Statistics::Stage Statistics::stage_of(const core::Claim& claim) {
   // A claim that was granted but holds no units has used them up.
   if (core::holds(claim.status.phase)) return claim.status.held_units > 0 ? Stage::holds : Stage::ended;
-  return core::is_terminal(claim.status.phase) || claim.metadata.deleting ? Stage::ended : Stage::waits;
+  if (core::is_terminal(claim.status.phase) || claim.metadata.deleting) return Stage::ended;
+  // An announced claim waits for other needs of its work, and not for this object.
+  return claim.spec.intent == core::Intent::announce ? Stage::announced : Stage::waits;
+}
+
+kube::Duration Statistics::Gauges::oldest_wait(kube::WallTime now) const {
+  return waiting.empty() ? kube::Duration{0} : std::max(now - *waiting.begin(), kube::Duration{0});
 }
 
 void Statistics::Gauges::enter(const Counted& claim) {
@@ -142,7 +242,7 @@ void Statistics::leave(const Counted& claim) {
 void Statistics::count(const Counted& before, const core::Claim& claim, core::PodState pod, kube::WallTime now) {
   auto* totals = totals_of(before.object->second);
   if (totals == nullptr || before.stage == Stage::ended) return;
-  if (before.stage == Stage::waits && core::holds(claim.status.phase)) {
+  if (before.stage != Stage::holds && core::holds(claim.status.phase)) {
     ++totals->grants;
     totals->waited.add(kube::Duration{claim.status.granted_time} - before.since.time_since_epoch());
   }

@@ -5,12 +5,15 @@
 #include "core/model/primitive.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/resource.hpp"
+#include "operator/claims/standing.hpp"
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -21,7 +24,9 @@ namespace konductor::engine {
 /// Counts durations in buckets.
 struct Histogram {
   /// Upper limits of the buckets, in seconds. One more bucket counts longer durations.
-  static constexpr std::array<std::int64_t, 6> bounds{1, 10, 60, 600, 3600, 21600};
+  /// Users' queries name them, so none may go.
+  static constexpr std::array<double, 16> bounds{0.1, 1,   3,    10,   30,   60,   90,    120,
+                                                 300, 600, 1200, 1800, 3600, 7200, 21600, 86400};
 
   void add(kube::Duration time);
 
@@ -35,7 +40,7 @@ struct ClaimTotals {
   std::uint64_t denials = 0;
   std::uint64_t expiries = 0;   // claims that were ended by their TTL or the end of their Pod
   std::uint64_t unrenewed = 0;  // claims whose TTL expired while they held and their Pod was running
-  Histogram waited;             // from the request to the grant, for granted claims
+  Histogram waited;             // from the request to the grant, or to the opening of the object
   Histogram held;               // from the grant to the end
 };
 
@@ -44,14 +49,24 @@ struct ObjectNumbers {
   const kube::NamespacedName* name = nullptr;  // null: these are the sums of all objects without metrics of their own
   std::int64_t limit = 0;                      // in units; 0 if the kind has no scale
   std::int64_t in_use = 0;                     // in units
-  std::size_t waiting = 0;                     // number of claims
+  std::size_t waiting = 0;                     // number of claims; a closed object without claims waits itself
   kube::Duration oldest_wait{0};               // 0: no claim waits
   const ClaimTotals* totals = nullptr;
   core::Usage usage = {};  // as its kind states it; the sums have none
 };
 
+/// An object that does not serve. If `name` is empty, this stands for all that have no series of their own.
+struct BlockedObject {
+  kube::NamespacedName name;
+  Blockage blockage;
+  std::size_t objects = 1;
+  bool is_missing = false;  // it has no ObjectNumbers, so the next members say how claims wait for it
+  std::size_t waiting = 0;
+  kube::Duration oldest_wait{0};
+};
+
 /// Keeps the metrics of a kind's objects up to date, with each change of a claim or an object. So neither a round nor a
-/// scrape has to look at all claims.
+/// scrape has to look at all claims. A scrape asks the plugin only about objects whose facts may have changed.
 class Statistics {
  public:
   /// At most `most_objects` objects have metrics of their own. `kind` must outlive this object.
@@ -59,7 +74,7 @@ class Statistics {
 
   /// Says whether this process leads. Totals count only while it does. Otherwise each replica would count the same
   /// events.
-  void lead(bool leading) noexcept { leading_ = leading; }
+  void lead(bool leading);
 
   /// Call this when the object is new or has changed.
   void put(const core::Primitive& primitive);
@@ -70,13 +85,23 @@ class Statistics {
   void forget_claim(const std::string& uid, kube::WallTime now);
 
   /// Returns nothing if another replica leads. The result points into this object, so use it before the next change.
-  [[nodiscard]] std::vector<ObjectNumbers> numbers(kube::WallTime now) const;
+  /// `scraped` is serial() at the last scrape. Totals that have begun since then are returned as zeros, because
+  /// Prometheus does not count the first sample of a series as an increase.
+  [[nodiscard]] std::vector<ObjectNumbers> numbers(
+      kube::WallTime now, std::uint64_t scraped = std::numeric_limits<std::uint64_t>::max()) const;
+  /// Returns a number that grows whenever totals begin.
+  [[nodiscard]] std::uint64_t serial() const { return serial_; }
+  /// Returns one cause for each object that does not serve; nothing if another replica leads. The API server refuses
+  /// the writes about the objects in `unwritable`.
+  [[nodiscard]] std::vector<BlockedObject> blocked(kube::WallTime now,
+                                                   const std::set<kube::NamespacedName>& unwritable = {}) const;
 
  private:
   struct Counted;
   struct Gauges {
     void enter(const Counted& claim);
     void leave(const Counted& claim);
+    [[nodiscard]] kube::Duration oldest_wait(kube::WallTime now) const;
 
     std::int64_t limit = 0;
     std::int64_t in_use = 0;
@@ -84,14 +109,18 @@ class Statistics {
   };
   struct Object {
     Gauges gauges;
-    std::shared_ptr<const nlohmann::json> stored;  // its kind describes it at each scrape
-    bool exists = false;                           // false: only claims name this object
-    bool is_over = false;                          // the object has opened or failed, so its claims no longer wait
-    std::size_t claims = 0;                        // number of claims that name the object
-    std::unique_ptr<ClaimTotals> totals;           // null: the object counts in the sum of all others
+    std::shared_ptr<const nlohmann::json> stored;
+    mutable std::unique_ptr<core::Facts> facts;  // a cache: what its kind has stated about `stored`
+    std::optional<Blockage> blockage;            // that its conditions state
+    std::optional<kube::WallTime> closed_since;  // it has no claims and waits; this time is also in `gauges`
+    std::uint64_t serial = 0;                    // serial() when its totals began
+    bool exists = false;                         // false: only claims name this object
+    bool is_over = false;                        // the object has opened or failed, so its claims no longer wait
+    std::size_t claims = 0;                      // number of claims that name the object
+    std::unique_ptr<ClaimTotals> totals;         // null: the object counts in the sum of all others
   };
   using Objects = std::map<kube::NamespacedName, Object>;
-  enum class Stage { waits, holds, ended };
+  enum class Stage { announced, waits, holds, ended };
   struct Counted {
     Objects::iterator object;
     Stage stage = Stage::ended;
@@ -99,6 +128,10 @@ class Statistics {
     kube::WallTime since{};  // time of the request; for a holder, time of the grant
   };
 
+  [[nodiscard]] const core::Facts* facts_of(const Object& object, kube::WallTime now) const;
+  [[nodiscard]] bool waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const;
+  void count_opening(const Object& object);
+  static void set_closed(Object& object, std::optional<kube::WallTime> since);
   static Stage stage_of(const core::Claim& claim);
   void enter(const Counted& claim);
   void leave(const Counted& claim);
@@ -112,6 +145,8 @@ class Statistics {
   const core::KindDeclaration& kind_;
   const std::size_t most_objects_;
   bool leading_ = false;
+  std::uint64_t serial_ = 0;
+  std::uint64_t lead_serial_ = 0;  // serial() when this process last became the leader
   Objects objects_;
   std::map<kube::NamespacedName, const Object*> shown_;  // objects with totals of their own
   std::unordered_map<std::string, Counted> claims_;      // by the UIDs of claims

@@ -79,6 +79,8 @@ class KindMachine {
   [[nodiscard]] Counters counters() const;
   /// Returns the server's refusal if this process leads and lacks the right to write a status. Empty if it does not.
   [[nodiscard]] std::string missing_right() const;
+  /// Returns the primitives about which this leader cannot write: a role, a webhook or a policy keeps it from that.
+  [[nodiscard]] std::set<kube::NamespacedName> unwritable(kube::MonoTime now) const;
   /// Returns the metrics of single objects.
   [[nodiscard]] const Statistics& statistics() const;
 

@@ -3,6 +3,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -120,6 +121,25 @@ std::string KindMachine::Impl::missing_right() const {
   for (const auto& [name, known] : primitives_.entries())
     if (auto why = missing_right_for(known); !why.empty()) return why;
   return {};
+}
+
+std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now) const {
+  std::set<kube::NamespacedName> names;
+  if (!leading_) return names;
+  // For claims that are only counted, `last_write` also tells of reads. The condition Ready reports those.
+  const auto is_refused = [this](const core::KnownClaim* known) {
+    return kind_.mode == core::Mode::granted && known->notes.last_write.in_vain();
+  };
+  for (const auto& [name, known] : primitives_.entries()) {
+    if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) ||
+        std::ranges::any_of(claims_.index(name).open_claims(), is_refused))
+      names.insert(name);
+  }
+  return names;
+}
+
+std::set<kube::NamespacedName> KindMachine::unwritable(kube::MonoTime now) const {
+  return impl_->unwritable(now);
 }
 
 }  // namespace konductor::engine

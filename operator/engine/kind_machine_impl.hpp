@@ -35,6 +35,7 @@ class KindMachine::Impl {
   [[nodiscard]] bool synced() const;
   [[nodiscard]] Counters counters() const;
   [[nodiscard]] std::string missing_right() const;
+  [[nodiscard]] std::set<kube::NamespacedName> unwritable(kube::MonoTime now) const;
   [[nodiscard]] const Statistics& statistics() const { return statistics_; }
   [[nodiscard]] const core::KindDeclaration& kind() const { return kind_; }
   [[nodiscard]] const core::ObservedView& observed() const { return observed_; }

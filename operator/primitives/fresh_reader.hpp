@@ -56,6 +56,11 @@ class FreshReader {
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] bool is_asking(const Entry& entry) const { return states_[entry].asking; }
+  /// Returns whether requests about the primitive have failed many times in a row, and are still being repeated.
+  [[nodiscard]] bool keeps_failing(const Entry& entry, kube::MonoTime now) const {
+    const auto& retry = states_[entry].retry;
+    return retry.failures >= kube::many_failures && now < retry.not_before + 6 * use_.back_off.longest();
+  }
   /// Returns when the primitive may be written. max(): only after an answer.
   [[nodiscard]] kube::MonoTime next_write(const Entry& entry) const;
   /// Returns the view of this primitive's claims. If they were listed since the last event of the watch, the version of

@@ -30,6 +30,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
@@ -229,8 +230,9 @@ class App final : public core::ControllerProcess {
       // Two series must not have the same labels.
       const bool is_taken = std::ranges::count(numbers.kinds, kind.names.kind, &KindMetrics::kind) > 0;
       const auto label = kind.yields_name || is_taken ? kind.names.kind + "." + kind.group : kind.names.kind;
-      numbers.kinds.push_back({label, kind.plugin_name, kind.plugin_version, machine.counters(), kind.scales(),
-                               machine.statistics().numbers(client().now().server)});
+      const auto serial = machine.statistics().serial();
+      const auto scraped = std::exchange(scraped_.try_emplace(label, serial).first->second, serial);
+      numbers.kinds.push_back(metrics_of(machine, label, client().now(), scraped));
     }
     for (const auto& refused : registry_.refused) numbers.refused_plugins.push_back(refused.file);
     return render(numbers);
@@ -239,6 +241,7 @@ class App final : public core::ControllerProcess {
   const Options& options_;
   const core::PluginRegistry& registry_;
   std::vector<std::unique_ptr<KindRunner>> runners_;
+  mutable std::map<std::string, std::uint64_t> scraped_;  // by kind: Statistics::serial() at the last scrape
   std::unique_ptr<kube::WatchDriver> pods_;
   std::unique_ptr<MissingPluginRunner> missing_plugins_;
   std::unique_ptr<InstallationCheck> installation_;

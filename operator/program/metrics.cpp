@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 namespace konductor::engine {
 namespace {
@@ -54,7 +55,28 @@ constexpr Series series[] = {
      [](const Counters& c) { return std::uint64_t{c.withholds_grants ? 1U : 0U}; }},
 };
 
+std::string_view label_of(core::Mode mode) {
+  if (mode == core::Mode::granted) return "granted";
+  return mode == core::Mode::counted ? "counted" : "observed";
+}
+
 }  // namespace
+
+KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now now, std::uint64_t scraped) {
+  const auto& kind = machine.kind();
+  const auto& statistics = machine.statistics();
+  KindMetrics metrics{.kind = std::move(label),
+                      .plugin = kind.plugin_name,
+                      .version = kind.plugin_version,
+                      .counters = machine.counters(),
+                      .has_limit = kind.scales(),
+                      .objects = statistics.numbers(now.server, scraped),
+                      .mode = kind.mode,
+                      .is_held = kind.mode == core::Mode::granted && !kind.consumes()};
+  // Before all lists have come, each object seems to be missing.
+  if (machine.synced()) metrics.blocked = statistics.blocked(now.server, machine.unwritable(now.mono));
+  return metrics;
+}
 
 std::string render(const Metrics& metrics) {
   std::string out;
@@ -70,6 +92,12 @@ std::string render(const Metrics& metrics) {
   for (const auto& kind : metrics.kinds) {
     out.append("konductor_plugin_info{plugin=\"").append(core::escaped(kind.plugin)).append("\",version=\"");
     out.append(core::escaped(kind.version)).append("\",kind=\"").append(core::escaped(kind.kind)).append("\"} 1\n");
+  }
+  core::append_head(out, "konductor_kind_info", "gauge",
+                    "Kinds that are served. Their claims are granted or counted, or they have none and only observe");
+  for (const auto& kind : metrics.kinds) {
+    out.append("konductor_kind_info{kind=\"").append(core::escaped(kind.kind)).append("\",mode=\"");
+    out.append(label_of(kind.mode)).append("\"} 1\n");
   }
   core::append_head(out, "konductor_plugin_refused", "gauge", "Plugin files that were refused; the log says why");
   for (const auto& file : metrics.refused_plugins)

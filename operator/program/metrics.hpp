@@ -16,7 +16,14 @@ struct KindMetrics {
   KindMachine::Counters counters;
   bool has_limit = false;  // the kind has a scale, so the host knows each object's limit
   std::vector<ObjectNumbers> objects = {};
+  std::vector<BlockedObject> blocked = {};
+  core::Mode mode = core::Mode::granted;
+  bool is_held = true;  // its claims keep what they are granted
 };
+
+/// `label` is the value of the label `kind`. `scraped` is Statistics::serial() at the last scrape.
+[[nodiscard]] KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now now,
+                                     std::uint64_t scraped);
 
 struct Metrics {
   bool leading = false;

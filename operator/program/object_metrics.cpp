@@ -2,12 +2,12 @@
 
 #include "core/drivers/exposition.hpp"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <fmt/format.h>
 #include <string_view>
 #include <vector>
 
@@ -17,7 +17,7 @@ namespace {
 struct Row {
   std::string labels;  // begins with "{", and has no "}" yet
   const ObjectNumbers* numbers;
-  bool has_limit;
+  const KindMetrics* kind;
 };
 
 struct IntegerMetric {
@@ -45,8 +45,6 @@ constexpr IntegerMetric integers[] = {
     {limit_name, "gauge", "Units that may be held at once, of kinds that kubectl can scale",
      [](const ObjectNumbers& one) { return one.limit; }},
     {"konductor_object_in_use", "gauge", "Units that are held", [](const ObjectNumbers& one) { return one.in_use; }},
-    {"konductor_object_waiting", "gauge", "Claims that wait",
-     [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.waiting); }},
     {"konductor_object_grants_total", "counter", "Claims granted",
      [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->grants); }},
     {"konductor_object_denials_total", "counter", "Claims denied",
@@ -58,77 +56,135 @@ constexpr IntegerMetric integers[] = {
 };
 
 constexpr HistogramMetric histograms[] = {
-    {"konductor_object_wait_seconds", "How long granted claims had waited", &ClaimTotals::waited},
+    {"konductor_object_wait_seconds", "How long claims had waited for their grant, or for the object to open",
+     &ClaimTotals::waited},
     {"konductor_object_hold_seconds", "How long ended claims were held", &ClaimTotals::held},
 };
 
+/// Ends the line of a series, after the value of its last label.
 template <typename Number>
 void append_value(std::string& out, Number value) {
-  std::array<char, 32> text{};
-  const auto end = std::to_chars(text.data(), text.data() + text.size(), value).ptr;
-  out.append(" ").append(text.data(), end).append("\n");
+  std::array<char, 40> text{'}', ' '};
+  char* end = std::to_chars(text.data() + 2, text.data() + text.size() - 1, value).ptr;
+  *end++ = '\n';
+  out.append(text.data(), static_cast<std::size_t>(end - text.data()));
+}
+
+template <typename Number>
+void append_series(std::string& out, std::string_view name, const std::string& labels, Number value) {
+  out.append(name).append(labels);
+  append_value(out, value);
 }
 
 double seconds(kube::Duration time) {
   return std::chrono::duration<double>(time).count();
 }
 
+std::string labels_of(const KindMetrics& kind, const kube::NamespacedName& name) {
+  return "{kind=\"" + core::escaped(kind.kind) + "\",namespace=\"" + core::escaped(name.ns) + "\",name=\"" +
+         core::escaped(name.name) + "\"";
+}
+
 std::vector<Row> rows_of(std::span<const KindMetrics> kinds) {
+  const kube::NamespacedName all_others;
   std::vector<Row> rows;
-  for (const auto& kind : kinds) {
-    const std::string kind_label = "{kind=\"" + core::escaped(kind.kind) + "\",namespace=\"";
-    for (const auto& one : kind.objects) {
-      const auto name = one.name == nullptr ? kube::NamespacedName{} : *one.name;
-      rows.push_back(
-          {kind_label + core::escaped(name.ns) + "\",name=\"" + core::escaped(name.name) + "\"", &one, kind.has_limit});
-    }
-  }
+  for (const auto& kind : kinds)
+    for (const auto& one : kind.objects)
+      rows.push_back({labels_of(kind, one.name == nullptr ? all_others : *one.name), &one, &kind});
   return rows;
 }
 
-void append_histogram(std::string& out, const HistogramMetric& metric, const Row& row) {
-  const Histogram& times = row.numbers->totals->*metric.value;
-  std::uint64_t count = 0;  // a bucket in this format also counts all smaller times
-  for (std::size_t i = 0; i < times.counts.size(); ++i) {
-    count += times.counts.at(i);
-    const auto bound = i < Histogram::bounds.size() ? std::to_string(Histogram::bounds.at(i)) : "+Inf";
-    out.append(metric.name).append("_bucket").append(row.labels).append(",le=\"").append(bound).append("\"}");
-    append_value(out, count);
-  }
-  out.append(metric.name).append("_sum").append(row.labels).append("}");
-  append_value(out, seconds(times.sum));
-  out.append(metric.name).append("_count").append(row.labels).append("}");
-  append_value(out, count);
+/// An object without a limit is full as soon as it is held: claims can only wait for its holders.
+double utilization_of(const ObjectNumbers& one) {
+  const core::Usage& usage = one.usage;
+  if (usage.limit > 0) return static_cast<double>(usage.used) / static_cast<double>(usage.limit);
+  return (usage.is_stated ? usage.used : one.in_use) > 0 ? 1 : 0;
 }
 
-bool is_empty(const Histogram& times) {
-  return std::ranges::all_of(times.counts, [](std::uint64_t count) { return count == 0; });
+/// Returns the label `le` of each bucket.
+std::vector<std::string> bucket_labels() {
+  std::vector<std::string> labels;
+  labels.reserve(Histogram::bounds.size() + 1);
+  for (const double bound : Histogram::bounds) labels.push_back(fmt::format(",le=\"{}\"", bound));
+  labels.emplace_back(",le=\"+Inf\"");
+  return labels;
+}
+
+void append_histogram(std::string& out, const HistogramMetric& metric, const Row& row) {
+  static const auto buckets = bucket_labels();
+  const Histogram& times = row.numbers->totals->*metric.value;
+  const std::string start = std::string(metric.name).append("_bucket").append(row.labels);
+  std::uint64_t count = 0;  // a bucket in this format also counts all smaller times
+  for (std::size_t i = 0; i < buckets.size(); ++i) {
+    count += times.counts.at(i);
+    out.append(start).append(buckets[i]);
+    append_value(out, count);
+  }
+  append_series(out.append(metric.name), "_sum", row.labels, seconds(times.sum));
+  append_series(out.append(metric.name), "_count", row.labels, count);
+}
+
+/// Claims also wait for objects that do not exist. An alert about their wait must not resolve when the object goes.
+void append_waits(std::string& out, std::span<const Row> rows, std::span<const KindMetrics> kinds) {
+  const auto append = [&](std::string_view name, std::string_view help, const auto& value) {
+    core::append_head(out, name, "gauge", help);
+    for (const auto& row : rows) append_series(out, name, row.labels, value(*row.numbers));
+    for (const auto& kind : kinds)
+      for (const auto& one : kind.blocked)
+        if (one.is_missing) append_series(out, name, labels_of(kind, one.name), value(one));
+  };
+  append("konductor_object_waiting", "Claims that wait; 1 while an object without claims is closed",
+         [](const auto& one) { return one.waiting; });
+  append("konductor_object_oldest_wait_seconds", "Age of the longest of these waits; 0 if none waits",
+         [](const auto& one) { return seconds(one.oldest_wait); });
+}
+
+void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
+  constexpr std::string_view name = "konductor_object_blocked";
+  core::append_head(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
+  for (const auto& kind : kinds) {
+    for (const auto& one : kind.blocked) {
+      const auto labels = fmt::format(R"({},cause="{}",reason="{}")", labels_of(kind, one.name), one.blockage.cause,
+                                      core::escaped(one.blockage.reason));
+      append_series(out, name, labels, one.objects);
+    }
+  }
+}
+
+/// Returns about how many bytes the series have. Without this, a growing text of megabytes is copied several times.
+std::size_t size_of(std::span<const Row> rows) {
+  constexpr std::size_t lines = std::size(integers) + 3 + (std::size(histograms) * (Histogram::bounds.size() + 3));
+  constexpr std::size_t name_and_value = 56;
+  std::size_t size = 0;
+  for (const auto& row : rows) size += lines * (row.labels.size() + name_and_value);
+  return size;
 }
 
 }  // namespace
 
 void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds) {
   const auto rows = rows_of(kinds);
+  out.reserve(out.size() + size_of(rows));
   for (const auto& metric : integers) {
     core::append_head(out, metric.name, metric.type, metric.help);
     for (const auto& row : rows) {
-      if (metric.name == limit_name && !row.has_limit) continue;
+      if (metric.name == limit_name && !row.kind->has_limit) continue;
       if (metric.name == capacity_name && !row.numbers->usage.has_limit()) continue;
       if (metric.name == used_name && !row.numbers->usage.is_stated) continue;
-      out.append(metric.name).append(row.labels).append("}");
-      append_value(out, metric.value(*row.numbers));
+      append_series(out, metric.name, row.labels, metric.value(*row.numbers));
     }
   }
-  constexpr std::string_view oldest = "konductor_object_oldest_wait_seconds";
-  core::append_head(out, oldest, "gauge", "Age of the claim that has waited longest; 0 if none waits");
-  for (const auto& row : rows) {
-    out.append(oldest).append(row.labels).append("}");
-    append_value(out, seconds(row.numbers->oldest_wait));
-  }
+  constexpr std::string_view utilization = "konductor_object_utilization";
+  core::append_head(out, utilization, "gauge", "The used part of the capacity; without a capacity 1 while it is held");
+  for (const auto& row : rows)
+    if (row.numbers->name != nullptr) append_series(out, utilization, row.labels, utilization_of(*row.numbers));
+  append_waits(out, rows, kinds);
+  append_blocked(out, kinds);
   for (const auto& metric : histograms) {
     core::append_head(out, metric.name, "histogram", metric.help);
     for (const auto& row : rows) {
-      if (!is_empty(row.numbers->totals->*metric.value)) append_histogram(out, metric, row);
+      const bool is_never_held = metric.value == &ClaimTotals::held && !row.kind->is_held;
+      if (!is_never_held || row.numbers->totals->held.sum.count() > 0) append_histogram(out, metric, row);
     }
   }
 }

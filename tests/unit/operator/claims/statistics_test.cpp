@@ -47,6 +47,38 @@ json ended(const std::string& phase, const std::string& reason) {
   return {{"phase", phase}, {"conditions", {{{"type", "Granted"}, {"status", "False"}, {"reason", reason}}}}};
 }
 
+/// The upper bound of the bucket of each time.
+std::vector<double> filled_buckets(const Histogram& times) {
+  std::vector<double> bounds;
+  for (std::size_t i = 0; i < Histogram::bounds.size(); ++i)
+    bounds.insert(bounds.end(), times.counts.at(i), Histogram::bounds.at(i));
+  return bounds;
+}
+
+json with_condition(const std::string& phase, const std::string& type, const std::string& status,
+                    std::int64_t since_s = 0) {
+  const json condition = {{"type", type},
+                          {"status", status},
+                          {"reason", "Why"},
+                          {"lastTransitionTime", kube::to_rfc3339(WallTime{seconds{since_s}})}};
+  return {{"phase", phase}, {"conditions", json::array({condition})}};
+}
+
+KindDeclaration opening_widgets(Mode mode) {
+  auto kind = test::widgets();
+  kind.mode = mode;
+  kind.wait.open_phase = "Open";
+  kind.wait.failed_phase = "Failed";
+  kind.for_job.word = "behind";
+  kind.facts.describe = [](const FactsQuestion& question) -> Result<Facts> {
+    Facts facts;
+    if (question.primitive.name == "second")
+      facts.dependencies.push_back({.progress = Dependency::Progress::unmet, .type = "Widget", .name = "first"});
+    return facts;
+  };
+  return kind;
+}
+
 struct Bench {
   explicit Bench(std::size_t most_objects = 10, KindDeclaration of = scaled_widgets())
       : kind(std::move(of)), statistics(kind, most_objects) {
@@ -76,6 +108,14 @@ struct Bench {
     }
     return all;
   }
+  /// "NAME CAUSE", and the number of objects in the place of the name for all others.
+  [[nodiscard]] std::vector<std::string> blocked(const std::set<NamespacedName>& unwritable = {}) const {
+    std::vector<std::string> all;
+    for (const auto& one : statistics.blocked(WallTime{seconds{3000}}, unwritable))
+      all.push_back((one.name.name.empty() ? std::to_string(one.objects) : one.name.name) + " " +
+                    std::string(one.blockage.cause));
+    return all;
+  }
   KindDeclaration kind;
   Statistics statistics;
 };
@@ -95,13 +135,13 @@ TEST(Statistics, follow_a_claim_from_its_request_to_its_release) {
   EXPECT_EQ(seen.in_use, 3);
   EXPECT_EQ(seen.oldest_wait, seconds{40}) << "the other one";
   EXPECT_EQ(seen.totals->grants, 1U);
-  EXPECT_THAT(seen.totals->waited.counts, ElementsAre(0, 0, 0, 1, 0, 0, 0));
+  EXPECT_THAT(filled_buckets(seen.totals->waited), ElementsAre(90));
   EXPECT_EQ(seen.totals->waited.sum, seconds{90});
 
   bench.ticket_gone("a", asked_s + 91);
   seen = bench.only(asked_s + 91);
   EXPECT_EQ(seen.in_use, 0);
-  EXPECT_THAT(seen.totals->held.counts, ElementsAre(1, 0, 0, 0, 0, 0, 0)) << "a bucket has its bound";
+  EXPECT_THAT(filled_buckets(seen.totals->held), ElementsAre(1)) << "a bucket has its bound";
 }
 
 struct End {
@@ -213,6 +253,119 @@ TEST(Statistics, see_a_claim_wait_no_longer_that_is_discarded) {
   bench.store(bench.only(), widget, 120);
   bench.work();
   EXPECT_EQ(waiting(), 0U);
+}
+
+TEST(Statistics, name_one_cause_for_an_object_that_does_not_serve) {
+  const std::vector<std::pair<json, std::vector<std::string>>> cases = {
+      {with_condition("Ready", "Ready", "True"), {}},
+      {with_condition("Ready", "Ready", "False"), {"w NotReady"}},
+      {with_condition("Ready", "HolderUnreachable", "True"), {"w HolderUnreachable"}},
+      {with_condition("Ready", "ControllerSilent", "True"), {"w ControllerSilent"}},
+      {with_condition("Ready", "HolderAskedBack", "True"), {}},
+      {with_condition("Failed", "Ready", "False"), {}}};
+  for (const auto& [status, expected] : cases) {
+    Bench bench(10, opening_widgets(Mode::counted));
+    bench.widget({.status = status});
+    EXPECT_EQ(bench.blocked(), expected) << status;
+    EXPECT_THAT(bench.blocked({{"ns", "w"}}), ElementsAre("w CannotWrite"));
+    bench.statistics.lead(false);
+    EXPECT_THAT(bench.blocked(), testing::IsEmpty());
+  }
+}
+
+TEST(Statistics, keep_the_wait_for_an_object_that_is_deleted) {
+  Bench bench;
+  bench.widget({});
+  bench.ticket({}, asked_s);
+  bench.statistics.remove({"ns", "w"});
+  EXPECT_THAT(bench.blocked(), ElementsAre("w NotFound"));
+  EXPECT_EQ(bench.statistics.blocked(WallTime{seconds{asked_s + 70}}).at(0).oldest_wait, seconds{70});
+  bench.ticket_gone("a", asked_s);
+  EXPECT_THAT(bench.blocked(), testing::IsEmpty());
+}
+
+TEST(Statistics, count_the_blocked_objects_over_the_bound) {
+  Bench bench(1);
+  for (const std::string name : {"a", "b", "c"}) bench.ticket({.name = name, .widget = name}, asked_s);
+  EXPECT_THAT(bench.blocked(), ElementsAre("a NotFound", "2 NotFound"));
+}
+
+TEST(Statistics, see_an_object_without_claims_wait_from_its_last_reset_until_it_opens) {
+  Bench bench(10, opening_widgets(Mode::observed));
+  bench.widget({.status = with_condition("Waiting", "Failed", "False", asked_s)});
+  EXPECT_EQ(bench.only(asked_s + 50).waiting, 1U);
+  EXPECT_EQ(bench.only(asked_s + 50).oldest_wait, seconds{50});
+  bench.widget({.status = with_condition("Open", "Open", "True", asked_s + 65)});
+  EXPECT_EQ(bench.only(asked_s + 70).waiting, 0U);
+  EXPECT_EQ(bench.only(asked_s + 70).totals->waited.sum, seconds{65});
+}
+
+TEST(Statistics, tell_that_a_closed_object_only_waits_for_another_one) {
+  Bench bench(10, opening_widgets(Mode::observed));
+  bench.widget({.name = "first"});
+  bench.widget({.name = "second"});
+  EXPECT_THAT(bench.blocked(), ElementsAre("second Dependency"));
+  bench.statistics.remove({"ns", "first"});
+  EXPECT_THAT(bench.blocked(), testing::IsEmpty());
+}
+
+TEST(Statistics, leave_out_the_object_of_a_single_job) {
+  Bench bench(10, opening_widgets(Mode::observed));
+  auto object = Widget{}.object();
+  object["metadata"]["annotations"]["sync.konductor.io/behind"] = "job/a";
+  bench.statistics.put(*parse_primitive(std::make_shared<const json>(object)));
+  EXPECT_THAT(bench.shown(), testing::IsEmpty());
+}
+
+TEST(Statistics, count_the_wait_of_an_announced_claim_from_its_request_for_the_grant) {
+  Bench bench;
+  bench.widget({});
+  auto claim = *parse_claim(Ticket{}.object(), bench.kind);
+  claim.spec.intent = Intent::announce;
+  bench.statistics.put(claim, PodState::none, WallTime{seconds{asked_s}});
+  EXPECT_EQ(bench.only(asked_s + 500).waiting, 0U);
+  bench.ticket({}, asked_s + 500);
+  bench.ticket({}, asked_s + 505);
+  EXPECT_EQ(bench.only(asked_s + 510).oldest_wait, seconds{10});
+}
+
+TEST(Statistics, show_totals_as_zero_that_have_begun_since_the_last_scrape) {
+  Bench bench;
+  auto scraped = bench.statistics.serial();
+  const auto scrape = [&] {
+    return bench.statistics.numbers({}, std::exchange(scraped, bench.statistics.serial())).at(0).totals->grants;
+  };
+  const auto grant = [&bench](const std::string& name) {
+    bench.ticket({.name = name}, asked_s);
+    bench.ticket({.name = name, .rv = 106, .status = holding(asked_s)}, asked_s);
+  };
+  bench.widget({});
+  grant("a");
+  EXPECT_EQ(scrape(), 0U);
+  EXPECT_EQ(scrape(), 1U);
+  bench.statistics.lead(false);
+  bench.statistics.lead(true);
+  grant("b");
+  EXPECT_EQ(scrape(), 0U);
+  EXPECT_EQ(scrape(), 1U) << "the grant of the former term is not counted twice";
+}
+
+TEST(Statistics, ask_the_plugin_again_only_if_the_object_or_the_time_has_changed_its_facts) {
+  auto kind = scaled_widgets();
+  std::int64_t calls = 0;
+  kind.facts.describe = [&calls](const FactsQuestion& question) -> Result<Facts> {
+    Facts facts;
+    facts.usage = {true, 9, ++calls};
+    facts.changes_at = question.primitive.now + Duration{seconds{10}}.count();
+    return facts;
+  };
+  Bench bench(10, kind);
+  bench.widget({});
+  EXPECT_EQ(bench.only(asked_s).usage.used, 1);
+  EXPECT_EQ(bench.only(asked_s + 9).usage.used, 1);
+  EXPECT_EQ(bench.only(asked_s + 10).usage.used, 2);
+  bench.widget({});
+  EXPECT_EQ(bench.only(asked_s + 11).usage.used, 3);
 }
 
 /// Whatever happens, in whichever order: all numbers together are those of the claims that are there.

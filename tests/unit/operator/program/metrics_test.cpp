@@ -10,7 +10,6 @@ namespace konductor::engine {
 namespace {
 
 using testing::HasSubstr;
-using testing::Not;
 
 /// The lines from the first one that begins with `name`, for as long as they do.
 std::string lines_of(const std::string& text, const std::string& name) {
@@ -76,14 +75,37 @@ TEST_F(MetricsTest, of_objects_have_their_kind_namespace_and_name) {
 }
 
 TEST_F(MetricsTest, of_time_are_histograms_whose_buckets_include_the_shorter_times) {
-  const std::string labels = "{kind=\"Widget\",namespace=\"team-a\",name=\"api\"";
-  std::string expected;
-  for (const auto* bucket : {"1\"} 0", "10\"} 1", "60\"} 1", "600\"} 1", "3600\"} 1", "21600\"} 1", "+Inf\"} 2"})
-    expected += "konductor_object_wait_seconds_bucket" + labels + ",le=\"" + bucket + "\n";
-  expected += "konductor_object_wait_seconds_sum" + labels + "} 25201.5\n";
-  expected += "konductor_object_wait_seconds_count" + labels + "} 2\n";
-  EXPECT_EQ(lines_of(text, "konductor_object_wait_seconds"), expected) << "and none for objects without any time";
-  EXPECT_THAT(text, Not(HasSubstr("konductor_object_hold_seconds_count")));
+  const std::string labels = R"({kind="Widget",namespace="team-a",name="api")";
+  for (const auto* bucket :
+       {"0.1\"} 0", "1\"} 0", "10\"} 1", "60\"} 1", "600\"} 1", "3600\"} 1", "21600\"} 1", "86400\"} 2", "+Inf\"} 2"})
+    EXPECT_THAT(text, HasSubstr("\nkonductor_object_wait_seconds_bucket" + labels + ",le=\"" + bucket + "\n"));
+  EXPECT_THAT(text, HasSubstr("\nkonductor_object_wait_seconds_sum" + labels + "} 25201.5\n"));
+  EXPECT_THAT(text, HasSubstr("\nkonductor_object_wait_seconds_count" + labels + "} 2\n"));
+  EXPECT_THAT(text, HasSubstr("\nkonductor_object_hold_seconds_count" + labels + "} 0\n")) << "they begin at zero";
+}
+
+TEST(Metrics, of_a_missing_object_say_how_claims_wait_for_it) {
+  Metrics metrics;
+  metrics.kinds.emplace_back().kind = "Widget";
+  metrics.kinds[0].blocked = {{{"n", "a\"b"}, {Blockage::not_found}, 1, true, 2, std::chrono::seconds{70}}};
+  const std::string labels = R"({kind="Widget",namespace="n",name="a\"b")";
+  EXPECT_EQ(lines_of(render(metrics), "konductor_object_"),
+            "konductor_object_waiting" + labels + "} 2\nkonductor_object_oldest_wait_seconds" + labels +
+                "} 70\nkonductor_object_blocked" + labels + ",cause=\"NotFound\",reason=\"\"} 1\n");
+}
+
+TEST(Metrics, call_an_object_without_a_limit_full_while_it_is_held) {
+  const kube::NamespacedName name{"n", "w"};
+  const ClaimTotals totals;
+  const std::vector<std::pair<core::Usage, std::string>> cases = {{{true, 4, 1}, "0.25"},
+                                                                  {{true, core::Usage::no_limit, 3}, "1"},
+                                                                  {{true, core::Usage::no_limit, 0}, "0"},
+                                                                  {{true, 0, 0}, "0"}};
+  for (const auto& [usage, expected] : cases) {
+    Metrics metrics;
+    metrics.kinds.emplace_back().objects = {{.name = &name, .totals = &totals, .usage = usage}};
+    EXPECT_THAT(lines_of(render(metrics), "konductor_object_utilization"), testing::EndsWith("} " + expected + "\n"));
+  }
 }
 
 }  // namespace
