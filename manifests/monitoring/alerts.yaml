@@ -1,4 +1,7 @@
 # For the Prometheus Operator. Without it, copy what is below `spec:` to a rule file of Prometheus.
+#
+# One cause is one alert. So rules look at ALERTS of rules above them: keep them in one group, and in this order.
+# Only a leader has the series of objects. max_over_time(…[1m]) keeps an alert firing while another replica takes over.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -9,32 +12,14 @@ spec:
   groups:
   - name: konductor
     rules:
+    # The programs
     - alert: KonductorNoLeader
       expr: sum(konductor_leading) != 1 or absent(konductor_leading)
       for: 1m
       labels: {severity: critical}
       annotations:
         summary: Not exactly one operator is active. Without one nothing is granted, and nothing expires.
-    - alert: KonductorFull
-      # Averages, because a place is free for a moment between two holders.
-      expr: |-
-        max by (kind, namespace, name) (avg_over_time(konductor_object_in_use[5m]))
-          > 0.9 * max by (kind, namespace, name) (konductor_object_limit)
-        and max by (kind, namespace, name) (avg_over_time(konductor_object_waiting[5m])) > 0
-      for: 1h
-      labels: {severity: warning}
-      annotations:
-        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has been full for an hour, and claims wait.'
-    - alert: KonductorLongWait
-      expr: max by (kind, namespace, name) (konductor_object_oldest_wait_seconds) > 3600 # change it to what is long for you
-      labels: {severity: warning}
-      annotations:
-        summary: 'A claim has waited for {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} for {{ humanizeDuration $value }}.'
-    - alert: KonductorHolderNotRenewed
-      expr: sum by (kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
-      labels: {severity: warning}
-      annotations:
-        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event.'
+        runbook: docs/troubleshooting.md#no-operator-is-active
     - alert: KonductorJobsNoLeader
       # `konductor jobs` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
@@ -44,6 +29,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: Not exactly one replica of `konductor jobs` is active. Without one no suspended Job starts, and Jobs that end keep their places.
+        runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
     - alert: KonductorPodsNoLeader
       # `konductor pods` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
@@ -53,14 +39,187 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: Not exactly one replica of `konductor pods` is active. Without one no scheduling gate of Konductor opens.
+        runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
+    - alert: KonductorCannotWrite
+      # One lost right stops many objects. The alert names one of them, and stays with it.
+      expr: |-
+        max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m]))
+          and on (kind, namespace, name) ALERTS{alertname="KonductorCannotWrite"}
+        or on () topk(1, max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m])))
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: 'The API server refuses the operator''s writes, so {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} does not serve. The operator''s log says why.'
+        description: 'Objects that are affected: {{ with query "sum(konductor_object_blocked{cause=''CannotWrite''})" }}{{ . | first | value }}{{ end }}.'
+        runbook: docs/troubleshooting.md#the-operator-may-not-write
+    - alert: KonductorOperatorNotReady
+      expr: |-
+        min(konductor_synced) == 0
+        unless on () ALERTS{alertname=~"KonductorNoLeader|KonductorCannotWrite", alertstate="firing"}
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: A replica of the operator is not ready. It may lack a right or a CRD. Its /readyz says why.
+        runbook: docs/troubleshooting.md#read-readyz
+    - alert: KonductorJobsNotReady
+      expr: min(konductor_jobs_synced) == 0 unless on () ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"}
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: A replica of `konductor jobs` is not ready. It may lack a right. Its /readyz says why.
+        runbook: docs/troubleshooting.md#read-readyz
     - alert: KonductorPodsNotReady
-      expr: min(konductor_pods_synced) == 0
+      expr: min(konductor_pods_synced) == 0 unless on () ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"}
       for: 5m
       labels: {severity: warning}
       annotations:
         summary: A replica of `konductor pods` is not ready. Its admission policy may be gone, or it lacks a right. Its /readyz says why.
+        runbook: docs/troubleshooting.md#read-readyz
+
+    # Waits that do not end until somebody acts
     - alert: KonductorControllerSilent
-      expr: max by (kind) (konductor_unattended_claims) > 0 # the operator counts a claim after ten minutes without a renewal
+      # The operator counts a claim after ten minutes without a renewal. Some kinds have only that count.
+      expr: |-
+        (
+          max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="ControllerSilent"}[1m]))
+          or on (kind) max by (kind) (konductor_unattended_claims) > 0
+        )
+        unless on () ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"}
+      for: 1m
       labels: {severity: warning}
       annotations:
-        summary: '{{ $value }} claims on objects of kind {{ $labels.kind }} keep their places, but their controller is silent. For Jobs this is `konductor jobs`.'
+        summary: 'Claims on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} keep their places, but their controller is silent. For Jobs this is `konductor jobs`.'
+        runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
+    - alert: KonductorHolderUnreachable
+      expr: max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="HolderUnreachable"}[1m]))
+      for: 2m
+      labels: {severity: warning}
+      annotations:
+        summary: 'A holder of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is on a node that may be lost. Its claim does not expire.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-holder-is-on-a-lost-node
+    - alert: KonductorObjectMissing
+      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(object|jobs|pods)_blocked", cause="NotFound"}[1m]))
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: 'Work waits for {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}, which does not exist. It was deleted, or its name is misspelled.'
+        description: 'kondctl status --waiting -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#an-object-is-deleted-or-misspelled
+    - alert: KonductorObjectNotReady
+      # The reasons in the list come from the installation, and stop many objects. Each gets one alert, which names one object.
+      expr: |-
+        max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady",
+          reason!~"PluginQuarantined|PluginUnavailable|LedgerNotStored|StatusRefused|NamespaceUnknown|GrantsWithheld"}[1m]))
+        or max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m]))
+          and on (kind, namespace, name, reason) ALERTS{alertname="KonductorObjectNotReady"}
+        or on (reason) topk by (reason) (1, max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m])))
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} is not ready: {{ $labels.reason }}.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#an-object-is-not-ready
+    - alert: KonductorDeadlock
+      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Deadlock"}[1m]))
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} waits for itself by `after`. No member of this cycle can start.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#jobs-wait-for-each-other
+    - alert: KonductorDependencyFailed
+      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Failed"}[1m]))
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: 'Jobs or Pods wait in vain: {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has failed, or depends on something that has.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-job-waits-behind-a-failed-gate
+    - alert: KonductorWorkloadStuck
+      expr: |-
+        max by (kind, namespace, name, reason) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Other"}[1m]))
+        unless on (kind, namespace, name) max_over_time(konductor_object_blocked{cause=~"CannotWrite|NotReady"}[1m])
+        unless on (reason) (
+          max_over_time({__name__=~"konductor_(jobs|pods)_blocked", reason="NoOperator"}[1m])
+          and on () ALERTS{alertname=~"KonductorNoLeader|KonductorCannotWrite|KonductorOperatorNotReady"}
+        )
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: 'Jobs or Pods cannot start because of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}: {{ $labels.reason }}.'
+        description: 'kondctl status --waiting -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-job-does-not-start
+    - alert: KonductorHolderNotRenewed
+      expr: sum by (kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
+      labels: {severity: warning}
+      annotations:
+        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event.'
+        runbook: docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running
+
+    # Long waits. These alerts do not begin while another one explains the wait. If they fire already, they go on until
+    # the wait ends, also if the object is deleted.
+    - alert: KonductorFull
+      # Averages, because a place is free for a moment between two holders. A queue is healthy while it moves and its waits are short.
+      expr: |-
+        (
+          max by (kind, namespace, name) (avg_over_time(konductor_object_utilization[5m])) > 0.9
+            and on (kind) konductor_kind_info{mode="granted"}
+          or max by (kind, namespace, name) (avg_over_time(konductor_object_in_use[5m]))
+            > 0.9 * max by (kind, namespace, name) (konductor_object_limit)
+        )
+        and max by (kind, namespace, name) (avg_over_time(konductor_object_waiting[5m])) > 0
+        unless (
+          sum by (kind, namespace, name) (increase(konductor_object_grants_total[5m])) > 0
+          and max by (kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[5m])) < 900
+        )
+        unless on (kind, namespace, name) (
+          max_over_time(konductor_object_blocked[1m]) or ALERTS{alertname="KonductorLongWait", alertstate="firing"}
+        )
+        or max by (kind, namespace, name) (ALERTS{alertname="KonductorFull", alertstate="firing"})
+          and on (kind, namespace, name) max_over_time(konductor_object_blocked[1m])
+          and on (kind, namespace, name) max_over_time(konductor_object_waiting[1m]) > 0
+      for: 1h
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has been full for an hour, and claims wait.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#claims-wait-for-a-long-time
+    - alert: KonductorLongWait
+      # Change 3600 to what is long for you. The offset finds a KonductorFull that fires, or is about to.
+      expr: |-
+        max by (kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[1m])) > 3600
+        unless on (kind) konductor_kind_info{mode="observed"}
+        unless on (kind, namespace, name) (
+          (
+            max_over_time({__name__=~"konductor_(object|jobs|pods)_blocked"}[1m])
+            or ALERTS{alertname="KonductorFull", alertstate="firing"}
+            or ALERTS{alertname="KonductorFull"} and ALERTS{alertname="KonductorFull"} offset 50m
+          )
+          unless on (kind, namespace, name) ALERTS{alertname="KonductorLongWait", alertstate="firing"}
+        )
+        or max by (kind, namespace, name) (ALERTS{alertname="KonductorLongWait", alertstate="firing"})
+          and on (kind, namespace, name) {__name__=~"konductor_(jobs|pods)_blocked", cause="NotFound"}
+      labels: {severity: warning}
+      annotations:
+        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has waited {{ if gt $value 1.0 }}{{ humanizeDuration $value }}{{ else }}too long{{ end }}.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#claims-wait-for-a-long-time
+    - alert: KonductorLongClosed
+      # Objects without claims, such as Gates, and Jobs or Pods with `after`. Change 86400 to what is long for you.
+      expr: |-
+        max by (kind, namespace, name) (
+          max_over_time(konductor_object_oldest_wait_seconds[1m]) and on (kind) konductor_kind_info{mode="observed"}
+          or max_over_time({__name__=~"konductor_(jobs|pods)_dependency_wait_seconds"}[1m])
+        ) > 86400
+        unless on (kind, namespace, name) (
+          max_over_time(konductor_object_blocked[1m])
+          unless on (kind, namespace, name) ALERTS{alertname="KonductorLongClosed", alertstate="firing"}
+        )
+        or max by (kind, namespace, name) (ALERTS{alertname="KonductorLongClosed", alertstate="firing"})
+          and on (kind, namespace, name) {__name__=~"konductor_(jobs|pods)_blocked", cause="NotFound"}
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has waited {{ if gt $value 1.0 }}{{ humanizeDuration $value }}{{ else }}too long{{ end }} for its conditions.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-gate-does-not-open

@@ -1,5 +1,6 @@
 """What a reader of a Markdown page types."""
 import re
+from pathlib import Path
 
 TYPED = ("", "console", "sh", "bash")  # languages of blocks that hold commands
 BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -29,3 +30,12 @@ def steps_of(text: str) -> list[tuple[str, str | None]]:
 
 def first_block(text: str, language: str) -> str:
     return next(block for found, block in BLOCK.findall(text) if found == language)
+
+
+def without_blocks(page: Path) -> str:
+    return re.sub(r"(?ms)^ *```.*?^ *```$", "", page.read_text())
+
+
+def anchors(page: Path) -> set[str]:
+    """As GitHub makes them of the headings."""
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.+)", without_blocks(page))}

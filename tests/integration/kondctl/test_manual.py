@@ -5,18 +5,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from harness.pages import anchors, without_blocks
 from harness.world import BUILD, ROOT
 
 pytestmark = pytest.mark.main
-
-
-def without_blocks(page: Path) -> str:
-    return re.sub(r"(?ms)^ *```.*?^ *```$", "", page.read_text())
-
-
-def anchors(page: Path) -> set[str]:
-    """As GitHub makes them of the headings."""
-    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.+)", without_blocks(page))}
 
 
 def broken_links(page: Path) -> list[str]:

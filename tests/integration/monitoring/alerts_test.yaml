@@ -56,28 +56,6 @@ tests:
     exp_samples: [{labels: '{name="q"}', value: 1}]
   - {expr: 'count by (name) (ALERTS{alertname="KonductorHolderNotRenewed", alertstate="firing"})', eval_time: 40m, exp_samples: []}
 
-- name: no `konductor jobs` leads, then none is scraped, and a day later it counts as uninstalled
-  interval: 1m
-  input_series:
-  - {series: 'konductor_jobs_leading{pod="a"}', values: '1+0x10 0+0x10'}
-  - {series: 'konductor_jobs_leading{pod="b"}', values: '0+0x20'}
-  promql_expr_test:
-  - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 10m, exp_samples: []}
-  - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
-  - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 23h, exp_samples: [{value: 1}]}
-  - {expr: 'count(ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"})', eval_time: 25h, exp_samples: []}
-
-- name: no `konductor pods` leads, then none is scraped, and a day later it counts as uninstalled
-  interval: 1m
-  input_series:
-  - {series: 'konductor_pods_leading{pod="a"}', values: '1+0x10 0+0x10'}
-  - {series: 'konductor_pods_leading{pod="b"}', values: '0+0x20'}
-  promql_expr_test:
-  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 10m, exp_samples: []}
-  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
-  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 23h, exp_samples: [{value: 1}]}
-  - {expr: 'count(ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"})', eval_time: 25h, exp_samples: []}
-
 - name: one replica of `konductor pods` takes three minutes to start, and later stops being ready
   interval: 1m
   input_series:
@@ -99,3 +77,104 @@ tests:
     eval_time: 12m
     exp_samples: [{labels: '{kind="S"}', value: 1}]
   - {expr: 'count by (kind) (ALERTS{alertname="KonductorControllerSilent", alertstate="firing"})', eval_time: 25m, exp_samples: []}
+
+# The next tests look at all alerts that fire, so they also show that one cause is one alert.
+- name: the leader may not write one object and later three, is not ready, and a Job gets no answer
+  interval: 1m
+  input_series:
+  - &leader {series: 'konductor_leading{pod="a"}', values: '1+0x120'}
+  - {series: 'konductor_synced{pod="a"}', values: '0+0x80 1+0x10'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="q", cause="CannotWrite"}', values: '1+0x80'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="a", cause="CannotWrite"}', values: '_x5 1+0x75'}
+  - {series: 'konductor_object_blocked{kind="P", namespace="m", name="z", cause="CannotWrite"}', values: '_x6 1+0x74'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="S", namespace="n", name="q"}', values: '0+60x80 0+0x10'}
+  - {series: 'konductor_jobs_blocked{kind="Job", namespace="n", name="j", cause="Other", reason="NoOperator"}', values: '1+0x80'}
+  promql_expr_test:
+  - {expr: &firing 'count by (alertname, name) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: []}
+  - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="KonductorCannotWrite", name="q"}', value: 1}]}
+  - {expr: *firing, eval_time: 75m, exp_samples: [{labels: '{alertname="KonductorCannotWrite", name="q"}', value: 1}]}
+  - {expr: *firing, eval_time: 85m, exp_samples: []}
+
+- name: a replica of the operator and one of `konductor jobs` are not ready
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_synced{pod="b"}', values: '0+0x10'}
+  - {series: 'konductor_jobs_synced{pod="c"}', values: '0+0x10'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 3m, exp_samples: []}
+  - expr: *firing
+    eval_time: 8m
+    exp_samples: [{labels: '{alertname="KonductorOperatorNotReady"}', value: 1}, {labels: '{alertname="KonductorJobsNotReady"}', value: 1}]
+
+- name: each cause has its alert, also while the leader changes; a broken plugin has one for all its objects
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_object_blocked{pod="a", kind="S", namespace="n", name="lost", cause="HolderUnreachable"}', values: '1+0x8 stale'}
+  - {series: 'konductor_object_blocked{pod="b", kind="S", namespace="n", name="lost", cause="HolderUnreachable"}', values: '_x10 1+0x5'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="typo", cause="NotFound"}', values: '1+0x15'}
+  - {series: 'konductor_jobs_blocked{job="j", kind="S", namespace="n", name="typo", cause="NotFound"}', values: '4+0x15'}
+  - {series: 'konductor_pods_blocked{job="p", kind="S", namespace="n", name="typo", cause="NotFound"}', values: '9+0x15'}
+  - {series: 'konductor_object_blocked{kind="G", namespace="n", name="bad", cause="NotReady", reason="InvalidSpec"}', values: '1+0x15'}
+  - {series: 'konductor_object_blocked{kind="G", namespace="n", name="worse", cause="NotReady", reason="InvalidSpec"}', values: '1+0x15'}
+  - {series: 'konductor_jobs_blocked{job="j", kind="G", namespace="n", name="bad", cause="Other", reason="InvalidSpec"}', values: '1+0x15'}
+  - {series: 'konductor_object_blocked{kind="L", namespace="n", name="one", cause="NotReady", reason="PluginQuarantined"}', values: '1+0x15'}
+  - {series: 'konductor_object_blocked{kind="L", namespace="n", name="also", cause="NotReady", reason="PluginQuarantined"}', values: '_ 1+0x14'}
+  - {series: 'konductor_pods_blocked{job="p", kind="Pod", namespace="n", name="egg", cause="Deadlock"}', values: '2+0x15'}
+  - {series: 'konductor_jobs_blocked{job="j", kind="G", namespace="n", name="failed", cause="Failed"}', values: '5+0x15'}
+  - {series: 'konductor_jobs_blocked{job="j", kind="Job", namespace="n", name="wrong", cause="Other", reason="InvalidRequest"}', values: '1+0x15'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 1m, exp_samples: []}
+  - expr: *firing
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="KonductorHolderUnreachable", name="lost"}', value: 1}
+    - {labels: '{alertname="KonductorObjectMissing", name="typo"}', value: 1}
+    - {labels: '{alertname="KonductorObjectNotReady", name="bad"}', value: 1}
+    - {labels: '{alertname="KonductorObjectNotReady", name="worse"}', value: 1}
+    - {labels: '{alertname="KonductorObjectNotReady", name="one"}', value: 1}
+    - {labels: '{alertname="KonductorDeadlock", name="egg"}', value: 1}
+    - {labels: '{alertname="KonductorDependencyFailed", name="failed"}', value: 1}
+    - {labels: '{alertname="KonductorWorkloadStuck", name="wrong"}', value: 1}
+  - {expr: *firing, eval_time: 18m, exp_samples: []}
+
+- name: a full object is deleted and created again; a full queue moves; a kind that counts is never full
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_kind_info{kind="P", mode="granted"}', values: '1+0x120'}
+  - {series: 'konductor_object_utilization{kind="P", namespace="n", name="q"}', values: '1+0x80 stale'}
+  - {series: 'konductor_object_grants_total{kind="P", namespace="n", name="q"}', values: '0 1+0x79 stale'}
+  - {series: 'konductor_object_waiting{kind="P", namespace="n", name="q"}', values: '1+0x100 0+0x20'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="P", namespace="n", name="q"}', values: '0+60x100 0+0x20'}
+  - {series: 'konductor_object_blocked{kind="P", namespace="n", name="q", cause="NotFound"}', values: '_x81 1+0x19'}
+  - {series: 'konductor_object_utilization{kind="P", namespace="n", name="busy"}', values: '1+0x120'}
+  - {series: 'konductor_object_grants_total{kind="P", namespace="n", name="busy"}', values: '0+3x120'}
+  - {series: 'konductor_object_waiting{kind="P", namespace="n", name="busy"}', values: '9+0x120'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="P", namespace="n", name="busy"}', values: '180+0x120'}
+  - {series: 'konductor_object_utilization{kind="B", namespace="n", name="almost"}', values: '0.95+0x120'}
+  - {series: 'konductor_object_waiting{kind="B", namespace="n", name="almost"}', values: '19+0x120'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 62m, exp_samples: []}
+  - {expr: *firing, eval_time: 70m, exp_samples: [{labels: '{alertname="KonductorFull", name="q"}', value: 1}]}
+  - expr: *firing
+    eval_time: 99m
+    exp_samples: [{labels: '{alertname="KonductorFull", name="q"}', value: 1}, {labels: '{alertname="KonductorObjectMissing", name="q"}', value: 1}]
+  - {expr: *firing, eval_time: 105m, exp_samples: []}
+
+- name: an object without claims, a second one behind it, and a Job wait for a day
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_kind_info{kind="G", mode="observed"}', values: '1+0x70'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="G", namespace="n", name="g"}', values: '86000+60x10 0+0x5'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="G", namespace="n", name="behind"}', values: '86000+60x10 0+0x5'}
+  - {series: 'konductor_object_blocked{kind="G", namespace="n", name="behind", cause="Dependency"}', values: '1+0x10'}
+  - {series: 'konductor_jobs_dependency_wait_seconds{kind="Job", namespace="n", name="j"}', values: '86000+60x10'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 5m, exp_samples: []}
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: [{labels: '{alertname="KonductorLongClosed", name="g"}', value: 1}, {labels: '{alertname="KonductorLongClosed", name="j"}', value: 1}]
+  - {expr: *firing, eval_time: 14m, exp_samples: []}
