@@ -15,9 +15,10 @@ bool counts_waiting(const KindDeclaration& kind) {
 }
 
 std::string fate_of_waiters(const KindDeclaration& kind) {
-  const char* fate = kind.mode == Mode::granted
-                         ? "Waiting claims keep their places, and nothing is granted to them."
-                         : "Jobs and Pods that wait for it do not start, and a waiting kondctl exits with 4.";
+  const char* fate =
+      kind.mode == Mode::granted
+          ? "Waiting claims keep their places, and nothing is granted to them."
+          : "Jobs and Pods that wait for it do not start while it is missing, and a waiting kondctl exits with 4.";
   return fmt::format(
       "{} Create the {} again, or end the work that waits. To list that work: kondctl status --waiting -n", fate,
       kind.names.kind);

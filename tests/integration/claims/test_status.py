@@ -88,9 +88,10 @@ def test_phase_of_each_kind_names_a_holder_on_a_lost_node(world: World, operator
 @needs_release
 def test_phase_follows_a_lost_holder_through_an_upgrade_and_back(world: World) -> None:
     former = Release(world, V0_3_0)
+    former_operator = lambda: world.operator(program=former.konductor, plugin_dir=former.plugins)
     with crds_as_before(world), world.namespace() as ns, pod_on_lost_node(world, ns) as worker:
         former.apply_manifests()
-        with former.operator():
+        with former_operator():
             lost = Primitive(world, ns, SEMAPHORE).create(ttl="1s")
             lost.ask("mine", pod=worker, lifetime="Pod")
             wait_for("it has the condition", lambda: condition(world, ns, "semaphores", "q", "HolderUnreachable"))
@@ -99,7 +100,7 @@ def test_phase_follows_a_lost_holder_through_an_upgrade_and_back(world: World) -
         with world.operator():
             wait_for("kubectl shows it", lambda: phase_column(lost) == "HolderUnreachable")
         former.apply_manifests()
-        with former.operator():
+        with former_operator():
             lost.release("mine")
             wait_for("the word does not stay", lambda: phase_column(lost) == "Ready")
 
