@@ -123,7 +123,6 @@ konductor_library(kondctl_terminal
     commands/unknown_word.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
-    edits/deletion_warning.cpp
     edits/field_schema.cpp
     edits/primitive_edit.cpp
     edits/value_reset.cpp
@@ -155,7 +154,6 @@ konductor_library(kondctl_terminal
     commands/unknown_word.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
-    edits/deletion_warning.hpp
     edits/field_schema.hpp
     edits/primitive_edit.hpp
     edits/value_reset.hpp
@@ -322,6 +320,7 @@ konductor_library(kondctl
     verbs/common.cpp
     verbs/completing.cpp
     verbs/dashboard.cpp
+    verbs/deletion_warning.cpp
     verbs/edit.cpp
     verbs/evaluate.cpp
     verbs/follow_lists.cpp
@@ -369,6 +368,7 @@ konductor_library(kondctl
     holding/stdio_run.hpp
     holding/tenure.hpp
     verbs/actions.hpp
+    verbs/deletion_warning.hpp
     verbs/follow.hpp
     verbs/following.hpp
     verbs/other_claims.hpp

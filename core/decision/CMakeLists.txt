@@ -7,6 +7,7 @@ konductor_library(core_decision
     future_state.cpp
     holder_lines.cpp
     holder_reach.cpp
+    problems.cpp
     reserving.cpp
     running_pods.cpp
     turns.cpp
@@ -19,6 +20,7 @@ konductor_library(core_decision
     future_state.hpp
     holder_lines.hpp
     holder_reach.hpp
+    problems.hpp
     reserving.hpp
     running_pods.hpp
     turns.hpp

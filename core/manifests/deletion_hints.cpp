@@ -1,7 +1,7 @@
 #include "core/manifests/deletion_hints.hpp"
 
 #include "core/manifests/admission.hpp"
-#include "core/model/waiters.hpp"
+#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -34,6 +34,22 @@ std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
 }
 
 }  // namespace
+
+bool counts_waiting(const KindDeclaration& kind) {
+  const auto schema = json::parse(kind.status_schema, nullptr, false);
+  return kind.mode == Mode::granted &&
+         kube::text_at(schema, fmt::format("properties.{}.type", waiting_field)) == "integer";
+}
+
+std::string fate_of_waiters(const KindDeclaration& kind) {
+  const char* fate =
+      kind.mode == Mode::granted
+          ? "Waiting claims keep their places, and nothing is granted to them."
+          : "Jobs and Pods that wait for it do not start while it is missing, and a waiting kondctl exits with 4.";
+  return fmt::format(
+      "{} Create the {} again, or end the work that waits. To list that work: kondctl status --waiting -n", fate,
+      kind.names.kind);
+}
 
 std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
   json rules = json::array();

@@ -13,13 +13,11 @@ konductor_library(core_model
     plugin_origin.cpp
     primitive.cpp
     primitive_status.cpp
-    problems.cpp
     readiness.cpp
     reservation.cpp
     unknown_field.cpp
     upkeep.cpp
     wait_verdict.cpp
-    waiters.cpp
   HEADERS
     allowed_namespaces.hpp
     apply_manifests.hpp
@@ -40,7 +38,6 @@ konductor_library(core_model
     plan.hpp
     primitive.hpp
     primitive_status.hpp
-    problems.hpp
     readiness.hpp
     reasons.hpp
     reservation.hpp
@@ -49,7 +46,6 @@ konductor_library(core_model
     upkeep.hpp
     user_annotation.hpp
     wait_verdict.hpp
-    waiters.hpp
   LINK konductor::kube_client
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube_values)

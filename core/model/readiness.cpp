@@ -1,7 +1,6 @@
 #include "core/model/readiness.hpp"
 
 #include "core/model/apply_manifests.hpp"
-#include "core/model/problems.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
@@ -26,6 +25,13 @@ const PlanCondition* find(const std::vector<PlanCondition>& conditions, std::str
 
 bool is_false(const PlanCondition* condition) {
   return condition != nullptr && condition->status == ConditionStatus::false_;
+}
+
+/// Returns the phase that the status will have after `shown` is written.
+std::string phase_of(const ShownStatus& shown, const Primitive& primitive) {
+  const json fields = json::parse(shown.fields, nullptr, false);
+  const bool given = fields.is_object() && fields.contains("phase");
+  return given ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
 }
 
 bool lasts(const std::string& reason) {
@@ -73,12 +79,8 @@ std::string withheld_message(kube::WallTime until) {
 
 std::string shown_phase(const json& primitive, const KindDeclaration& kind) {
   const json* status = kube::member(primitive, "status");
-  if (status == nullptr) return {};
-  const std::string& phase = kube::text_at(*status, "phase");
-  std::string word = kind.own_not_ready ? std::string{} : kube::text_at(*status, not_ready_field);
-  // The operator of a former release names fewer problems in notReady.
-  if (word.empty()) word = word_in_place_of(phase, problems_of(primitive), kind);
-  return word.empty() ? phase : word;
+  const std::string word = status == nullptr ? std::string{} : kube::text_at(*status, not_ready_field);
+  return word.empty() || kind.own_not_ready ? kube::text_at(primitive, "status.phase") : word;
 }
 
 void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive, const Plan* plan) {
@@ -91,7 +93,7 @@ void explain_readiness(ShownStatus& shown, const KindDeclaration& kind, const Pr
   std::string word;
   PlanCondition stalled{stalled_type, ConditionStatus::false_, "NotStalled", "no action is needed"};
   if (is_false(ready)) {
-    const std::string phase = phase_after(shown, primitive);
+    const std::string phase = phase_of(shown, primitive);
     if (!phase_suffices(phase, kind.wait, plan)) word = ready->reason;
     const bool failed = !phase.empty() && phase == kind.wait.failed_phase;
     if (failed || lasts(ready->reason)) stalled = {stalled_type, ConditionStatus::true_, ready->reason, ready->message};

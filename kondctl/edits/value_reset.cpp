@@ -1,7 +1,6 @@
 #include "kondctl/edits/value_reset.hpp"
 
 #include "core/model/primitive.hpp"
-#include "core/model/problems.hpp"
 #include "core/model/readiness.hpp"
 #include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
@@ -25,11 +24,9 @@ constexpr std::string_view in_element = "[].";
 bool is_carried_out(const json& primitive, const core::KindDeclaration& kind) {
   const auto generation = kube::integer_at(primitive, "metadata.generation");
   if (!generation || kube::integer_at(primitive, "status.observedGeneration") != generation) return false;
-  // notReady also names problems beside which the plugin still decides.
+  // A word in notReady that is the type of a condition is about a holder, and the plugin decides all the same.
   const std::string& word = kube::text_at(primitive, std::string("status.") + core::not_ready_field);
-  const auto problems = core::problems_of(primitive);
-  if (!kind.own_not_ready && !word.empty() && std::ranges::count(problems, word, &core::Problem::word) == 0)
-    return false;
+  if (!kind.own_not_ready && !word.empty() && kube::condition_of(primitive, word) == nullptr) return false;
   const json* ready = kube::condition_of(primitive, "Ready");
   return ready == nullptr ||
          (kube::text_at(*ready, "status") == "True" && kube::integer_at(*ready, "observedGeneration") == generation);

@@ -1,7 +1,6 @@
 #include "kondctl/tables/primitive_tables.hpp"
 
-#include "core/model/problems.hpp"
-#include "core/model/readiness.hpp"
+#include "core/decision/problems.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -78,11 +77,11 @@ std::string GrowingTable::rows(const std::vector<json>& objects, const std::stri
 std::string cell_of(const json& primitive, const core::ColumnDeclaration& column, const core::KindDeclaration& kind,
                     kube::WallTime now) {
   if (column.json_path != phase_path) return cell(primitive, column, now);
-  return kube::one_line(core::shown_phase(primitive, kind), longest_phase);
+  return kube::one_line(core::phase_column(primitive, kind), longest_phase);
 }
 
 Colour colour_of(const json& primitive, const core::KindDeclaration& kind) {
-  const std::string phase = core::shown_phase(primitive, kind);
+  const std::string phase = core::phase_column(primitive, kind);
   if (phase.empty()) return Colour::none;
   if (phase == kind.wait.failed_phase) return Colour::bad;
   if (phase == kind.wait.open_phase) return Colour::good;

@@ -1,7 +1,7 @@
 #include "operator/claims/standing.hpp"
 
 #include "core/decision/holder_reach.hpp"
-#include "core/model/problems.hpp"
+#include "core/decision/problems.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>

@@ -1,7 +1,7 @@
 #include "operator/primitives/status_writer.hpp"
 
+#include "core/decision/problems.hpp"
 #include "core/model/apply_manifests.hpp"
-#include "core/model/problems.hpp"
 #include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 #include "operator/primitives/write_outcome.hpp"

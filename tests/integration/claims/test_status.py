@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from go_program import go_program
+from harness import kinds
 from harness.checks import condition
 from harness.jobs import STOP, job, starting_jobs
-from harness.kinds import BOOKSHELF, LEASE, ONCE, POOL, RW_LOCK, SEMAPHORE, arrival, barrier, permit, semaphore
+from harness.kinds import SEMAPHORE, arrival, barrier, permit, semaphore
 from harness.pipelines import fail, follower, plain, reason
 from harness.pods import pod, pod_exists
 from harness.primitive import Primitive
@@ -71,7 +72,7 @@ def phase_column(one: Primitive) -> str:
 
 def test_phase_of_each_kind_names_a_holder_on_a_lost_node(world: World, operator: Operator, ns: str) -> None:
     usual = {"semaphore": "Ready", "pool": "Ready", "lease": "Held", "once": "Running", "rwlock": "Writing", "bookshelf": "Writing"}
-    subjects = [Primitive(world, ns, kind).create(ttl="1s") for kind in (SEMAPHORE, POOL, LEASE, ONCE, RW_LOCK, BOOKSHELF)]
+    subjects = [Primitive(world, ns, kind).create(ttl="1s") for kind in (SEMAPHORE, kinds.POOL, kinds.LEASE, kinds.ONCE, kinds.RW_LOCK, kinds.BOOKSHELF)]
     with pod_on_lost_node(world, ns) as worker:
         for one in subjects:
             one.ask("mine", pod=worker, lifetime="Pod")

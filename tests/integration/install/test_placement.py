@@ -30,7 +30,7 @@ def test_the_component_gives_all_pods_a_priority_that_the_api_server_accepts(wor
         for template in templates(found).values():
             pod = {"metadata": {"name": "replica"}, "spec": {**template["spec"], "serviceAccountName": "default"}}
             create = lambda pod=pod: world.api.request("POST", f"{world.api.path(ns, 'pods')}?dryRun=All", pod, expect_ok=False)
-            wait_for("admission knows the class", lambda: create()[0] == 201)
+            wait_for("admission knows the class", lambda create=create: create()[0] == 201)
             assert create()[1]["spec"]["priority"] == 1_000_000_000
     finally:
         world.kubectl("delete", "priorityclass", "konductor")

@@ -13,7 +13,6 @@ konductor_test(NAME unit_model
     model/event_write_test.cpp
     model/identity_test.cpp
     model/primitive_status_test.cpp
-    model/problems_test.cpp
     model/readiness_test.cpp
   LINK konductor::core_model nlohmann_json::nlohmann_json)
 
@@ -29,6 +28,7 @@ konductor_test(NAME unit_core
     observe/observed_view_test.cpp
     observe/pending_needs_test.cpp
   APART
+    decision/problems_test.cpp
     decision/future_state_test.cpp
     observe/observed_view_property_test.cpp
   LINK konductor::core_decision konductor::core_observe nlohmann_json::nlohmann_json)

@@ -1,4 +1,4 @@
-#include "kondctl/edits/deletion_warning.hpp"
+#include "kondctl/verbs/deletion_warning.hpp"
 
 #include "widgets.hpp"
 

@@ -28,7 +28,7 @@ spec:
       scope: "*"
   validations:
   - expression: "request.resource.resource != 'barriers' || dyn(oldObject).?status.?phase.orValue('') in ['Open', 'Failed'] || has(namespaceObject.metadata.deletionTimestamp)"
-    messageExpression: "'barrier ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start, and a waiting kondctl exits with 4. Create the Barrier again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+    messageExpression: "'barrier ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start while it is missing, and a waiting kondctl exits with 4. Create the Barrier again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -70,7 +70,7 @@ spec:
       scope: "*"
   validations:
   - expression: "request.resource.resource != 'gates' || dyn(oldObject).?status.?phase.orValue('') in ['Open', 'Failed'] || has(namespaceObject.metadata.deletionTimestamp)"
-    messageExpression: "'gate ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start, and a waiting kondctl exits with 4. Create the Gate again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
+    messageExpression: "'gate ' + request.namespace + '/' + oldObject.metadata.name + ' is not Open yet' + '. Jobs and Pods that wait for it do not start while it is missing, and a waiting kondctl exits with 4. Create the Gate again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

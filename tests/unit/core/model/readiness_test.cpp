@@ -141,7 +141,7 @@ TEST(Readiness, leaves_a_plugin_its_own_words) {
   kind.own_not_ready = true;
   const json status = stored({{"phase", "Ready"}, {"notReady", 7}}, "", ready(false, invalid_spec), nullptr, kind);
   EXPECT_EQ(status["notReady"], 7);
-  EXPECT_EQ(shown_phase({{"status", status}}, kind), invalid_spec) << "kondctl reads the condition";
+  EXPECT_EQ(shown_phase({{"status", status}}, kind), "Ready");
 
   ShownStatus shown;
   shown.conditions = {ready(false, "TimedOut"), {"Stalled", ConditionStatus::false_, "Retrying", "in a minute"}};

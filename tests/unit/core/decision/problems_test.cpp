@@ -1,6 +1,5 @@
-#include "core/model/problems.hpp"
+#include "core/decision/problems.hpp"
 
-#include "core/decision/holder_reach.hpp"
 #include "core/model/readiness.hpp"
 #include "tests/support/objects.hpp"
 
@@ -74,10 +73,10 @@ TEST(Problems, take_the_place_of_a_phase_that_hides_them) {
     SCOPED_TRACE(status.dump());
     EXPECT_EQ(printed(status), row.shown);
     EXPECT_EQ(status["phase"], row.phase) << "programs read it";
-    EXPECT_EQ(shown_phase({{"status", status}}, party()), row.shown);
+    EXPECT_EQ(phase_column({{"status", status}}, party()), row.shown);
     EXPECT_EQ(patch_for(status, row.phase, row.conditions), json::object()) << "one write says it all";
     status.erase("notReady");
-    EXPECT_EQ(shown_phase({{"status", status}}, party()), row.shown) << "as a former operator stores it";
+    EXPECT_EQ(phase_column({{"status", status}}, party()), row.shown) << "as a former operator stores it";
   }
 }
 
@@ -117,7 +116,7 @@ TEST(Problems, leave_a_plugin_its_own_field) {
   kind.own_not_ready = true;
   const json status = patch_for(json::object(), "Ready", {serving, lost}, kind);
   EXPECT_FALSE(status.contains("notReady"));
-  EXPECT_EQ(shown_phase({{"status", status}}, kind), holder_unreachable);
+  EXPECT_EQ(phase_column({{"status", status}}, kind), holder_unreachable);
 }
 
 }  // namespace

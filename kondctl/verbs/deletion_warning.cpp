@@ -1,7 +1,7 @@
-#include "kondctl/edits/deletion_warning.hpp"
+#include "kondctl/verbs/deletion_warning.hpp"
 
+#include "core/manifests/deletion_hints.hpp"
 #include "core/model/wait_verdict.hpp"
-#include "core/model/waiters.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"

@@ -1,8 +1,9 @@
-#include "core/model/problems.hpp"
+#include "core/decision/problems.hpp"
 
 #include "core/model/kind.hpp"
 #include "core/model/primitive.hpp"
 #include "core/model/primitive_status.hpp"
+#include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -35,12 +36,7 @@ std::vector<Problem> problems_after(const json& primitive, const std::vector<Pla
   return problems;
 }
 
-}  // namespace
-
-std::vector<Problem> problems_of(const json& primitive) {
-  return problems_after(primitive, {});
-}
-
+/// Returns the word that the column PHASE shows for these problems. Empty: it shows `phase`.
 std::string word_in_place_of(std::string_view phase, const std::vector<Problem>& problems,
                              const KindDeclaration& kind) {
   if (problems.empty()) return {};
@@ -51,18 +47,27 @@ std::string word_in_place_of(std::string_view phase, const std::vector<Problem>&
   return unnamed == problems.end() ? std::string{} : unnamed->word;
 }
 
+}  // namespace
+
+std::vector<Problem> problems_of(const json& primitive) {
+  return problems_after(primitive, {});
+}
+
+std::string phase_column(const json& primitive, const KindDeclaration& kind) {
+  std::string shown = shown_phase(primitive, kind);
+  if (shown != kube::text_at(primitive, "status.phase")) return shown;
+  const std::string word = word_in_place_of(shown, problems_of(primitive), kind);
+  return word.empty() ? shown : word;
+}
+
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive) {
   if (kind.own_not_ready || (shown.not_ready && !shown.not_ready->empty())) return;
   const auto problems = problems_after(*primitive.object, shown.conditions);
   if (problems.empty()) return;
-  std::string word = word_in_place_of(phase_after(shown, primitive), problems, kind);
+  json fields = {{"phase", kube::text_at(*primitive.object, "status.phase")}};
+  if (const json given = json::parse(shown.fields, nullptr, false); given.is_object()) fields.merge_patch(given);
+  std::string word = word_in_place_of(kube::text_at(fields, "phase"), problems, kind);
   if (!word.empty()) shown.not_ready = std::move(word);
-}
-
-std::string phase_after(const ShownStatus& shown, const Primitive& primitive) {
-  const json fields = json::parse(shown.fields, nullptr, false);
-  const bool given = fields.is_object() && fields.contains("phase");
-  return given ? kube::text_at(fields, "phase") : kube::text_at(*primitive.object, "status.phase");
 }
 
 }  // namespace konductor::core

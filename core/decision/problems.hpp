@@ -1,5 +1,7 @@
 #pragma once
 
+#include "core/decision/holder_reach.hpp"
+
 #include <nlohmann/json_fwd.hpp>
 
 #include <array>
@@ -11,10 +13,6 @@
 /// metrics both use it. It holds for every kind: the host writes these conditions, or the ABI gives them their meaning.
 namespace konductor::core {
 
-struct KindDeclaration;
-struct Primitive;
-struct ShownStatus;
-
 struct ProblemCondition {
   std::string_view type;
   std::string_view status;  // the status that means a problem
@@ -24,10 +22,10 @@ struct ProblemCondition {
 /// The most urgent comes first.
 inline constexpr std::array<ProblemCondition, 6> problem_conditions{{{"Ready", "False", true},
                                                                      {"Stalled", "True", true},
-                                                                     {"HolderUnreachable", "True", false},
-                                                                     {"ControllerSilent", "True", false},
+                                                                     {holder_unreachable, "True", false},
+                                                                     {controller_silent, "True", false},
                                                                      {"StatusStored", "False", true},
-                                                                     {"HolderAskedBack", "True", false}}};
+                                                                     {holder_asked_back, "True", false}}};
 
 struct Problem {
   std::string_view type;  // refers to problem_conditions
@@ -41,15 +39,12 @@ struct Problem {
 /// is left out beside a Ready that is False.
 [[nodiscard]] std::vector<Problem> problems_of(const nlohmann::json& primitive);
 
-/// Returns the word that the column PHASE shows for these problems. Empty: it shows `phase`.
-[[nodiscard]] std::string word_in_place_of(std::string_view phase, const std::vector<Problem>& problems,
-                                           const KindDeclaration& kind);
+/// Returns the text of the column PHASE in kondctl's tables. It also names a problem that `notReady` lacks, as it does
+/// under the operator of a former release.
+[[nodiscard]] std::string phase_column(const nlohmann::json& primitive, const KindDeclaration& kind);
 
 /// Sets `notReady` of a status that will be written, if the primitive then has a problem that nothing else names. Call
 /// it after explain_readiness(), when `shown` has all its conditions.
 void show_problem(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive);
-
-/// Returns the phase that the status will have after `shown` is written.
-[[nodiscard]] std::string phase_after(const ShownStatus& shown, const Primitive& primitive);
 
 }  // namespace konductor::core
