@@ -2,7 +2,15 @@
 import pytest
 from harness.jobs import job
 from harness.kinds import BOOKSHELF, LEASE, ONCE, POOL, RW_LOCK
-from harness.pipelines import PREFIX, fail, failure, follower, needing, until_reason
+from harness.pipelines import (
+    PREFIX,
+    fail,
+    failure,
+    follower,
+    needing,
+    plain,
+    until_reason,
+)
 from harness.scenes import leading_programs, scene_in
 from harness.world import wait_for
 
@@ -70,6 +78,27 @@ def test_offers_no_priority_that_changes_nothing(scene):
     answer = scene.why("holder/waits-us", "InUse")
     assert answer.effects == ["EndsWork"]
     scene.cure(answer)
+
+
+def test_a_paused_key_goes_on_after_its_owner_has_changed_the_spec(scene):
+    tenants = scene.primitive("tenants", perKey={"overrides": [{"key": "eu", "permits": 0}]})
+    scene.waits(tenants, "ann", key="eu")
+    answer = scene.why("holder/ann", "KeyPaused").says("No holder is in its way")
+    assert answer.effects == ["OwnersDecision"]
+    scene.cure(answer, edit="s/permits: 0/permits: 1/")
+
+
+@pytest.mark.long
+def test_a_failed_run_of_a_cronjob_is_repeated_from_its_template(scene):
+    template = {"spec": plain("")["spec"]}
+    scene.world.api.request("POST", f"/apis/batch/v1/namespaces/{scene.ns}/cronjobs",
+                            {"metadata": {"name": "load"}, "spec": {"schedule": "0 0 1 1 *", "suspend": True, "jobTemplate": template}})
+    scene.world.kubectl("create", "job", "load-1", "--from=cronjob/load", "-n", scene.ns)
+    scene.create(follower("report", "cronjob/load@1h", on_failure="Wait"))
+    fail(scene, "load-1")
+    until_reason(scene, "report", "DependencyFailed")
+    answer = scene.why("job/report", "Failed").says("--from=cronjob/load")
+    scene.cure(answer, then=lambda: (scene.succeed("load-1-again"), scene.type_in_shell(answer, answer.cures[1])))
 
 
 def test_a_priority_that_preempts_is_marked(scene):

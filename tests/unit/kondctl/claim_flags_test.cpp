@@ -57,12 +57,21 @@ TEST(ClaimFlags, refuse_an_identity_that_a_missing_variable_has_left) {
 }
 
 TEST(ClaimFlags, take_a_name_that_looks_like_a_variable_only_with_its_escape) {
-  for (const std::string flag : {"--tag", "--holder", "--as"})
+  for (const std::string flag : {"--tag", "--holder", "--slot"})
     EXPECT_THAT(asked_with({flag, "app-$RELEASE"}), testing::HasSubstr(flag + " contains $RELEASE"));
   EXPECT_EQ(asked_with({"--tag", "verbatim:Outer$INNER"}), R"([Outer$INNER] spec.tag="Outer$INNER")");
   EXPECT_THAT(asked_with({"--tag", "verbatim:" + std::string(253, 'x')}), testing::StartsWith("[xxx"));
   for (const std::string flag : {"--tag", "--holder"})
     EXPECT_THAT(asked_with({flag, "verbatim:"}), testing::HasSubstr(flag + " is empty"));
+}
+
+TEST(ClaimFlags, leave_slot_to_a_kind_that_declares_it) {
+  auto kind = widget_kind();
+  kind.commands.front().flags = {{"slot", "N", "where", "spec.slot", core::ValueType::integer}};
+  const std::vector<std::string> args = {"widget", "take", "q", "--slot", "3", "--as", "b"};
+  const auto typed = std::get<Invocation>(parse_command_line(args, {&kind, 1}));
+  EXPECT_EQ(typed.claim.slot, "b");
+  EXPECT_EQ(typed.fields.back().path, "spec.slot");
 }
 
 TEST(ClaimFlags, choose_one_value_of_a_field) {

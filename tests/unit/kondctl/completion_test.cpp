@@ -53,6 +53,22 @@ TEST(Completion, offers_the_verbs_of_a_kind_by_each_of_its_names) {
   EXPECT_THAT(offered({"status", ""}), ElementsAre("widget", "party"));
 }
 
+TEST(Completion, asks_for_objects_of_any_type_after_why) {
+  const auto asked = [](const std::vector<std::string>& words) {
+    const Completion got = at(words);
+    return got.also == Also::objects ? got.type + "|" + got.global.ns + "|" + got.before + "|" + got.prefix : "nothing";
+  };
+  EXPECT_EQ(asked({"why", "jo"}), "|||jo");
+  EXPECT_EQ(asked({"why", "job/re"}), "job||job/|re");
+  EXPECT_EQ(asked({"why", "job/team/re"}), "job|team|job/team/|re");
+  EXPECT_EQ(asked({"why", "job", "re"}), "job|||re");
+  EXPECT_EQ(asked({"why", "job/report", ""}), "nothing");
+}
+
+TEST(Completion, offers_slot_and_not_its_former_name) {
+  EXPECT_THAT(offered({"widget", "take", "q", "--"}), testing::AllOf(Contains("--slot"), Not(Contains("--as"))));
+}
+
 TEST(Completion, asks_for_names_of_the_kind_once) {
   const Completion got = at({"widget", "take", "q-"});
   EXPECT_EQ(got.also, Also::primitives);
