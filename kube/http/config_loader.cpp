@@ -24,16 +24,15 @@ Result<KubeconfigFile> read_kubeconfig(const std::string& path, const Environmen
 }
 
 /// The error is Errc::not_found if the files configure nothing at all and no context is asked for.
-Result<ClusterAccess> from_files(const std::vector<KubeconfigFile>& files, const std::string& context) {
-  const KubeconfigFile file = merge_kubeconfigs(files);
-  auto access = resolve(file, context);
+Result<KubeconfigFile> from_files(const std::vector<KubeconfigFile>& files, const std::string& context) {
+  KubeconfigFile file = merge_kubeconfigs(files);
   const bool says_nothing = context.empty() && file.current_context.empty() && file.contexts.empty() &&
                             file.clusters.empty() && file.users.empty();
-  if (says_nothing) return Error{Errc::not_found, access.error().detail};
-  return access;
+  if (says_nothing) return Error{Errc::not_found, resolve(file, context).error().detail};
+  return file;
 }
 
-Result<ClusterAccess> from_list(std::string_view list, const std::string& context, const Environment& environment) {
+Result<KubeconfigFile> from_list(std::string_view list, const std::string& context, const Environment& environment) {
   const std::string whole(list);
   const bool is_content = looks_like_content(whole);
   std::vector<KubeconfigFile> files;
@@ -88,7 +87,7 @@ Result<ClusterAccess> from_pod(const Environment& environment) {
 
 /// Reads the files that count without --kubeconfig. The error is Errc::not_found if the Pod's service account should be
 /// used instead.
-Result<ClusterAccess> from_usual_files(const std::string& context, const Environment& environment) {
+Result<KubeconfigFile> from_usual_files(const std::string& context, const Environment& environment) {
   const auto list = environment.variable("KUBECONFIG");
   if (list && !list->empty()) return from_list(*list, context, environment);
   const auto home = environment.variable("HOME");
@@ -106,17 +105,19 @@ Result<ClusterAccess> from_usual_files(const std::string& context, const Environ
                    (server_of_pod(environment).empty() ? " (KUBERNETES_SERVICE_HOST is not set)" : "")};
 }
 
+Result<KubeconfigFile> find_kubeconfig(const ConfigOptions& options, const Environment& environment) {
+  if (options.kubeconfig.empty()) return from_usual_files(options.context, environment);
+  auto file = read_kubeconfig(options.kubeconfig, environment);
+  if (!file && looks_like_content(options.kubeconfig)) return content_error("--kubeconfig");
+  if (!file && file.error().code == Errc::not_found) return Error{Errc::bad_config, file.error().detail};
+  return file;
+}
+
 Result<ClusterAccess> find_cluster(const ConfigOptions& options, const Environment& environment) {
-  if (!options.kubeconfig.empty()) {
-    const auto file = read_kubeconfig(options.kubeconfig, environment);
-    if (!file && looks_like_content(options.kubeconfig)) return content_error("--kubeconfig");
-    if (!file && file.error().code == Errc::not_found) return Error{Errc::bad_config, file.error().detail};
-    if (!file) return file.error();
-    return resolve(*file, options.context);
-  }
-  auto access = from_usual_files(options.context, environment);
-  if (access || access.error().code != Errc::not_found) return access;
-  const std::string& nothing = access.error().detail;
+  const auto file = find_kubeconfig(options, environment);
+  if (file) return resolve(*file, options.context);
+  if (file.error().code != Errc::not_found) return file.error();
+  const std::string& nothing = file.error().detail;
   if (server_of_pod(environment).empty()) return Error{Errc::bad_config, nothing};
   if (!options.context.empty()) {
     return Error{Errc::bad_config, fmt::format("--context {}: no kubeconfig was found", options.context)};
@@ -148,6 +149,12 @@ Result<ClusterAccess> load_config(const ConfigOptions& options, const Environmen
   const auto proxied = add_proxy(*access, environment);
   if (!proxied) return proxied.error();
   return access;
+}
+
+std::string chosen_context(const ConfigOptions& options, const Environment& environment) {
+  if (!options.context.empty()) return options.context;
+  const auto file = find_kubeconfig(options, environment);
+  return file ? file->current_context : std::string{};
 }
 
 }  // namespace konductor::kube

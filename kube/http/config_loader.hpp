@@ -18,4 +18,7 @@ struct ConfigOptions {
 /// the proxy that the environment names, if any. The error says what was tried.
 Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment);
 
+/// Returns the name of the context that load_config() chooses. It is empty if no kubeconfig counts, as in a Pod.
+[[nodiscard]] std::string chosen_context(const ConfigOptions& options, const Environment& environment);
+
 }  // namespace konductor::kube

@@ -29,7 +29,7 @@ std::string kubeconfig(const std::string& server) {
 
 class ConfigLoader : public testing::Test {
  protected:
-  Result<kube::ClusterAccess> load(const ConfigOptions& options = {}) {
+  Environment surroundings() {
     Environment environment;
     environment.variable = [this](const std::string& name) -> std::optional<std::string> {
       const auto found = variables_.find(name);
@@ -41,8 +41,9 @@ class ConfigLoader : public testing::Test {
       if (found == files_.end()) return Error{Errc::not_found, "read " + path + ": no such file"};
       return found->second;
     };
-    return load_config(options, environment);
+    return environment;
   }
+  Result<kube::ClusterAccess> load(const ConfigOptions& options = {}) { return load_config(options, surroundings()); }
   std::string host_of(const ConfigOptions& options = {}) {
     const auto access = load(options);
     return access ? access->server.host : access.error().detail;
@@ -57,6 +58,15 @@ class ConfigLoader : public testing::Test {
   std::map<std::string, std::string> variables_;
   std::map<std::string, std::string> files_;
 };
+
+TEST_F(ConfigLoader, names_the_chosen_context) {
+  in_pod();
+  EXPECT_EQ(chosen_context({}, surroundings()), "");
+  variables_["KUBECONFIG"] = "/absent:/env";
+  files_["/env"] = kubeconfig("https://variable");
+  EXPECT_EQ(chosen_context({}, surroundings()), "one");
+  EXPECT_EQ(chosen_context({"", "two"}, surroundings()), "two");
+}
 
 TEST_F(ConfigLoader, takes_the_flag_before_the_variable_before_home_before_the_pod) {
   in_pod();
