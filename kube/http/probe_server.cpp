@@ -12,7 +12,6 @@
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/asio/write.hpp>
 
 #include <algorithm>
 #include <array>
@@ -33,10 +32,19 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr std::size_t max_request_head = std::size_t{8} << 10U;
-constexpr std::size_t max_head_of_browsers = std::size_t{256} << 10U;
+/// What one connection may use.
+struct ConnectionLimits {
+  std::size_t max_head;
+  Duration time;
+  bool serves_slow_readers;  // the time starts again whenever the client has taken a part of the answer
+};
+
+constexpr ConnectionLimits limits_of_probes{std::size_t{8} << 10U, std::chrono::seconds{5}, false};
+constexpr ConnectionLimits limits_of_browsers{std::size_t{256} << 10U, std::chrono::seconds{30}, true};
+// Linux lets a send buffer grow to 4 MB, and wakes the writer only when a third of it is free. That hides slow
+// progress.
+constexpr int send_buffer_for_slow_readers = 128 << 10;
 constexpr std::size_t max_connections = 32;
-constexpr Duration time_limit = std::chrono::seconds{5};
 constexpr Duration accept_pause = std::chrono::milliseconds{100};
 
 struct RequestLine {
@@ -152,8 +160,8 @@ error_code open_acceptor(tcp::acceptor& acceptor, const tcp::endpoint& endpoint)
 
 class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(const asio::any_io_executor& executor, RequestAnswerer answerer, std::size_t max_head)
-      : acceptor_(executor), pause_(executor), answerer_(std::move(answerer)), max_head_(max_head) {}
+  Impl(const asio::any_io_executor& executor, RequestAnswerer answerer, const ConnectionLimits& limits)
+      : acceptor_(executor), pause_(executor), answerer_(std::move(answerer)), limits_(limits) {}
 
   error_code open(const tcp::endpoint& endpoint);
   void start() { asio::co_spawn(acceptor_.get_executor(), accept(shared_from_this()), asio::detached); }
@@ -171,21 +179,26 @@ class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
   tcp::acceptor acceptor_;
   BootTimer pause_;
   RequestAnswerer answerer_;
-  std::size_t max_head_;
+  ConnectionLimits limits_;
   std::vector<Session*> sessions_;  // open ones, the oldest first; each lives in its coroutine
 };
 
 struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
   Session(Impl& owner, tcp::socket connected)
-      : server(owner), socket(std::move(connected)), timer(socket.get_executor(), mono_now() + time_limit) {
+      : server(owner), socket(std::move(connected)), timer(socket.get_executor()) {
     server.sessions_.push_back(this);
+    error_code ignored;
+    if (server.limits_.serves_slow_readers)
+      socket.set_option(asio::socket_base::send_buffer_size(send_buffer_for_slow_readers), ignored);
   }
   ~Session() { server.forget(this); }
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
+  /// Replaces an earlier deadline.
   void limit_time() {
+    timer.expires_at(mono_now() + server.limits_.time);
     timer.async_wait([weak = weak_from_this()](const error_code& cancelled) {
-      if (const auto self = weak.lock(); self && !cancelled) self->close();
+      if (const auto self = weak.lock(); self && !cancelled && self->timer.expiry() <= mono_now()) self->close();
     });
   }
   void close() {
@@ -196,7 +209,7 @@ struct ProbeServer::Impl::Session : std::enable_shared_from_this<Session> {
 
   Impl& server;
   tcp::socket socket;
-  BootTimer timer;         // limits the time from its acceptance to its end
+  BootTimer timer;         // closes it at its deadline
   bool answering = false;  // the request has arrived
 };
 
@@ -250,15 +263,21 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   const auto session = std::make_shared<Session>(*self, std::move(socket));
   session->limit_time();
   std::string head;
-  auto buffer = asio::dynamic_buffer(head, max_head_);
+  auto buffer = asio::dynamic_buffer(head, limits_.max_head);
   const auto [failed, size] = co_await asio::async_read_until(session->socket, buffer, "\r\n\r\n", as_result);
   // The connection was cut, was too slow, or was closed by us. A head over the limit gets an answer.
   if (failed && failed != asio::error::not_found) co_return;
   session->answering = true;
   const std::string text = failed ? std::string() : head.substr(0, size);
   const Reply reply = answer(text);
-  const std::array<asio::const_buffer, 2> bytes{asio::buffer(reply.head), asio::buffer(reply.body)};
-  co_await asio::async_write(session->socket, bytes, as_result);
+  std::array<asio::const_buffer, 2> rest{asio::buffer(reply.head), asio::buffer(reply.body)};
+  while (asio::buffer_size(rest) > 0) {
+    if (limits_.serves_slow_readers) session->limit_time();
+    const auto [cut, written] = co_await session->socket.async_write_some(rest, as_result);
+    if (cut) break;
+    rest[1] += written - std::min(written, rest[0].size());
+    rest[0] += written;
+  }
   error_code ignored;
   session->socket.shutdown(tcp::socket::shutdown_send, ignored);
   session->timer.cancel();
@@ -271,7 +290,7 @@ Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_exec
   const auto endpoint = parse_address(given);
   if (!endpoint) return endpoint.error();
   const auto by_path = [answerer = std::move(answerer)](const ProbeRequest& request) { return answerer(request.path); };
-  auto impl = std::make_shared<Impl>(executor, by_path, max_request_head);
+  auto impl = std::make_shared<Impl>(executor, by_path, limits_of_probes);
   if (const error_code failed = impl->open(*endpoint)) {
     std::string words = failed.message();
     if (!words.empty()) words[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(words[0])));
@@ -283,7 +302,7 @@ Result<std::unique_ptr<ProbeServer>> ProbeServer::listen(const asio::any_io_exec
 
 Result<std::unique_ptr<ProbeServer>> ProbeServer::listen_for_browsers(const asio::any_io_executor& executor,
                                                                       std::uint16_t port, RequestAnswerer answerer) {
-  auto impl = std::make_shared<Impl>(executor, std::move(answerer), max_head_of_browsers);
+  auto impl = std::make_shared<Impl>(executor, std::move(answerer), limits_of_browsers);
   if (const error_code failed = impl->open({asio::ip::address_v4::loopback(), port})) {
     return Error{Errc::bad_config, "can't listen at 127.0.0.1:" + std::to_string(port) + ": " +
                                        in_lower_case(failed.message()) + "; choose another --port"};

@@ -25,9 +25,9 @@ struct ProbeRequest {
   std::string_view host;   // empty unless the request has exactly one such header
 };
 
-/// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request, and lives
-/// for at most five seconds. At most 32 connections are open. The next one replaces the oldest that has not sent its
-/// request yet.
+/// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request. It lives for
+/// at most five seconds; a browser's lives until it has taken nothing of the answer for 30 seconds. At most 32
+/// connections are open. The next one replaces the oldest that has not sent its request yet, or else the oldest.
 class ProbeServer {
  public:
   /// Answers GET and HEAD. `path` has no query.
