@@ -3,7 +3,9 @@
 #include "kondctl/verbs/surveying.hpp"
 #include "kondctl/why/graph/build.hpp"
 #include "kondctl/why/views/site.hpp"
+#include "kube/http/config_loader.hpp"
 #include "kube/http/probe_server.hpp"
+#include "kube/values/text.hpp"
 
 #include <fmt/format.h>
 #include <memory>
@@ -12,11 +14,18 @@
 namespace konductor::kondctl {
 namespace {
 
+/// People know a cluster by its context. In a Pod there is none.
+std::string name_of_cluster(const Session& session) {
+  const auto& flags = session.invocation.global;
+  const std::string context = kube::chosen_context({flags.kubeconfig, flags.context}, kube::system_environment());
+  return context.empty() ? session.client->origin() : kube::one_line(context);
+}
+
 class Dashboard {
  public:
   Dashboard(Session& session, const Catalogue& catalogue)
       : session_(session),
-        feed_(session.client->origin()),
+        feed_(name_of_cluster(session)),
         survey_(session, inventory_for(session, catalogue), Survey::Mode::live,
                 {.changed = [this] { on_change(); }, .failed = [this](const Error& error) { fail(error); }}) {}
 
@@ -24,9 +33,10 @@ class Dashboard {
 
  private:
   void on_change() {
-    graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
+    const Snapshot cluster{survey_.inventory(), session_.client->server_now()};
+    graph_ = build_graph(cluster.inventory, Workers::involved, cluster.now);
     survey_.announce_at(graph_.valid_until);
-    feed_.take(graph_);
+    feed_.take(graph_, cluster);
     if (!server_) listen();
   }
 

@@ -68,7 +68,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const std::string& line : top_frame(picture, state, Window{20, 60}, false)) expect_visible(line);
 
   Feed feed("server");
-  feed.take(graph);
+  feed.take(graph, {inventory, now});
   expect(nlohmann::json::accept(feed.changes(0, picture)), "the state is JSON");
   const bool has_secret = typed.starts_with("/secret/");
   expect(!typed.starts_with('/') || has_secret ||

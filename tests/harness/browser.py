@@ -53,6 +53,22 @@ class Page:
         self.driver.get(url)
         self.shows("#source", "Live")
 
+    def resize(self, width, height):
+        """A narrow one is a phone, whose scroll bar takes no room."""
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 500})
+
+    def go(self, **route):
+        self.script("location.hash = arguments[0]", urllib.parse.urlencode(route))
+
+    def sees(self, selector, text):
+        """Waits until such an element is wholly in the window, with nothing in front of it. Does not scroll."""
+        look = """return [...document.querySelectorAll(arguments[0])].filter(one => one.innerText.startsWith(arguments[1])).some(one => {
+            const {left, right, top, bottom} = one.getBoundingClientRect();
+            const points = [[left + 8, top + 12], [right - 8, bottom - 12], [(left + right) / 2, bottom - 2]];
+            return points.every(([x, y]) => one.contains(document.elementFromPoint(x, y)));
+        })"""
+        wait_for(f"{selector} with {text!r} is in view", lambda: self.script(look, selector, text), PATIENCE, every=0.1)
+
     def texts(self, selector):
         return self.script("return [...document.querySelectorAll(arguments[0])].map(one => one.innerText.replace(/\\s+/g, ' ').trim())", selector)
 

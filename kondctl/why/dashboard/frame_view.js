@@ -1,13 +1,9 @@
-// What is around each view: the tabs, where the data is from, and the warnings.
+// What is around each view: the tabs, where the data is from, and whether it is old.
 import {h} from "./dom.js";
-import {finding, whyLink} from "./parts.js";
-import {nodeOf, primitivesOf, waitsOf} from "./picture.js";
+import {primitivesOf, waitsOf} from "./picture.js";
 import {pipelinesOf} from "./pipeline.js";
 import {hrefOfView} from "./route.js";
 import {clock, number} from "./words.js";
-
-const MOST_ALERTS = 3;
-const MOST_OBJECTS = 8; // of one alert
 
 export function tabsView({route, picture: {nodes}}) {
   const current = route.view === "primitive" ? "overview" : route.view;
@@ -20,11 +16,12 @@ export function tabsView({route, picture: {nodes}}) {
   ];
 }
 
-export function sourceView({picture, lost}) {
-  if (!picture.server) return !lost && "Loading…";
+export function sourceView({picture, lost, received}) {
+  if (!picture.cluster) return !lost && ["Loading…", received > 0 && ` ${number(Math.ceil(received / 1000))} kB`];
+  const place = [picture.cluster, picture.namespace ? `namespace ${picture.namespace}` : "all namespaces"];
   const isOld = lost || picture.stale;
   return [
-    h("span", {class: "server"}, picture.namespace ? `namespace ${picture.namespace}` : "all namespaces", ` · ${picture.server}`),
+    h("span", {class: "cluster"}, place.map(text => h("span", {title: text}, text))),
     h("span", {class: `badge ${isOld ? "bad" : "good"}`}, isOld ? "Old data" : "Live"),
   ];
 }
@@ -40,16 +37,4 @@ export function outageView({picture, lost}) {
       "This page keeps trying. If kondctl has ended, run ", h("code", {}, "kondctl dashboard"), " again and open its new URL.");
   }
   return Boolean(picture.stale) && warn("The API server does not answer.", lastData, "kondctl keeps trying: ", picture.stale.message);
-}
-
-export function alertsView(state) {
-  const {alerts, hidden, nodes} = state.picture;
-  const links = ids => ids.length > 0
-    && h("p", {class: "links"}, "Ask why:", ids.slice(0, MOST_OBJECTS).map(id => whyLink(state, nodeOf(nodes, id))));
-  const views = alerts.map(alert => finding(alert, "bad", links(alert.objects)));
-  const more = views.slice(MOST_ALERTS);
-  return h("div", {key: "alerts", class: "alerts"},
-    views.slice(0, MOST_ALERTS),
-    more.length > 0 && h("details", {}, h("summary", {}, `More alerts (${more.length})`), more),
-    hidden.length > 0 && finding({reason: "Hidden", message: "some data is missing"}, "attention", hidden.map(text => h("p", {}, text))));
 }

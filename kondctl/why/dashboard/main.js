@@ -1,6 +1,7 @@
 // Owns the page's state: asks kondctl, listens to the user, and renders the views.
+import {alertsView, bannersOf} from "./alerts_view.js";
 import {render} from "./dom.js";
-import {alertsView, outageView, sourceView, tabsView} from "./frame_view.js";
+import {outageView, sourceView, tabsView} from "./frame_view.js";
 import {overviewView, waitingView} from "./overview_view.js";
 import {applyUpdate, NO_PICTURE, primitivesOf} from "./picture.js";
 import {pipelinesView} from "./pipeline_view.js";
@@ -23,20 +24,33 @@ const state = {
   timelines: new Map(),
   gaps: [],
   lost: "", // why kondctl does not answer: "silent" or "replaced"
+  received: 0, // bytes of the first answer so far
+  closed: new Set(), // the keys of the alerts that the user has closed
+  width: 0, // of the view, in pixels
   why: undefined, // the answer for route.why; null if that node is gone
 };
 let whyOpener = null; // gets the focus back when the panel closes
+let revealed = ""; // the last route.why whose box was scrolled into view
 
 function draw() {
   const isOld = Boolean(state.lost || state.picture.stale);
-  document.title = isOld ? "Old data – Konductor" : "Konductor";
+  document.title = [isOld && "Old data", state.picture.cluster, "Konductor"].filter(Boolean).join(" – ");
+  element("why").hidden = !state.route.why;
+  state.width = element("view").clientWidth;
   document.body.classList.toggle("old", isOld);
   render(element("tabs"), tabsView(state));
   render(element("source"), sourceView(state));
   render(element("outage"), outageView(state));
   render(element("view"), state.picture !== NO_PICTURE && [alertsView(state), VIEWS[state.route.view](state)]);
   render(element("why"), Boolean(state.route.why) && whyView(state));
-  element("why").hidden = !state.route.why;
+  revealChosenBox();
+}
+
+/** The panel takes room from the graph, so its box may have moved, or be behind the panel. */
+function revealChosenBox() {
+  const box = document.querySelector(".box[aria-current]");
+  if (box && revealed !== state.route.why) box.scrollIntoView({block: "nearest"});
+  if (box || !state.route.why) revealed = state.route.why;
 }
 
 function accept(update) {
@@ -44,6 +58,7 @@ function accept(update) {
   if (picture.nodes !== state.picture.nodes) state.timelines = recordPrimitives(state.timelines, primitivesOf(picture.nodes), picture.now);
   state.gaps = recordGap(state.gaps, state.picture.now, picture);
   state.picture = picture;
+  state.closed = new Set(bannersOf(picture).map(alert => alert.key).filter(key => state.closed.has(key))); // one that returns is new
   state.lost = "";
   draw();
 }
@@ -63,9 +78,16 @@ async function refreshWhy() {
 }
 
 async function poll() {
-  const overdue = setTimeout(lose, PATIENCE, "silent");
+  let overdue = setTimeout(lose, PATIENCE, "silent");
+  const onProgress = received => {
+    clearTimeout(overdue);
+    overdue = setTimeout(lose, PATIENCE, "silent");
+    if (state.picture !== NO_PICTURE) return;
+    Object.assign(state, {received, lost: ""});
+    draw();
+  };
   try {
-    const update = await fetchUpdate(state.picture.version).catch(() => undefined);
+    const update = await fetchUpdate(state.picture.version, onProgress).catch(() => undefined);
     if (update) {
       accept(update);
       await refreshWhy();
@@ -84,11 +106,12 @@ function navigate() {
   const focused = document.activeElement;
   if (route.why !== before.why) state.why = undefined;
   if (element("filter").value !== route.filter) element("filter").value = route.filter;
+  const isNewPage = route.view !== before.view || route.id !== before.id || route.page !== before.page;
+  if (isNewPage) scrollTo(0, 0);
   draw();
-  if (route.view !== before.view || route.id !== before.id || route.page !== before.page) {
-    scrollTo(0, 0);
-    if (!focused.closest("header")) element("view").focus({preventScroll: true});
-  }
+  if (isNewPage && !focused.closest("header")) element("view").focus({preventScroll: true});
+  const list = route.fold !== before.fold && document.querySelector(".unfolded");
+  if (list) list.scrollIntoView({block: "nearest"});
   if (route.why && route.why !== before.why) {
     if (element("view").contains(focused)) whyOpener = focused;
     element("why").focus({preventScroll: true});
@@ -114,6 +137,15 @@ function handleKey(event) {
   }
 }
 
+function handleClick({target: {dataset}}) {
+  if (!dataset.close && !dataset.reopen) return;
+  state.closed = new Set(dataset.close ? [...state.closed, dataset.close] : []);
+  draw();
+  element("view").focus({preventScroll: true}); // the button is gone
+}
+
+addEventListener("click", handleClick);
+addEventListener("resize", draw);
 addEventListener("hashchange", navigate);
 addEventListener("keydown", handleKey);
 element("filter").addEventListener("input", applyFilter);

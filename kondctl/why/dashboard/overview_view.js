@@ -1,17 +1,22 @@
 // The two lists: all primitives, and all that waits.
 import {h} from "./dom.js";
-import {bar, card, commandLine, deadlockBadge, empty, noMatch, opensWhy, paged, primitiveLink, sign, table, whyLink} from "./parts.js";
-import {filtered, namesOf, primitivesOf, waitsOf} from "./picture.js";
+import {
+  bar, card, causeBadge, commandLine, deadlockBadge, empty, noMatch, opensWhy, paged, primitiveLink, sign, table, traits, whyLink,
+} from "./parts.js";
+import {filtered, namesOf, primitivesOf, traitsOf, waitsOf} from "./picture.js";
+import {hrefOfView} from "./route.js";
 import {sparkline} from "./timeline_view.js";
 import {age, label, number} from "./words.js";
 
 const PAGE_SIZE = 50;
+const MOST_AWAITED = 3; // in one row
 
 export function overviewView(state) {
   const {picture, route} = state;
   const all = primitivesOf(picture.nodes);
-  if (all.length === 0) return noPrimitives(picture);
-  const found = filtered(all, route.filter, node => [...namesOf(node), ...node.holders.concat(node.queue).map(one => one.label)]);
+  if (all.length === 0) return noPrimitives(state);
+  const claimsOf = node => node.holders.concat(node.queue).flatMap(claim => [claim.label, ...traitsOf(claim)]);
+  const found = filtered(all, route.filter, node => [...namesOf(node), ...claimsOf(node)]);
   if (found.length === 0) return noMatch(state);
   const [shown, pager] = paged(route, found, PAGE_SIZE);
   const columns = [
@@ -36,8 +41,9 @@ function totals({nodes, now}) {
     total("In a deadlock", number(new Set(waits.map(wait => wait.worker).filter(worker => worker.deadlocked)).size)));
 }
 
-function noPrimitives({namespace}) {
+function noPrimitives({route, picture: {namespace, nodes}}) {
   return empty(namespace ? `No primitives in namespace ${namespace}` : "No primitives in this cluster",
+    waitsOf(nodes).length > 0 && h("p", {}, h("a", {href: hrefOfView(route, "waiting")}, "Show the Jobs and Pods that wait")),
     h("p", {}, "A new primitive appears here at once. To list the kinds that you can create:"), commandLine("kondctl --help"),
     namespace && [h("p", {}, "To see all namespaces:"), commandLine("kondctl dashboard -A")]);
 }
@@ -46,16 +52,19 @@ export function waitingView(state) {
   const {picture, route} = state;
   const all = waitsOf(picture.nodes);
   if (all.length === 0) return empty("Nothing waits", h("p", {}, "Jobs, Pods and processes appear here while they wait for a primitive."));
-  const nodesOf = ({worker, primitive}) => primitive ? [worker, primitive] : [worker];
-  const keyOf = wait => nodesOf(wait).map(node => node.id).join(" ");
-  const found = filtered(all, route.filter, wait => nodesOf(wait).flatMap(namesOf));
+  const keyOf = ({worker, primitive}) => `${worker.id} ${primitive ? primitive.id : ""}`;
+  const found = filtered(all, route.filter, wait => [...[wait.worker, ...wait.awaited].flatMap(namesOf), ...traitsOf(wait)]);
   if (found.length === 0) return noMatch(state);
   const [shown, pager] = paged(route, found, PAGE_SIZE);
   const columns = [
-    ["", "Name", wait => whyLink(state, wait.worker)],
-    ["", "Waits for", ({primitive}) => primitive ? primitiveLink(state, primitive) : ""],
+    ["", "Name", wait => [whyLink(state, wait.worker), traits(wait)]],
+    ["", "Waits for", ({worker, awaited}) => [
+      awaited.slice(0, MOST_AWAITED).map(node => (node.role === "primitive" ? primitiveLink : whyLink)(state, node)),
+      awaited.length > MOST_AWAITED && h("span", {class: "muted"}, `and ${number(awaited.length - MOST_AWAITED)} more`),
+      h("span", {class: "narrow"}, deadlockBadge(worker) || causeBadge(worker)), // in place of the column Reason
+    ]],
     ["figure optional", "Place", wait => wait.place ? `${wait.place} of ${number(wait.primitive.waiting)}` : ""],
-    ["figure", "Age", wait => age(wait.since, picture.now)],
+    ["figure", "Waited", wait => age(wait.since, picture.now)],
     ["reason optional", "Reason", wait => [deadlockBadge(wait.worker), wait.message]],
   ];
   return card("waiting", "Waiting, the oldest first", table(columns, shown, keyOf), pager);

@@ -1,10 +1,12 @@
 // The pieces that several views share.
 import {h} from "./dom.js";
-import {isBroken} from "./picture.js";
+import {isBroken, traitsOf} from "./picture.js";
 import {href, hrefOfView} from "./route.js";
-import {label, number, splitAdvice} from "./words.js";
+import {label, number, withoutReason} from "./words.js";
 
 const MOST_SEGMENTS = 20; // of a bar; more units than these are one piece
+const MOST_STOPPED = 5;
+const MARKS = {OwnersDecision: {tone: "attention", words: "owner's decision"}, EndsWork: {tone: "bad", words: "ends work"}};
 const SIGNS = {good: "✓", attention: "●", bad: "✕", none: "○"};
 
 export const percent = value => `${value.toFixed(2)}%`;
@@ -19,10 +21,13 @@ export const sign = node => h("span", {class: `sign ${toneOf(node)}`, "aria-hidd
 
 export const deadlockBadge = node => Boolean(node.deadlocked) && h("span", {class: "badge bad"}, "deadlock");
 
+export const causeBadge = ({cause}) => Boolean(cause) && h("span", {class: "badge bad"}, cause.reason);
+
 /** A node's name, with its namespace unless the whole page is about that one. */
 function nameOf({picture}, node) {
   const isElsewhere = Boolean(node.namespace) && node.namespace !== picture.namespace;
-  return [label(node), isElsewhere && h("span", {class: "namespace"}, ` ${node.namespace}`)];
+  const [type, name] = node.name ? [`${node.type}/`, node.name] : [node.type, ""];
+  return [type, h("wbr", {}), name, isElsewhere && h("span", {class: "namespace"}, ` ${node.namespace}`)];
 }
 
 /** The attributes of a link that opens the panel for this id. */
@@ -32,6 +37,9 @@ export const whyLink = (state, node) => h("a", {...opensWhy(state, node.id), cla
 
 export const primitiveLink = (state, node) =>
   h("a", {href: hrefOfView(state.route, "primitive", node.id), class: "name", title: label(node)}, nameOf(state, node));
+
+export const traits = claim =>
+  traitsOf(claim).length > 0 && h("span", {class: "traits"}, traitsOf(claim).map(text => [h("span", {title: text}, text), " "]));
 
 /** Use or progress. Without a known limit, any use fills the bar. */
 export function bar(primitive) {
@@ -75,12 +83,18 @@ export function paged(route, items, size) {
 export const commandLine = text =>
   h("code", {class: "command"}, text.split(" ").map((word, index) => [index > 0 && " ", h("span", {}, word)]));
 
-/** An alert, or a cause that `why` names. */
-export function finding({reason, message, advice}, tone, ...more) {
-  const [sentence, command] = splitAdvice(advice || "");
-  return h("div", {key: reason, class: `notice ${tone}`},
-    h("p", {}, h("strong", {}, `${reason}:`), " ", message),
-    sentence && h("p", {}, sentence),
-    command && commandLine(command),
-    more);
+/** The steps of a cause in their order, and the work that it stops. */
+export function curesOf({cures = [], stops = []}) {
+  const mark = effect => effect in MARKS && h("span", {class: `badge mark ${MARKS[effect].tone}`}, MARKS[effect].words);
+  const stopped = stops.slice(0, MOST_STOPPED).map(label).join(", ");
+  return [
+    stops.length > 0 && h("p", {}, `It stops ${stopped}`, stops.length > MOST_STOPPED && ` and ${stops.length - MOST_STOPPED} more`, "."),
+    cures.map(({effect, text, command}) =>
+      h("div", {class: "cure"}, h("p", {}, mark(effect), text, command ? ":" : "."), command && commandLine(command))),
+  ];
 }
+
+/** A cause that `why` names. */
+export const finding = (cause, tone) => h("div", {key: cause.reason, class: `notice ${tone}`},
+  h("p", {}, h("strong", {}, `${cause.reason}:`), " ", withoutReason(cause.reason, cause.message)),
+  curesOf(cause));

@@ -1,7 +1,7 @@
 // The page's copy of what kondctl knows, and the lists that the views take from it.
 import {compareText, label} from "./words.js";
 
-export const NO_PICTURE = {version: 0, now: 0, server: "", namespace: "", stale: null, alerts: [], hidden: [], nodes: new Map()};
+export const NO_PICTURE = {version: 0, now: 0, cluster: "", namespace: "", stale: null, alerts: [], hidden: [], nodes: new Map()};
 
 /** The picture after an answer of `state`. `nodes` stays the same object if no node has changed. */
 export function applyUpdate(picture, {full, nodes: changed, removed, ...rest}) {
@@ -33,19 +33,33 @@ export const isBroken = node => Boolean(node.deadlocked || node.tone === "bad");
 
 export const awaitedLinks = node => node.links.filter(link => link.kind === "waits" && !link.met);
 
+/** A private primitive is the list of one worker, such as a Job's `after`. These links lead straight to what is on that list. */
+export const directLinks = (nodes, node) => node.links.flatMap(link => {
+  const list = nodeOf(nodes, link.to);
+  return list.private ? list.links.map(need => ({...need, met: link.met || need.met})) : link;
+});
+
 /** The broken ones first, then the longest queues. */
 export const primitivesOf = cached(nodes => [...nodes.values()]
-  .filter(node => node.role === "primitive")
+  .filter(node => node.role === "primitive" && !node.private)
   .sort((a, b) => isBroken(b) - isBroken(a) || b.waiting - a.waiting || compareText(a.id, b.id)));
 
-/** A row for each primitive that a worker waits for. A Job with a wrong request waits for none. */
+/**
+ * A row for each primitive that a worker waits for. A Job with a wrong request waits for none.
+ * `awaited` has that primitive, or what a private one lacks.
+ */
 function waitsOfWorker(nodes, worker) {
   const cause = worker.cause && worker.cause.message;
-  if (worker.since && worker.links.every(link => link.met)) return [{worker, since: worker.since, message: cause || worker.state}];
+  if (worker.since && worker.links.every(link => link.met)) {
+    return [{worker, awaited: [], since: worker.since, message: cause || worker.state}];
+  }
   return awaitedLinks(worker).map(link => {
     const primitive = nodeOf(nodes, link.to);
     const entry = (primitive.queue || []).find(one => one.id === worker.id) || {}; // only the head of a long queue is known
-    return {worker, primitive, place: entry.place, since: entry.since || worker.since, message: cause || entry.message || primitive.state};
+    const awaited = primitive.private ? primitive.links.filter(need => !need.met).map(need => nodeOf(nodes, need.to)) : [primitive];
+    const said = primitive.private ? primitive.cause && primitive.cause.message : entry.message;
+    const since = entry.since || worker.since;
+    return {worker, primitive, awaited, traits: link.traits, place: entry.place, since, message: cause || said || primitive.state};
   });
 }
 
@@ -63,5 +77,8 @@ export function filtered(items, filter, textsOf) {
     return words.every(word => text.includes(word));
   });
 }
+
+/** The key, item and priority of a holder or of a wait. */
+export const traitsOf = claim => claim.traits || [];
 
 export const namesOf = node => [node.namespace, label(node)];

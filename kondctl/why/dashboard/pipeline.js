@@ -1,35 +1,22 @@
 // Finds the pipelines among the nodes, and what blocks them.
-// An edge is {from, to, met, held}: `from` waits for `to`, or has waited for it. With `held`, `to` is a holder of `from`.
-import {awaitedLinks, cached, isBroken, nodeOf} from "./picture.js";
+// An edge is {from, to, met, orders, behind}: `from` waits for `to`, or has waited for it. A primitive waits for its holders.
+// If only some holders of `to` are in the way, such as those with the same key, `behind` has their ids.
+// Only edges with `orders` join nodes to a pipeline. So two pipelines stay two if they share a limit.
+import {rowNumbers} from "./layout.js";
+import {awaitedLinks, cached, directLinks, isBroken, nodeOf} from "./picture.js";
 import {compareText, label} from "./words.js";
 
-const MOST_ALIKE = 5; // boxes that hang on the same node in the same way, such as the waiters of a queue
-const MOST_BOXES = 100;
-
 const ordersWork = node => node.mode === "observed" || node.mode === "counted";
-const isBlocked = node => awaitedLinks(node).length > 0 || (ordersWork(node) && node.used < node.capacity);
-const otherEnd = (edge, id) => edge.from === id ? edge.to : edge.from;
+const isBlocked = node => Boolean(node.since) || (ordersWork(node) && node.used < node.capacity);
 
 function edgesFrom(nodes, node) {
-  const holds = id => (nodeOf(nodes, id).holders || []).some(holder => holder.id === node.id);
-  const links = node.links.filter(link => !(link.met && holds(link.to))); // the holder's edge says the same
+  const orders = link => link.kind !== "waits" || ordersWork(nodeOf(nodes, link.to));
+  const behind = link => ((nodeOf(nodes, link.to).queue || []).find(entry => entry.id === node.id) || {}).behind;
   const holders = node.mode === "granted" ? [...new Set(node.holders.map(holder => holder.id))] : [];
   return [
-    ...links.map(({to, met}) => ({from: node.id, to, met, held: false})),
-    ...holders.map(to => ({from: node.id, to, met: false, held: true})),
-  ].filter(edge => edge.to !== node.id);
-}
-
-/** For each id, the edges that begin or end there. */
-function edgesByNode(edges) {
-  const byNode = new Map();
-  for (const edge of edges) {
-    for (const id of [edge.from, edge.to]) {
-      if (!byNode.has(id)) byNode.set(id, []);
-      byNode.get(id).push(edge);
-    }
-  }
-  return id => byNode.get(id) || [];
+    ...directLinks(nodes, node).map(link => ({from: node.id, to: link.to, met: link.met, orders: orders(link), behind: behind(link)})),
+    ...holders.map(to => ({from: node.id, to, met: false, orders: false})),
+  ].filter(edge => edge.to !== node.id && (edge.orders || !edge.met));
 }
 
 /** The starts and all that `next` leads to, the nearest first. */
@@ -39,57 +26,81 @@ function reachable(starts, next) {
   return seen;
 }
 
-/** Each is {id, title, members, edgesAt, broken, blocked}. The broken ones are first, then the blocked ones. */
+/** All nodes and edges: {node(id), from(id), to(id)}. A worker is broken if its private list is, since that is not drawn. */
+function networkOf(nodes) {
+  const edges = [...nodes.values()].filter(node => !node.private).flatMap(node => edgesFrom(nodes, node));
+  const [from, to] = ["from", "to"].map(end => Map.groupBy(edges, edge => edge[end]));
+  const hasBrokenList = node => awaitedLinks(node).map(link => nodeOf(nodes, link.to)).some(list => list.private && list.tone === "bad");
+  return {
+    node: id => hasBrokenList(nodeOf(nodes, id)) ? {...nodes.get(id), tone: "bad"} : nodeOf(nodes, id),
+    from: id => from.get(id) || [],
+    to: id => to.get(id) || [],
+  };
+}
+
+/**
+ * Each is {subject, members, near, network, broken, blocked}. The broken ones are first, then the blocked ones.
+ * `members` are ids. `near` has their nodes, and those of the limits that they wait for.
+ */
 export const pipelinesOf = cached(nodes => {
-  const all = [...nodes.values()];
-  const seeds = all.filter(ordersWork).map(node => node.id).sort();
-  const edgesAt = edgesByNode(seeds.length > 0 ? all.flatMap(node => edgesFrom(nodes, node)) : []);
+  const hasList = node => node.links.some(link => nodeOf(nodes, link.to).private);
+  const seeds = [...nodes.values()].filter(node => !node.private && (ordersWork(node) || hasList(node))).map(node => node.id).sort();
+  if (seeds.length === 0) return [];
+  const network = networkOf(nodes);
+  const joined = id => [...network.from(id), ...network.to(id)].filter(edge => edge.orders).flatMap(edge => [edge.from, edge.to]);
   const placed = new Set();
   const pipelines = [];
   for (const seed of seeds) {
     if (placed.has(seed)) continue;
-    const ids = [...reachable([seed], id => edgesAt(id).map(edge => otherEnd(edge, id)))];
-    ids.forEach(id => placed.add(id));
-    const members = new Map(ids.sort().map(id => [id, nodeOf(nodes, id)]));
-    const list = [...members.values()];
-    const title = titleOf(seed, members, edgesAt);
-    pipelines.push({id: seed, title, members, edgesAt, broken: list.some(isBroken), blocked: list.some(isBlocked)});
+    const members = [...reachable([seed], joined)].sort();
+    members.forEach(id => placed.add(id));
+    const edges = members.flatMap(network.from);
+    const near = new Map([...members, ...edges.map(edge => edge.to)].map(id => [id, network.node(id)]));
+    const hasStages = members.some(id => near.get(id).mode === "observed" || hasList(near.get(id)));
+    const subject = near.get(hasStages ? lastOf(members, edges.filter(edge => edge.orders)) : seed);
+    const blocked = members.some(id => isBlocked(near.get(id)));
+    pipelines.push({subject, members, near, network, broken: [...near.values()].some(isBroken), blocked});
   }
-  return pipelines.sort((a, b) => b.broken - a.broken || b.blocked - a.blocked || compareText(a.title, b.title));
+  return pipelines.sort((a, b) => b.broken - a.broken || b.blocked - a.blocked || compareText(label(a.subject), label(b.subject)));
 });
 
-/** A pipeline is named after a worker that comes last in it, or else after its first primitive. */
-function titleOf(seed, members, edgesAt) {
-  const isLast = id => edgesAt(id).every(edge => edge.from === id) && edgesAt(id).some(edge => members.get(edge.to).mode === "observed");
-  return label(members.get([...members.keys()].find(isLast) || seed));
+/** The end of the longest chain. */
+function lastOf(ids, edges) {
+  const rows = rowNumbers(ids, edges);
+  return ids.reduce((last, id) => rows.get(id) > rows.get(last) ? id : last);
 }
 
 /**
- * What blocks the node `chosen`, or the whole pipeline if that is not a member: {ids, edges, ends}.
- * The `ends` wait for nothing themselves, so the others wait for them.
+ * A pipeline with all that it still waits for: {ids, edges, others}. The `others` are edges of the workers outside of it
+ * that wait for the same limits. If `chosen` is one of those, it counts as a part of the pipeline.
  */
-export function blockingPath({members, edgesAt}, chosen) {
-  const onward = id => edgesAt(id).filter(edge => edge.from === id && !edge.met);
-  const starts = members.has(chosen) ? [chosen] : [...members.values()].filter(isBlocked).map(node => node.id);
-  const ids = [...reachable(starts, id => onward(id).map(edge => edge.to))];
-  const edges = new Set(ids.flatMap(onward));
-  const ends = [...edges].map(edge => edge.to).filter(id => onward(id).length === 0);
-  return {ids: new Set(edges.size > 0 ? ids : []), edges, ends: new Set(ends)};
+export function surroundingsOf({members, network}, chosen) {
+  const onward = id => network.from(id).filter(edge => !edge.met).map(edge => edge.to);
+  const own = reachable(members, onward);
+  const isLimit = id => network.node(id).mode === "granted";
+  const ids = onward(chosen).some(id => own.has(id) && isLimit(id)) ? reachable([...own, chosen], onward) : own;
+  return {
+    ids: [...ids],
+    edges: [...ids].flatMap(network.from).filter(edge => ids.has(edge.to)),
+    others: [...ids].filter(isLimit).flatMap(network.to).filter(edge => !edge.met && !ids.has(edge.from)),
+  };
 }
 
-/** As much of a pipeline as a person can read, around the node `chosen` if that is a member: {ids, edges}. */
-export function drawnPart({id: seed, members, edgesAt}, chosen) {
-  const start = members.has(chosen) ? chosen : seed;
-  const neighbours = id => {
-    const alike = new Map();
-    return edgesAt(id).filter(edge => {
-      if (edgesAt(otherEnd(edge, id)).length > 1) return true;
-      const way = `${edge.from === id} ${edge.met} ${members.get(otherEnd(edge, id)).tone}`;
-      alike.set(way, (alike.get(way) || 0) + 1);
-      return alike.get(way) <= MOST_ALIKE;
-    }).map(edge => otherEnd(edge, id));
-  };
-  const ids = [...reachable([start], neighbours)].slice(0, MOST_BOXES).sort();
-  const drawn = new Set(ids);
-  return {ids, edges: ids.flatMap(id => edgesAt(id).filter(edge => edge.from === id && drawn.has(edge.to)))};
+/**
+ * What blocks the node `chosen`, or the whole pipeline without one: {ids, edges, ends}.
+ * The `ends` wait for nothing themselves, so the others wait for them.
+ */
+export function blockingPath({members, network}, chosen) {
+  const onward = id => network.from(id).filter(edge => !edge.met);
+  const starts = chosen ? [chosen] : members.filter(id => isBlocked(network.node(id)));
+  const followed = new Set(); // the nodes whose edges are all on the path
+  const ends = new Set();
+  const edges = reachable(starts.flatMap(onward), ({to, behind}) => {
+    if (followed.has(to)) return [];
+    if (!behind) followed.add(to);
+    const next = onward(to).filter(edge => !behind || behind.includes(edge.to));
+    if (next.length === 0) ends.add(to);
+    return next;
+  });
+  return {ids: new Set([...edges].flatMap(edge => [edge.from, edge.to])), edges, ends};
 }

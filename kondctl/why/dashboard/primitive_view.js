@@ -1,9 +1,9 @@
 // One primitive: its timeline, its holders, its queue, and the pipeline that it is in.
 import {h} from "./dom.js";
-import {bar, card, deadlockBadge, empty, finding, note, opensWhy, table, whyLink} from "./parts.js";
+import {bar, card, deadlockBadge, empty, finding, note, opensWhy, table, traits, whyLink} from "./parts.js";
 import {nodeOf} from "./picture.js";
 import {pipelinesOf} from "./pipeline.js";
-import {pipelineCard} from "./pipeline_view.js";
+import {pipelineCards} from "./pipeline_view.js";
 import {hrefOfView} from "./route.js";
 import {timelineCard} from "./timeline_view.js";
 import {age, label, number} from "./words.js";
@@ -14,7 +14,7 @@ export function primitiveView(state) {
   if (primitive.role !== "primitive") {
     return empty(`${label(primitive)} does not exist`, h("p", {}, h("a", {href: hrefOfView(route, "overview")}, "Show all primitives")));
   }
-  const pipeline = pipelinesOf(picture.nodes).find(one => one.members.has(primitive.id));
+  const pipeline = pipelinesOf(picture.nodes).find(one => one.near.has(primitive.id));
   return [
     h("div", {key: "title", class: "title"},
       h("h1", {}, label(primitive), h("span", {class: "namespace"}, ` ${primitive.namespace}`)),
@@ -22,10 +22,10 @@ export function primitiveView(state) {
       h("span", {}, deadlockBadge(primitive), primitive.state),
       h("a", {...opensWhy(state, primitive.id), class: "button"}, "Ask why")),
     Boolean(primitive.cause) && finding(primitive.cause, "bad"),
-    timelineCard(state, primitive),
+    !primitive.private && timelineCard(state, primitive),
     primitive.mode === "granted" && holdersCard(state, primitive),
     queueCard(state, primitive),
-    Boolean(pipeline) && pipelineCard(state, pipeline),
+    Boolean(pipeline) && pipelineCards(state, [pipeline]),
   ];
 }
 
@@ -34,7 +34,7 @@ function holdersCard(state, {holders, holding}) {
     ["", "Holder", holder => workerCell(state, holder)],
     ["optional muted", "Claim", holder => holder.claim],
     ["figure", "Units", holder => number(holder.units)],
-    ["figure", "Age", holder => age(holder.since, state.picture.now)],
+    ["figure", "Held", holder => age(holder.since, state.picture.now)],
   ];
   return listCard("Holders", columns, holders, holding, "Nobody holds it.");
 }
@@ -45,14 +45,14 @@ function queueCard(state, {queue, waiting}) {
     ["", "Name", entry => workerCell(state, entry)],
     ["reason", "Reason", entry => entry.message],
     ["figure optional", "Units", entry => entry.units ? number(entry.units) : ""],
-    ["figure", "Age", entry => age(entry.since, state.picture.now)],
+    ["figure", "Waited", entry => age(entry.since, state.picture.now)],
   ];
   return listCard("Queue", columns, queue, waiting, "Nothing waits for it.");
 }
 
-function workerCell(state, {id}) {
-  const worker = nodeOf(state.picture.nodes, id);
-  return h("span", {class: "line"}, whyLink(state, worker), deadlockBadge(worker));
+function workerCell(state, claim) {
+  const worker = nodeOf(state.picture.nodes, claim.id);
+  return [h("span", {class: "line"}, whyLink(state, worker), deadlockBadge(worker)), traits(claim)];
 }
 
 /** kondctl sends only the head of a long list, and its `total` length. */

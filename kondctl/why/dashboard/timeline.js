@@ -31,9 +31,9 @@ function withHolders(before, holders, now) {
   const known = new Set(open.map(span => span.claim));
   const taken = new Set(open.map(span => span.lane));
   let lane = 0;
-  for (const {claim, id, label} of holders.filter(holder => !known.has(holder.claim))) {
+  for (const {claim, id, label, traits = []} of holders.filter(holder => !known.has(holder.claim))) {
     while (taken.has(lane)) lane++;
-    spans.push({claim, id, label, lane: lane++, from: now, to: null});
+    spans.push({claim, id, label: [label, ...traits].join(" · "), lane: lane++, from: now, to: null});
   }
   return spans;
 }

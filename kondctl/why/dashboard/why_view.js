@@ -5,12 +5,12 @@ import {nodeOf} from "./picture.js";
 import {href, hrefOfView} from "./route.js";
 import {label} from "./words.js";
 
-const HARMLESS = ["InUse", "InProgress"];
+const HARMLESS = ["InUse", "InProgress", "NotFollowed"];
 
 export function whyView(state) {
   const {picture, route, why} = state;
   const node = nodeOf(picture.nodes, route.why);
-  const hasOwnView = node.role === "primitive" && node.id !== route.id;
+  const hasOwnView = node.role === "primitive" && !node.private && node.id !== route.id;
   return [
     h("div", {class: "heading"},
       h("h2", {}, h("span", {class: "muted"}, "why "), label(node)),

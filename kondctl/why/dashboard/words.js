@@ -23,7 +23,16 @@ export const clock = time => new Date(time).toTimeString().slice(0, 8);
 
 export const number = value => value.toLocaleString("en");
 
-export const label = node => node.role === "other" ? node.name : `${node.type}/${node.name}`;
+export const label = node => [node.type, node.name].filter(Boolean).join("/");
+
+/** Shortens the type before the name. Of a long name the end stays, since the Pods of one owner differ only there. */
+export function shortLabel(node, letters) {
+  const [whole, end] = [label(node), 6];
+  if (whole.length <= letters) return whole;
+  const ofType = letters - node.name.length - 3; // the ellipsis is as wide as two letters
+  if (node.name && ofType > 0) return `${node.type.slice(0, ofType)}…/${node.name}`;
+  return `${whole.slice(0, letters - end - 2)}…${whole.slice(-end)}`;
+}
 
 /** Writes invisible characters as escapes, so that a name cannot pass for another one. */
 export const printable = text => text.replace(INVISIBLE, character => {
@@ -31,10 +40,8 @@ export const printable = text => text.replace(INVISIBLE, character => {
   return code.length > 2 ? `\\u${code.padStart(4, "0")}` : `\\x${code.padStart(2, "0")}`;
 });
 
-/** Splits advice into its sentence and the command at its end, which may be "". */
-export function splitAdvice(advice) {
-  const found = /^(.*?:) ((?:kondctl|kubectl) .*)$/s.exec(advice);
-  return found ? found.slice(1) : [advice, ""];
-}
+/** The message without its first word, if that only repeats the reason. */
+export const withoutReason = (reason, message) =>
+  message.toLowerCase().startsWith(`${reason.toLowerCase()}: `) ? message.slice(reason.length + 2) : message;
 
 export const compareText = (a, b) => Number(a > b) - Number(a < b);

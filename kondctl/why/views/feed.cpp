@@ -1,12 +1,16 @@
 #include "kondctl/why/views/feed.hpp"
 
+#include "jobs/workloads/keys.hpp"
 #include "kondctl/why/advice/findings.hpp"
+#include "kondctl/why/views/why_answer.hpp"
+#include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <fmt/format.h>
 
 namespace konductor::kondctl {
 namespace {
@@ -15,6 +19,7 @@ using nlohmann::json;
 
 constexpr std::size_t most_holders = 100;
 constexpr std::size_t most_in_queue = 50;
+constexpr std::size_t most_blockers = 10;  // of one claim
 constexpr std::size_t most_removed = 20'000;
 
 std::string text_of(const json& value) {
@@ -31,38 +36,77 @@ const char* word_for(Enum value, std::initializer_list<const char*> words) {
   return words.begin()[static_cast<std::size_t>(value)];
 }
 
-json claim_of(const Graph& graph, const Link& link, NodeId worker) {
+/// Adds what tells a claim from others, in the words of its kind: ["key eu", "item gpu-0", "priority 5"].
+void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& shown) {
+  const Link& link = graph.links[id];
+  if (!link.key.empty()) shown["traits"].push_back(link.key);
+  const ClaimRecord* known = cluster.claim_at(graph, id);
+  if (known == nullptr) return;
+  const core::Claim& claim = known->view.claim;
+  if (link.kind == Link::Kind::held_by && !claim.status.given.empty())
+    shown["traits"].push_back(graph.nodes[link.from].kind->given_word + " " + kube::one_line(claim.status.given));
+  if (claim.spec.priority != 0) shown["traits"].push_back(fmt::format("priority {}", claim.spec.priority));
+}
+
+/// Returns whether the primitive only stands for the list of one worker. Konductor has made it from an annotation of a
+/// workload, which owns it; or it is not stored, and a kondctl in a Pod evaluates it.
+bool is_private_list(const Snapshot& cluster, const Node& node) {
+  if (node.ref.name.empty()) return true;
+  const auto* stored = node.kind->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
+  if (stored == nullptr) return false;
+  const json& object = *stored->primitive.object;
+  const json* annotations = kube::find_path(object, "metadata.annotations");
+  const std::string& owner = kube::text_at(object, "metadata.ownerReferences[0].name");
+  return annotations != nullptr && kube::member(*annotations, jobs::prefix + node.kind->for_job.word) != nullptr &&
+         !owner.empty() && kube::text_at(object, "spec." + node.kind->for_job.job_field).ends_with("/" + owner);
+}
+
+/// Names the holders that are in the way of a waiting claim, if its kind says that these are not all.
+void add_blockers(const Graph& graph, const Link& link, json& shown) {
+  const auto holds = [&graph](LinkId id) { return graph.links[id].kind == Link::Kind::held_by; };
+  const bool is_stated = link.is_behind_nobody || !link.behind.empty();
+  if (!is_stated || link.behind.size() > most_blockers || !std::ranges::all_of(link.behind, holds)) return;
+  json& behind = shown["behind"] = json::array();
+  for (const LinkId id : link.behind) behind.push_back(graph.nodes[graph.links[id].to].id);
+}
+
+json claim_of(const Graph& graph, const Snapshot& cluster, LinkId id) {
+  const Link& link = graph.links[id];
+  const NodeId worker = link.kind == Link::Kind::held_by ? link.to : link.from;
   json claim;
   claim["id"] = graph.nodes[worker].id;
   claim["label"] = graph.label(worker);
   claim["claim"] = kube::visible(link.claim.name);
   claim["units"] = link.units;
   claim["since"] = milliseconds(link.since);
+  add_traits(graph, cluster, id, claim);
   return claim;
 }
 
-void describe_primitive(const Graph& graph, NodeId id, json& shown) {
+void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, json& shown) {
   const Node& node = graph.nodes[id];
   const std::vector<LinkId> holders = graph.open_links(id, Link::Kind::held_by);
   shown["mode"] = word_for(node.kind->mode, {"granted", "counted", "observed"});
+  shown["private"] = is_private_list(cluster, node);
   shown["used"] = node.used;
   shown["capacity"] = node.capacity ? json(*node.capacity) : json();
   shown["holding"] = holders.size();
   shown["waiting"] = node.waiting;
   json& held = shown["holders"] = json::array();
   for (std::size_t i = 0; i < std::min(holders.size(), most_holders); ++i)
-    held.push_back(claim_of(graph, graph.links[holders[i]], graph.links[holders[i]].to));
+    held.push_back(claim_of(graph, cluster, holders[i]));
   json& queue = shown["queue"] = json::array();
   for (std::size_t i = 0; i < std::min(node.queue.size(), most_in_queue); ++i) {
     const Link& link = graph.links[node.queue[i]];
-    json& line = queue.emplace_back(claim_of(graph, link, link.from));
+    json& line = queue.emplace_back(claim_of(graph, cluster, node.queue[i]));
     line["place"] = link.place == 0 ? json() : json(link.place);
     line["message"] = graph.why_of(link);
+    add_blockers(graph, link, line);
   }
 }
 
 /// It has no ages and no places of workers, so that it changes seldom.
-json node_of(const Graph& graph, NodeId id) {
+json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
   const Node& node = graph.nodes[id];
   const bool waits = !graph.open_links(id, Link::Kind::waits).empty();
   const bool has_cause = node.cause && node.cause->from == kube::WallTime{};
@@ -86,8 +130,9 @@ json node_of(const Graph& graph, NodeId id) {
     line["to"] = graph.nodes[link.to].id;
     line["kind"] = word_for(link.kind, {"waits", "", "needs", "runs"});
     line["met"] = link.is_met;
+    if (link.kind == Link::Kind::waits) add_traits(graph, cluster, one, line);
   }
-  if (node.role == Node::Role::primitive) describe_primitive(graph, id, shown);
+  if (node.role == Node::Role::primitive) describe_primitive(graph, cluster, id, shown);
   return shown;
 }
 
@@ -111,23 +156,19 @@ std::vector<NodeId> shown_nodes(const Graph& graph) {
 
 json alerts_in(const Picture& picture) {
   json alerts = json::array();
-  for (const auto& [cause, nodes] : alerts_of(picture.graph, picture.known_until())) {
-    json ids = json::array();
-    for (const NodeId id : nodes) ids.push_back(picture.graph.nodes[id].id);
-    alerts.push_back(
-        {{"reason", cause.reason}, {"message", cause.message}, {"advice", cause.advice}, {"objects", std::move(ids)}});
-  }
+  for (const Finding& alert : alerts_of(picture.graph, picture.known_until()))
+    alerts.push_back(as_json(alert, picture.graph));
   return alerts;
 }
 
 }  // namespace
 
-void Feed::take(const Graph& graph) {
+void Feed::take(const Graph& graph, const Snapshot& cluster) {
   ++version_;
   for (const NodeId id : shown_nodes(graph)) {
     Entry& entry = entries_[graph.nodes[id].id];
     entry.seen = version_;
-    if (std::string text = text_of(node_of(graph, id)); text != entry.json)
+    if (std::string text = text_of(node_of(graph, cluster, id)); text != entry.json)
       entry = {std::move(text), version_, version_};
   }
   std::erase_if(entries_, [this](const auto& one) {
@@ -147,7 +188,7 @@ std::string Feed::changes(std::uint64_t since, const Picture& picture) const {
       text_of({{"version", version_},
                {"now", milliseconds(picture.now)},
                {"full", is_full},
-               {"server", server_},
+               {"cluster", cluster_name_},
                {"namespace", picture.graph.home},
                {"stale", stale ? json{{"since", milliseconds(stale->since)}, {"message", stale->message}} : json()},
                {"alerts", alerts_in(picture)},

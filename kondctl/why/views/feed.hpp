@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kondctl/why/graph/snapshot.hpp"
 #include "kondctl/why/views/picture.hpp"
 
 #include <cstdint>
@@ -13,10 +14,11 @@ namespace konductor::kondctl {
 /// Turns a series of graphs into what the dashboard's page asks for: the nodes that have changed since a version.
 class Feed {
  public:
-  /// `server` names the cluster for people.
-  explicit Feed(std::string server) : server_(std::move(server)) {}
+  /// `cluster_name` is for people.
+  explicit Feed(std::string cluster_name) : cluster_name_(std::move(cluster_name)) {}
 
-  void take(const Graph& graph);
+  /// The graph was built from `cluster`.
+  void take(const Graph& graph, const Snapshot& cluster);
   /// Returns JSON. It has all nodes if `since` is 0, unknown or too old. The picture has the last graph of take().
   [[nodiscard]] std::string changes(std::uint64_t since, const Picture& picture) const;
 
@@ -27,7 +29,7 @@ class Feed {
     std::uint64_t seen = 0;
   };
 
-  std::string server_;
+  std::string cluster_name_;
   std::uint64_t version_ = 0;
   std::uint64_t complete_from_ = 1;  // `removed_` has all that was removed after this version
   std::unordered_map<std::string, Entry> entries_;

@@ -6,7 +6,7 @@ import signal
 import pytest
 from harness.browser import dashboard
 from harness.credentials import Kubeconfig, closed_port
-from harness.kinds import SEMAPHORE
+from harness.kinds import POOL, SEMAPHORE
 from harness.primitive import Primitive
 from harness.scenes import ESCAPES, MARKUP
 from harness.world import ROOT, wait_for
@@ -78,6 +78,26 @@ def test_state_has_only_what_has_changed_since_a_version(world, ns, operator):
         until(lambda state: set(state["removed"]) == {holder["id"], f"semaphore/{ns}/idle"}, second["version"])
         assert served.request(f"why?id=semaphore%2F{ns}%2Fidle").status == 404
         db.release("second")
+
+
+def test_state_names_the_context_and_has_keys_items_and_priorities(world, ns, operator):
+    def traits(name, claims):
+        nodes = {one["name"]: one for one in served.get("state")["nodes"]}
+        return [claim.get("traits") for claim in nodes[name][claims]]
+
+    gpus = Primitive(world, ns, POOL, "gpus").create(items=["gpu-0"])
+    db = Primitive(world, ns, SEMAPHORE, "db").create(permits=5, perKey={"permits": 1})
+    for primitive, spec in ((gpus, {}), (db, {"key": "eu"})):
+        primitive.ask("first", **spec)
+        primitive.until("first", "Granted")
+        primitive.ask("second", priority=7, **spec)
+        primitive.until("second", "Pending")
+    with dashboard(world, "-n", ns, kubeconfig=Kubeconfig(world).write()) as served:
+        assert served.get("state")["cluster"] == "c"
+        assert (traits("gpus", "holders"), traits("gpus", "queue")) == ([["item gpu-0"]], [["priority 7"]])
+        assert (traits("db", "holders"), traits("db", "queue")) == ([["key eu"]], [["key eu", "priority 7"]])
+    for primitive in (gpus, db):
+        primitive.release("first", "second")
 
 
 @pytest.mark.long

@@ -1,5 +1,6 @@
 """The page of `kondctl dashboard` in Chromium, which `packaging/setup --browser` installs."""
 import signal
+import socket
 import time
 
 import pytest
@@ -84,11 +85,11 @@ def test_follows_the_colour_scheme_and_fits_a_narrow_window(db, page, served):
 
     (light_text, light_page), (dark_text, dark_page) = brightness("light"), brightness("dark")
     assert max(light_text, dark_page) < 64 and min(light_page, dark_text) > 192
-    page.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": 380, "height": 700, "deviceScaleFactor": 1, "mobile": False})
+    page.resize(380, 700)
     for link, words in (("Waiting", "holder/dan"), ("semaphore/db", "Timeline")):
         page.click(link)
         page.shows("#view", words)
-        assert page.script("return document.documentElement.scrollWidth <= innerWidth")
+        assert page.script("return document.documentElement.scrollWidth") <= 380
 
 
 def test_timeline_keeps_former_holders_and_the_longest_queue(db, page, served):
@@ -138,7 +139,7 @@ def test_pipeline_marks_the_blocking_path_as_it_moves(scene, page, served):
     scene.succeed("load")
     page.lists(".box:has(.flag) strong", "holder/ann")
     page.click("job/transform")
-    page.shows("#why", "job/transform waits", "semaphore q", "held by holder/ann")
+    page.shows("#why", "job/transform has waited", "semaphore q", "held by holder/ann")
     page.lists(".box.blocking strong", "holder/ann", "semaphore/q", "job/transform")
 
 
@@ -147,7 +148,7 @@ def test_draws_a_deadlock_and_a_job_that_does_not_exist(scene, page, served):
     page.shows(".alerts", "Deadlock", "job/hen", "job/egg")
     page.click("Pipelines")
     page.shows(".box", "job/absent", "does not exist", "blocks")
-    page.lists(".card:first-of-type .flag", *["deadlock"] * 4)
+    page.lists(".card:first-of-type .flag", *["deadlock"] * 2)
 
 
 def test_shows_a_job_that_waits_for_a_primitive_that_does_not_exist(scene, page, served):
@@ -162,8 +163,9 @@ def test_shows_a_job_that_waits_for_a_primitive_that_does_not_exist(scene, page,
 def test_why_opens_on_a_click_and_stays_up_to_date(db, page, served):
     page.click("semaphore/db")
     page.click("holder/dan")
-    page.shows("#why", "holder/dan waits", "place 2 of 2", "InUse")
-    page.shows("#why .command", "kondctl semaphore release db")
+    page.shows("#why", "holder/dan has waited", "place 2 of 2", "InUse")
+    page.shows("#why .cure", "owner's decision", "kubectl")
+    page.shows("#why .cure", "ends work", "kondctl semaphore release db")
     db.release("db-cyd")
     page.shows("#why", "place 1 of 1")
     db.release("db-dan")
@@ -176,7 +178,7 @@ def test_works_by_keyboard(db, page, served):
     for link in ("Waiting", "semaphore/db", "holder/dan"):
         page.tab_to(link)
         page.press("Enter")
-    page.shows("#why:focus", "holder/dan waits")
+    page.shows("#why:focus", "holder/dan has waited")
     page.tab_to("semaphore db", "#why")
     page.press("Enter")
     page.shows("#why h2", "semaphore/db")
@@ -242,6 +244,22 @@ def test_says_that_kondctl_is_silent_or_has_ended(scene, page, served):
     page.lists(NAMES, "semaphore/q")
     with dashboard(scene.world, "-n", scene.ns, "--port", str(served.address.port)):
         page.shows("#outage", "kondctl has ended")
+
+
+def test_a_large_answer_outlasts_a_slow_tunnel_but_not_a_reader_that_has_stopped(scene, page):
+    """The tunnel takes longer than the 30 s that kondctl and the page allow without progress."""
+    create_all(scene.world, scene.ns, "permits", [permit(f"c{at}", f"s{at:x<62}", holder=f"h{at:x<250}") for at in range(1400)])
+    with dashboard(scene.world, "-n", scene.ns, env=scene.env) as served, proxy_to(served.address.port) as tunnel, socket.socket() as stopped:
+        size = len(served.request("state").body)
+        assert size > 2_500_000, "the answer must be much larger than the buffers of the sockets"
+        stopped.connect(("127.0.0.1", served.address.port))
+        stopped.sendall(f"GET {served.address.path}state HTTP/1.1\r\nHost: localhost\r\n\r\n".encode())
+        tunnel.delay = 35 * 65536 / size
+        page.driver.get(tunnel.url.replace("https", "http") + served.address.path)
+        page.shows("#source", "Loading", "kB")
+        page.until("#tabs, #outage", lambda found: "Primitives 1,401" in found[0] or found[1], patience=300)
+        assert page.texts("#outage") == [""]
+        assert 0 < len(stopped.makefile("rb").read()) < size / 2
 
 
 @pytest.fixture

@@ -85,10 +85,10 @@ TEST(Feed, has_only_what_has_changed) {
   GraphWorld world = shop();
   json& ticket = world.holds("cy", "idle");
   Feed feed("server");
-  feed.take(world.graph());
+  feed.take(world.graph(), {world.inventory(), now});
   ticket["spec"]["holder"] = "di";
   const Graph graph = world.graph();
-  feed.take(graph);
+  feed.take(graph, {world.inventory(), now});
   const auto since = [&](std::uint64_t version) { return json::parse(feed.changes(version, {graph, fresh, now})); };
   EXPECT_EQ(since(1)["nodes"].size(), 2U);
   EXPECT_EQ(since(1)["removed"], json::array({"holder/team/cy"}));
