@@ -1,4 +1,5 @@
 add_subdirectory(model)
+add_subdirectory(history)
 add_subdirectory(observe)
 add_subdirectory(decision)
 add_subdirectory(manifests)

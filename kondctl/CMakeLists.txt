@@ -271,12 +271,32 @@ konductor_library(kondctl_views
   PRECOMPILED_BY kondctl_terminal)
 target_include_directories(konductor_kondctl_views PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)
 
+konductor_library(kondctl_history
+  SOURCES
+    history/answer.cpp
+    history/collector.cpp
+    history/coverage.cpp
+    history/line_scanner.cpp
+    history/log_reader.cpp
+    history/query.cpp
+  HEADERS
+    history/answer.hpp
+    history/collector.hpp
+    history/coverage.hpp
+    history/line_scanner.hpp
+    history/log_reader.hpp
+    history/query.hpp
+  LINK konductor::kondctl_terminal konductor::core_history
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kondctl_terminal)
+
 konductor_library(kondctl_os
   SOURCES
     os/command_group.cpp
     os/file.cpp
     os/full_screen.cpp
     os/group_guard.cpp
+    os/input_file.cpp
     os/name_lock.cpp
     os/parent_link.cpp
     os/secret.cpp
@@ -287,6 +307,7 @@ konductor_library(kondctl_os
     os/file.hpp
     os/full_screen.hpp
     os/group_guard.hpp
+    os/input_file.hpp
     os/name_lock.hpp
     os/parent_link.hpp
     os/secret.hpp
@@ -305,6 +326,7 @@ konductor_library(kondctl
     client/evaluation_run.cpp
     client/identity.cpp
     client/missing_role.cpp
+    client/operator_logs.cpp
     client/session.cpp
     client/watches.cpp
     commands/explanation.cpp
@@ -327,6 +349,7 @@ konductor_library(kondctl
     verbs/follow_object.cpp
     verbs/following.cpp
     verbs/hand_over.cpp
+    verbs/history.cpp
     verbs/hold.cpp
     verbs/join.cpp
     verbs/list.cpp
@@ -356,6 +379,7 @@ konductor_library(kondctl
     client/identity.hpp
     client/missing_role.hpp
     client/plugin_warnings.hpp
+    client/operator_logs.hpp
     client/session.hpp
     client/watches.hpp
     commands/explanation.hpp
@@ -371,6 +395,7 @@ konductor_library(kondctl
     verbs/deletion_warning.hpp
     verbs/follow.hpp
     verbs/following.hpp
+    verbs/history.hpp
     verbs/other_claims.hpp
     verbs/plugin_verify.hpp
     verbs/showing.hpp
@@ -378,7 +403,7 @@ konductor_library(kondctl
     verbs/version.hpp
     verbs/waiting.hpp
     why/survey.hpp
-  LINK konductor::kondctl_views konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
+  LINK konductor::kondctl_views konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube_os)
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")

@@ -17,6 +17,7 @@
 #include "kondctl/os/full_screen.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/history.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
 #include "kube/config/pasted_content.hpp"
@@ -242,6 +243,7 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
     case Invocation::Purpose::explain: return print_explanation(kinds, invocation.topic, console);
     case Invocation::Purpose::manual:
       return print_manual(CommandTree(kinds).describe(), invocation, version_text, console);
+    case Invocation::Purpose::history: return history(invocation, kinds, console, started);
     case Invocation::Purpose::overview:
     case Invocation::Purpose::why:
     case Invocation::Purpose::top:

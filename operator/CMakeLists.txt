@@ -1,4 +1,5 @@
 add_subdirectory(claims)
+add_subdirectory(history)
 add_subdirectory(primitives)
 add_subdirectory(policies)
 add_subdirectory(engine)

@@ -14,6 +14,7 @@ konductor_library(core_process
     controller_process.cpp
     exposition.cpp
     log.cpp
+    log_writer.cpp
     pacing.cpp
     watch_trouble.cpp
   HEADERS
@@ -22,10 +23,12 @@ konductor_library(core_process
     controller_process.hpp
     exposition.hpp
     log.hpp
+    log_writer.hpp
     namespace_watch.hpp
     pacing.hpp
+    quiet_thread.hpp
     watch_trouble.hpp
-  LINK konductor::kube_http konductor::core_manifests
+  LINK konductor::kube_http konductor::core_manifests konductor::core_history
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
   PRECOMPILED_BY kube_os)
 target_compile_definitions(konductor_core_process PRIVATE KONDUCTOR_VERSION="${PROJECT_VERSION}")

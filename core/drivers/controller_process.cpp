@@ -1,5 +1,7 @@
 #include "core/drivers/controller_process.hpp"
 
+#include "core/drivers/exposition.hpp"
+#include "core/drivers/log.hpp"
 #include "core/manifests/rbac.hpp"
 #include "kube/http/config_loader.hpp"
 #include "kube/os/background.hpp"
@@ -131,7 +133,11 @@ kube::ProbeAnswer ControllerProcess::answer(std::string_view path) const {
     return why.empty() ? kube::ProbeAnswer{200, "ok\n"} : kube::ProbeAnswer{503, why};
   }
   if (path != "/metrics") return {404, "not found: use /healthz, /readyz or /metrics\n"};
-  return {200, metrics(), "text/plain; version=0.0.4; charset=utf-8"};
+  std::string text = metrics();
+  append_head(text, "konductor_log_dropped_lines_total", "counter",
+              "Lines of the log that were dropped, because its reader was too slow");
+  text += "konductor_log_dropped_lines_total " + std::to_string(dropped_log_lines()) + "\n";
+  return {200, std::move(text), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
 void ControllerProcess::shut_down() {

@@ -1,43 +1,125 @@
 #include "core/drivers/log.hpp"
 
+#include "core/drivers/log_writer.hpp"
+#include "core/drivers/quiet_thread.hpp"
+#include "core/history/history_line.hpp"
+#include "kube/values/text.hpp"
+
 #include <nlohmann/json.hpp>
 #include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
 
+#include <array>
+#include <cstdio>
+#include <fcntl.h>
 #include <memory>
+#include <mutex>
+#include <unistd.h>
 
 namespace konductor::core {
 namespace {
 
-/// Writes the message as a JSON string, because it may quote the API server and contain any character.
-class JsonMessage : public spdlog::custom_flag_formatter {
+constexpr std::size_t log_capacity = std::size_t{4} << 20U;  // about 8,000 lines
+constexpr std::size_t longest_message = 65536;
+constexpr std::size_t longest_plugin_line = 4096;
+
+/// Writes the message so that it stays one line: it may quote the API server or a user, and contain any character.
+class SafeMessage : public spdlog::custom_flag_formatter {
  public:
+  explicit SafeMessage(bool is_json) : is_json_(is_json) {}
+
   void format(const spdlog::details::log_msg& message, const std::tm& /*time*/, spdlog::memory_buf_t& out) override {
-    const std::string text(message.payload.data(), message.payload.size());
-    const auto quoted = nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-    out.append(quoted.data(), quoted.data() + quoted.size());
+    const auto text = without_marker(kube::cut_text({message.payload.data(), message.payload.size()}, longest_message));
+    const auto safe =
+        is_json_
+            ? kube::visible_json(nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))
+            : kube::one_line(text, longest_message);
+    out.append(safe.data(), safe.data() + safe.size());
   }
   [[nodiscard]] std::unique_ptr<spdlog::custom_flag_formatter> clone() const override {
-    return std::make_unique<JsonMessage>();
+    return std::make_unique<SafeMessage>(is_json_);
   }
+
+ private:
+  bool is_json_;
 };
+
+/// Standard error: at first written by the caller, and by a LogWriter after go_background().
+class ErrorSink : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  /// Only the main thread calls this, before it starts another one that logs.
+  void go_background() { writer_ = std::make_unique<LogWriter>(STDERR_FILENO, log_capacity); }
+  [[nodiscard]] LogWriter* writer() const { return writer_.get(); }
+
+  bool write(std::string_view lines) const {
+    return writer_ ? writer_->add(lines) : std::fwrite(lines.data(), 1, lines.size(), stderr) == lines.size();
+  }
+
+ protected:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    write({line.data(), line.size()});
+  }
+  void flush_() override {}
+
+ private:
+  std::unique_ptr<LogWriter> writer_;
+};
+
+const std::shared_ptr<ErrorSink>& error_sink() {
+  static const auto sink = std::make_shared<ErrorSink>();
+  return sink;
+}
+
+/// Owns the logger, because the thread may still run while exit() destroys spdlog's registry.
+void relay_plugin_output(int pipe, const std::shared_ptr<spdlog::logger>& logger) {
+  std::array<char, longest_plugin_line> block{};
+  std::string line;
+  for (ssize_t got = 0; (got = ::read(pipe, block.data(), block.size())) > 0;) {
+    for (const char byte : std::string_view(block.data(), static_cast<std::size_t>(got))) {
+      if (byte != '\n') line += byte;
+      if (line.empty() || (byte != '\n' && line.size() < longest_plugin_line)) continue;
+      logger->warn("a plugin printed: {}", line);
+      line.clear();
+    }
+  }
+}
 
 }  // namespace
 
 void start_log(const std::string& level, const std::string& format) {
-  auto logger = spdlog::stderr_logger_mt("konductor");
-  if (format == "json") {
-    auto pattern = std::make_unique<spdlog::pattern_formatter>(spdlog::pattern_time_type::utc);
-    pattern->add_flag<JsonMessage>('*').set_pattern(R"({"time":"%Y-%m-%dT%H:%M:%S.%fZ","level":"%l","message":%*})");
-    logger->set_formatter(std::move(pattern));
-  } else {
-    logger->set_formatter(
-        std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %-7l %v", spdlog::pattern_time_type::utc));
-  }
+  const bool is_json = format == "json";
+  auto pattern = std::make_unique<spdlog::pattern_formatter>(spdlog::pattern_time_type::utc);
+  pattern->add_flag<SafeMessage>('*', is_json);
+  pattern->set_pattern(is_json ? R"({"time":"%Y-%m-%dT%H:%M:%S.%fZ","level":"%l","message":%*})"
+                               : "%Y-%m-%dT%H:%M:%S.%eZ %-7l %*");
+  auto logger = std::make_shared<spdlog::logger>("konductor", error_sink());
+  logger->set_formatter(std::move(pattern));
   spdlog::set_default_logger(std::move(logger));
   spdlog::set_level(spdlog::level::from_str(level));
-  spdlog::flush_on(spdlog::level::debug);
+}
+
+BackgroundLog::BackgroundLog() : plugin_output_(STDERR_FILENO) {
+  error_sink()->go_background();
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
+  plugin_output_ = ends[1];
+  start_quiet_thread([pipe = ends[0], logger = spdlog::default_logger()] { relay_plugin_output(pipe, logger); });
+}
+
+BackgroundLog::~BackgroundLog() {
+  error_sink()->writer()->flush(std::chrono::seconds{1});
+}
+
+bool log_verbatim(std::string_view lines) {
+  return error_sink()->write(lines);
+}
+
+std::uint64_t dropped_log_lines() {
+  const LogWriter* writer = error_sink()->writer();
+  return writer == nullptr ? 0 : writer->dropped();
 }
 
 }  // namespace konductor::core

@@ -94,12 +94,17 @@ std::string ending_text(int status, const std::optional<MemoryBudget>& memory) {
 }
 
 /// Returns 0 or an errno. It does not fork, because the host has threads and may have much memory.
-int spawn_self(pid_t& child, std::string file, int socket, int library, bool is_muted) {
+int spawn_self(pid_t& child, std::string file, int socket, int library, std::optional<int> output) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
+  // This comes first, because `output` may have the number that the child's socket or library gets.
+  if (output) {
+    ::posix_spawn_file_actions_adddup2(&files, *output, STDERR_FILENO);
+  } else {
+    ::posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  }
   ::posix_spawn_file_actions_adddup2(&files, socket, child_socket);
   ::posix_spawn_file_actions_adddup2(&files, library, child_library);
-  if (is_muted) ::posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
   ::posix_spawn_file_actions_adddup2(&files, STDERR_FILENO, STDOUT_FILENO);
   ::posix_spawn_file_actions_addclose(&files, STDIN_FILENO);
   ::posix_spawn_file_actions_addclosefrom_np(&files, child_library + 1);
@@ -171,7 +176,7 @@ std::optional<std::size_t> PluginChild::end_if_grown() {
   return size;
 }
 
-Result<void> PluginChild::spawn(bool is_muted) {
+Result<void> PluginChild::spawn(std::optional<int> output) {
   if (library_ < 0) return cannot_start(file_ + " could not be opened");
   if (fingerprint() != fingerprint_)
     return cannot_start(file_ + " was overwritten after it was loaded, so this program must be restarted");
@@ -182,16 +187,16 @@ Result<void> PluginChild::spawn(bool is_muted) {
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return cannot_start(errno_text(errno));
   socket_ = ends[0];
   const int theirs = out_of_the_way(ends[1]);
-  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_, is_muted);
+  const int failure = theirs < 0 ? EMFILE : spawn_self(pid_, file_, theirs, library_, output);
   if (theirs >= 0) ::close(theirs);
   if (failure == 0) return {};
   forget();
   return cannot_start(errno_text(failure));
 }
 
-Result<void> PluginChild::start(bool is_muted) {
+Result<void> PluginChild::start(std::optional<int> output) {
   std::erase_if(unreaped_, [](pid_t child) { return ::waitpid(child, nullptr, WNOHANG) != 0; });
-  if (auto spawned = spawn(is_muted); !spawned) return spawned;
+  if (auto spawned = spawn(output); !spawned) return spawned;
   Patience patience;
   const auto greeting = receive(patience);
   if (!greeting) return cannot_start("the start " + greeting.error().detail);

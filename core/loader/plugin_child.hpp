@@ -37,8 +37,8 @@ class PluginChild {
   /// Returns false before the first start(), and after the child has ended.
   bool check_alive();
   /// Starts the child, and waits until it has opened the plugin. The Error is Errc::unavailable.
-  /// All that it prints goes to our standard error, unless it `is_muted`.
-  Result<void> start(bool is_muted);
+  /// All that it prints goes to the descriptor `output`. Without one it is dropped.
+  Result<void> start(std::optional<int> output);
   /// Returns the child's answer, which is valid until the next call. After an Error there is no child. Its text
   /// continues "the decision ...". Errc::plugin_incompatible: the child has died; Errc::timeout: the plugin hangs;
   /// Errc::unavailable: the child could not run.
@@ -49,7 +49,7 @@ class PluginChild {
   std::optional<std::size_t> end_if_grown();
 
  private:
-  Result<void> spawn(bool is_muted);
+  Result<void> spawn(std::optional<int> output);
   [[nodiscard]] std::size_t fingerprint() const;
   Result<void> send(std::string_view message, Patience& patience);
   Result<std::string_view> receive(Patience& patience);

@@ -120,7 +120,7 @@ class RemotePlugin {
   Result<std::string_view> ask() {
     if (!child_.check_alive()) {
       budget_.note_start(now());
-      const auto started = child_.start(settings_.is_muted);
+      const auto started = child_.start(settings_.is_muted ? std::nullopt : std::optional(settings_.output));
       start_failed_ = !started;
       if (!started) return started.error();
     }

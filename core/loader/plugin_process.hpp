@@ -17,8 +17,9 @@ struct ChildSettings {
   /// A client has no quarantine. So a call that has crashed is not repeated until its object changes. And a client runs
   /// anywhere: if no child can be started, it calls the plugin in its own process.
   bool is_client = false;
-  /// Drops what children print. Otherwise it goes to standard error.
+  /// Drops what children print. Otherwise it goes to `output`.
   bool is_muted = false;
+  int output = 2;  // a descriptor that stays open; 2 is standard error
 };
 
 /// Replaces the `decide` of each kind by one that asks a child process. Each plugin has one child, which starts at the

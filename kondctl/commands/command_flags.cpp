@@ -138,6 +138,20 @@ void CommandTree::Impl::add_view_flags(CLI::App& app, bool of_namespaces) {
       ->type_name("FILE");
 }
 
+void CommandTree::Impl::add_history_flags(CLI::App& app) {
+  app.add_option("OBJECT", raw_.topic, "KIND/NAME or KIND/NAMESPACE/NAME of a primitive, also a deleted one")
+      ->required()
+      ->type_name("");
+  app.add_option("NAME", raw_.name, "The name, if OBJECT is only a kind")->type_name("");
+  add_host_flag(app, "since", "TIME", "Show the time since then, written as for --at (default: all that the log has)");
+  add_host_flag(app, "at", "TIME",
+                "Show the holders at 2024-01-15T03:10:00Z, or at 03:10, or 24h ago. A time without a zone is UTC");
+  add_host_flag(app, "holder", "NAME", "Show only this holder or Pod; `report` also finds report-x7k2p");
+  add_list_flag(app, "--from", raw_.history.files,
+                "Read this export of the log, or standard input for -, instead of the operator's Pods; may be repeated")
+      ->type_name("FILE");
+}
+
 void CommandTree::Impl::add_hold_flags(CLI::App& app) {
   add_host_flag(app, "ready-file", "FILE",
                 "This file exists while the claim is held. It stays behind if kondctl is killed or frozen");

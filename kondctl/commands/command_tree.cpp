@@ -122,6 +122,11 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
   }
   leaves_.push_back({status, Invocation::Purpose::overview});  // after its own commands: the first parsed leaf counts
   add_view_commands(kinds);
+  if (is_view_word("history", kinds)) {
+    CLI::App* history = add_command(app_, "history", "Show who held a primitive when, from the operator's log");
+    add_history_flags(*history);
+    leaves_.push_back({history, Invocation::Purpose::history});
+  }
   add_plugin_commands();
   leaves_.push_back({add_command(app_, "version", "Print the versions of kondctl and of the operator"),
                      Invocation::Purpose::version});

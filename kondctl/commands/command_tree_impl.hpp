@@ -51,6 +51,7 @@ class CommandTree::Impl {
   void add_acquire_flags(CLI::App& app, const Leaf& leaf);
   void add_run_flags(CLI::App& app, const core::CommandDeclaration* command);
   void add_view_flags(CLI::App& app, bool of_namespaces);
+  void add_history_flags(CLI::App& app);
   void add_hold_flags(CLI::App& app);
   void add_stdio_flags(CLI::App& app, const core::CommandDeclaration* command);
   void add_known_claim_flags(CLI::App& app, const Leaf& leaf);

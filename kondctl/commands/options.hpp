@@ -66,6 +66,14 @@ struct ViewOptions {
   std::vector<std::string> type_files;  // with more types of workloads
 };
 
+/// The flags of `history`, as they were typed.
+struct HistoryOptions {
+  std::optional<std::string> since;
+  std::optional<std::string> at;
+  std::optional<std::string> holder;
+  std::vector<std::string> files;  // "-" is standard input; none: read the logs of the operator's Pods
+};
+
 /// A command line, understood and checked.
 struct Invocation {
   enum class Purpose {
@@ -74,6 +82,7 @@ struct Invocation {
     why,
     top,
     dashboard,
+    history,
     plugin_list,
     plugin_verify,
     completion,
@@ -95,6 +104,7 @@ struct Invocation {
   GlobalOptions global;
   ClaimOptions claim;
   ViewOptions view;
+  HistoryOptions history;
   std::vector<Invocation> with;          // for `run`: its other claims
   std::vector<core::FixedValue> fields;  // from declared flags and fixed values
   std::vector<std::string> words;        // for `run`: the user's command

@@ -4,10 +4,23 @@
 
 namespace konductor::kondctl {
 
+namespace {
+
+Result<void> take_history_flags(const RawCommandLine& raw, Invocation& invocation) {
+  if (invocation.global.output == Format::name) return Error{Errc::bad_config, "history has no -o name: use -o json"};
+  const auto typed = [&raw](const char* flag) { return raw.has(flag) ? std::optional(raw.text(flag)) : std::nullopt; };
+  invocation.history = {typed("since"), typed("at"), typed("holder"), raw.history.files};
+  if (!raw.name.empty()) invocation.topic += "/" + raw.name;
+  return {};
+}
+
+}  // namespace
+
 Result<void> take_view_flags(const RawCommandLine& raw, Invocation& invocation) {
   using Purpose = Invocation::Purpose;
   const auto mistake = [](const char* text) { return Error{Errc::bad_config, text, 0}; };
   const Format format = invocation.global.output;
+  if (raw.purpose == Purpose::history) return take_history_flags(raw, invocation);
   invocation.view = raw.view;
   if (raw.view.waiting && raw.watch)
     return mistake("--waiting cannot be used with --watch: `kondctl top` shows the queues live");

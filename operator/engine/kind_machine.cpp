@@ -51,6 +51,7 @@ std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
 void KindMachine::Impl::on_primitive(const kube::ViewEvent& event, kube::Now now) {
   withholding_.start(now.mono);
   primitives_.on_event(event);
+  recorder_.on_primitive(event, now.server);
 }
 
 void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
@@ -64,6 +65,7 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
         journal_.log(Journal::Level::warning, "left out: " + claim.error().detail);
         if (!claim_list_) claims.progress(rv_of(event));
       } else if (event.kind == kube::ViewEvent::Kind::remove) {
+        recorder_.remove(*claim, now.server);
         note(claims.remove(*claim), now);
       } else if (claim_list_) {
         claim_list_->add(std::move(*claim), claims);
@@ -76,6 +78,7 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
       std::exchange(claim_list_, std::nullopt)
           .value_or(ClaimList{})
           .apply_to(claims, rv_of(event), [&](const core::ClaimView::Change& change) { note(change, now); });
+      recorder_.end_list();
       primitives_.wake_all();
       break;
     case kube::ViewEvent::Kind::progress: claims.progress(rv_of(event)); break;
@@ -89,11 +92,13 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
 /// Gives a turn to the primitives and claims that this change of the claims concerns.
 void KindMachine::Impl::note(const core::ClaimView::Change& change, kube::Now now) {
   for (const auto& uid : change.gone) {
+    recorder_.lose(uid, now.server);
     pods_.forget_claim(uid);
     statistics_.forget_claim(uid, now.server);
   }
   if (change.applied != nullptr) {
     const core::Claim* claim = &change.applied->claim;
+    recorder_.put(*claim, now.server);
     auto& notes = change.applied->notes;
     const bool is_new = notes.stamp.empty();
     if (is_new) notes.first_seen = now.mono;
@@ -339,6 +344,12 @@ const core::KindDeclaration& KindMachine::kind() const {
 }
 std::vector<KindMachine::LogLine> KindMachine::take_log() {
   return impl_->take_log();
+}
+std::vector<HistoryEntry> KindMachine::take_history() {
+  return impl_->take_history();
+}
+bool KindMachine::has_objects() const {
+  return impl_->has_objects();
 }
 KindMachine::Counters KindMachine::counters() const {
   return impl_->counters();

@@ -7,6 +7,7 @@
 #include "kube/client/view_event.hpp"
 #include "kube/values/error.hpp"
 #include "kube/values/response.hpp"
+#include "operator/history/recorder.hpp"
 #include "operator/primitives/in_flight.hpp"
 #include "operator/primitives/journal.hpp"
 #include "operator/primitives/kind_settings.hpp"
@@ -74,6 +75,9 @@ class KindMachine {
 
   using LogLine = KindLogLine;
   std::vector<LogLine> take_log();
+  /// Returns the grants, ends and openings that this process has seen since the last call, also as a standby.
+  std::vector<HistoryEntry> take_history();
+  [[nodiscard]] bool has_objects() const;
 
   using Counters = KindCounters;
   [[nodiscard]] Counters counters() const;

@@ -40,6 +40,8 @@ class KindMachine::Impl {
   [[nodiscard]] const core::KindDeclaration& kind() const { return kind_; }
   [[nodiscard]] const core::ObservedView& observed() const { return observed_; }
   std::vector<LogLine> take_log() { return journal_.take(); }
+  std::vector<HistoryEntry> take_history() { return recorder_.take(); }
+  [[nodiscard]] bool has_objects() const { return !primitives_.entries().empty(); }
 
  private:
   [[nodiscard]] core::ObservedView::Settings observed_settings() const;
@@ -64,6 +66,7 @@ class KindMachine::Impl {
   Withholding withholding_{settings_.withhold_grants};
   Journal journal_{kind_.word()};
   Statistics statistics_{kind_, settings_.metrics_objects};
+  Recorder recorder_{kind_, settings_.keeps_history};
   Breaches breaches_;
 
   // Views

@@ -29,6 +29,7 @@ struct KindSettings {
   std::vector<kube::Resource> shared_types;
   std::vector<core::AwaitableKind> kinds;  // all that are loaded
   std::vector<std::string> cluster_types;  // the cluster-scoped types that decisions may see, as people name them
+  bool keeps_history = false;              // the caller takes the entries of the history after each round
   kube::Duration default_ttl = core::default_claim_ttl;
   kube::Duration keep_terminal = std::chrono::minutes{10};          // an ended claim is deleted after this time
   kube::Duration status_interval = std::chrono::milliseconds{300};  // pause between status writes that are not urgent

@@ -148,6 +148,7 @@ class App final : public core::ControllerProcess {
     KindSettings settings;
     settings.withhold_grants = options_.withhold_grants;
     settings.metrics_objects = options_.metrics_objects;
+    settings.keeps_history = spdlog::should_log(spdlog::level::info);
     settings.cluster_types = options_.cluster_types;
     settings.rule_place =
         std::string("; an administrator adds it in a ClusterRole with the label ") + core::observer_label + "=true";
@@ -252,6 +253,17 @@ class App final : public core::ControllerProcess {
   core::WatchTrouble crds_trouble_;
 };
 
+Result<void> run_controller(const Options& options, core::PluginRegistry& registry,
+                            std::vector<jobs::WorkloadType> types, const kube::Environment& environment) {
+  const core::BackgroundLog log;
+  const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
+  core::decide_in_children(registry, {.warn = warn, .elapsed = kube::mono_now, .output = log.plugin_output()});
+  if (options.task == Task::run) return App(options, registry).run(environment);
+  if (options.task == Task::pods) types.assign(1, jobs::pod_type());
+  return jobs::run_jobs(options, {registry.kinds(), std::move(types), options.workload_files, options.allow_unconfined},
+                        environment);
+}
+
 }  // namespace
 
 int print_result(std::string_view text) {
@@ -277,16 +289,7 @@ int run(const Options& options) {
   if (!registry) return complain(registry.error());
   if (options.task == Task::manifests) return print_manifests(options, *registry, *types);
   if (options.task == Task::stage_check) return exit_code_of(check_staged(*registry, options.trusted_plugin_dirs));
-  const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
-  core::decide_in_children(*registry, {warn, kube::mono_now});
-  if (options.task == Task::pods) types->assign(1, jobs::pod_type());
-  const auto done =
-      options.task != Task::run
-          ? jobs::run_jobs(options,
-                           {registry->kinds(), std::move(*types), options.workload_files, options.allow_unconfined},
-                           environment)
-          : App(options, *registry).run(environment);
-  return exit_code_of(done);
+  return exit_code_of(run_controller(options, *registry, std::move(*types), environment));
 }
 
 }  // namespace konductor::engine

@@ -1,5 +1,6 @@
 #include "operator/program/kind_runner.hpp"
 
+#include "core/drivers/log.hpp"
 #include "core/drivers/pacing.hpp"
 #include "kube/os/background.hpp"
 #include "kube/values/response.hpp"
@@ -10,6 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <spdlog/spdlog.h>
 
+#include <random>
 #include <utility>
 
 namespace konductor::engine {
@@ -34,6 +36,12 @@ kube::WatchSettings watch_of_claims(const core::KindDeclaration& kind) {
   return settings;
 }
 
+std::optional<HistoryLog> history_log_of(const core::KindDeclaration& kind, const KindSettings& settings) {
+  if (!settings.keeps_history) return std::nullopt;
+  std::random_device random;
+  return HistoryLog(core::history_name(kind), fmt::format("{:08x}{:04x}", random(), random() & 0xffffU));
+}
+
 void write_log(const KindMachine::LogLine& line) {
   using Level = KindMachine::LogLine::Level;
   switch (line.level) {
@@ -52,21 +60,26 @@ KindRunner::KindRunner(asio::any_io_executor executor, kube::KubeClient& client,
       client_(client),
       pacer_(pacer),
       machine_(std::move(kind), settings),
+      history_(history_log_of(machine_.kind(), settings)),
       may_lead_(std::move(may_lead)),
       crds_(client_, machine_.kind()),
       primitives_{{},
                   kube::WatchDriver(executor_, client_, watch_of(machine_.kind().primitive_resource()),
-                                    feed(&KindMachine::on_primitive, primitives_.trouble))},
+                                    feed(&KindMachine::on_primitive, primitives_))},
       claims_{{},
               kube::WatchDriver(executor_, client_, watch_of_claims(machine_.kind()),
-                                feed(&KindMachine::on_claim, claims_.trouble))},
+                                feed(&KindMachine::on_claim, claims_))},
       timer_(executor_),
       observed_(executor_, client_, observe()) {}
 
-kube::WatchDriver::Consumer KindRunner::feed(Sink sink, core::WatchTrouble& trouble) {
-  return [this, sink, &trouble](const kube::ViewEvent& event) {
-    trouble.see(event);
-    (machine_.*sink)(event, client_.now());
+kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
+  return [this, sink, &watched](const kube::ViewEvent& event) {
+    using Kind = kube::ViewEvent::Kind;
+    const kube::Now now = client_.now();
+    watched.trouble.see(event);
+    if (event.kind == Kind::begin || event.kind == Kind::synced) watched.is_listing = event.kind == Kind::begin;
+    if (history_) history_->hear(event.kind == Kind::begin || event.kind == Kind::failed, now.server);
+    (machine_.*sink)(event, now);
     schedule();
   };
 }
@@ -120,6 +133,8 @@ void KindRunner::on_crd(const kube::ViewEvent& event) {
 }
 
 void KindRunner::stop() {
+  log_history();
+  if (history_) core::log_verbatim(history_->stop(client_.now().server));
   stopped_ = true;
   primitives_.watch.stop();
   claims_.watch.stop();
@@ -147,7 +162,19 @@ void KindRunner::pump() {
   if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());
   follow_needs();
   for (const auto& line : machine_.take_log()) write_log(line);
+  log_history();
   set_timer();
+}
+
+void KindRunner::log_history() {
+  if (!history_) return;
+  const HistoryLog::Situation situation{
+      .leads = leading_,
+      .watches = machine_.synced() && primitives_.is_current() && claims_.is_current(),
+      .has_objects = machine_.has_objects()};
+  const kube::Now now = client_.now();
+  const std::string lines = history_->advance(machine_.take_history(), situation, now);
+  if (!lines.empty() && !core::log_verbatim(lines)) history_->on_dropped(now.mono);
 }
 
 core::ObservedWatches::Consumer KindRunner::observe() {
@@ -171,7 +198,8 @@ void KindRunner::follow_needs() {
 }
 
 void KindRunner::set_timer() {
-  const auto at = machine_.wake_at();
+  auto at = machine_.wake_at();
+  if (const auto line = history_ ? history_->wake_at() : std::nullopt; line && (!at || *line < *at)) at = line;
   if (!at || !crds_.problem().empty()) return;
   timer_.expires_at(*at == kube::MonoTime::min() ? client_.now().mono : *at + oversleep);
   timer_.async_wait([this](const boost::system::error_code& error) {

@@ -7,6 +7,7 @@
 #include "kube/http/watch_driver.hpp"
 #include "kube/os/clock.hpp"
 #include "operator/engine/kind_machine.hpp"
+#include "operator/history/history_log.hpp"
 #include "operator/program/crd_check.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
@@ -15,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace konductor::engine {
@@ -48,13 +50,17 @@ class KindRunner {
   struct Watched {
     core::WatchTrouble trouble;
     kube::WatchDriver watch;
+    bool is_listing = false;
+
+    [[nodiscard]] bool is_current() const { return !is_listing && trouble.why().empty(); }
   };
 
-  kube::WatchDriver::Consumer feed(Sink sink, core::WatchTrouble& trouble);
+  kube::WatchDriver::Consumer feed(Sink sink, Watched& watched);
   boost::asio::awaitable<void> send(Outgoing outgoing);
   boost::asio::awaitable<void> read_crds();
   void schedule();
   void pump();
+  void log_history();
   void set_timer();
   core::ObservedWatches::Consumer observe();
   void follow_needs();
@@ -63,6 +69,7 @@ class KindRunner {
   kube::KubeClient& client_;
   kube::Pacer& pacer_;
   KindMachine machine_;
+  std::optional<HistoryLog> history_;  // absent if the log's level hides it
   std::function<bool()> may_lead_;
   CrdCheck crds_;
   Watched primitives_;

@@ -72,7 +72,7 @@ endif()
 
 # A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
 foreach(target konductor_kube_values konductor_kube_config konductor_kube_client
-    konductor_core_model konductor_core_observe konductor_core_decision
+    konductor_core_model konductor_core_history konductor_core_observe konductor_core_decision konductor_operator_history
     konductor_operator_claims konductor_operator_primitives konductor_operator_policies konductor_operator_engine konductor_core_manifests konductor_core_loader
     konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller konductor_jobs_manifests
     konductor_kondctl_claim konductor_order

@@ -35,6 +35,7 @@ konductor_test(NAME unit_core
 
 konductor_test(NAME unit_drivers
   SOURCES
+    drivers/log_writer_test.cpp
     drivers/watch_trouble_test.cpp
   LINK konductor::core_process nlohmann_json::nlohmann_json)
 

@@ -73,6 +73,16 @@ konductor_test(NAME unit_kondctl_views
     why/why_test.cpp
   LINK konductor::kondctl_views nlohmann_json::nlohmann_json)
 
+# The operator writes what kondctl reads, so both sides are one suite.
+konductor_test(NAME unit_history
+  SOURCES
+    ${PROJECT_SOURCE_DIR}/tests/support/objects.cpp
+    ${PROJECT_SOURCE_DIR}/tests/support/view_events.cpp
+    ../operator/history/recorder_test.cpp
+    history/collector_test.cpp
+    history/log_reader_test.cpp
+  LINK konductor::kondctl_history konductor::operator_history nlohmann_json::nlohmann_json)
+
 konductor_test(NAME unit_io_process LABEL unit_io
   SOURCES
     os/command_group_test.cpp

@@ -1,0 +1,118 @@
+#include "core/drivers/log_writer.hpp"
+
+#include "core/drivers/quiet_thread.hpp"
+#include "core/history/history_line.hpp"
+
+#include <spdlog/details/os.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <condition_variable>
+#include <mutex>
+#include <poll.h>
+#include <string>
+#include <unistd.h>
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+std::uint64_t count_lines(std::string_view lines) {
+  return static_cast<std::uint64_t>(std::ranges::count(lines, '\n'));
+}
+
+/// Returns the rest that could not be written.
+std::string_view write_all(int file, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const auto written = ::write(file, bytes.data(), bytes.size());
+    if (written > 0) {
+      bytes.remove_prefix(static_cast<std::size_t>(written));
+    } else if (written < 0 && errno == EAGAIN) {  // another process has made the file non-blocking
+      pollfd room{file, POLLOUT, 0};
+      ::poll(&room, 1, -1);
+    } else if (written == 0 || errno != EINTR) {
+      break;
+    }
+  }
+  return bytes;
+}
+
+std::string notice_of_drop(std::uint64_t lines) {
+  const auto now = std::chrono::floor<kube::Duration>(spdlog::details::os::now());
+  std::string members;
+  append_members(members, {.at = now, .lines = static_cast<std::int64_t>(lines)});
+  return history_text(HistoryEvent::dropped, members, now);
+}
+
+}  // namespace
+
+struct LogWriter::Queue {
+  void run();
+
+  int file = -1;
+  std::size_t capacity = 0;
+  std::mutex mutex;  // guards the members below; nobody holds it during a write
+  std::condition_variable has_work;
+  std::condition_variable is_idle;
+  std::string waiting;
+  bool is_writing = false;
+  bool is_closed = false;
+  std::uint64_t dropped = 0;
+  std::uint64_t unsaid = 0;  // dropped lines that no line has reported yet
+};
+
+void LogWriter::Queue::run() {
+  std::unique_lock lock(mutex);
+  while (true) {
+    has_work.wait(lock, [this] { return !waiting.empty() || is_closed; });
+    if (waiting.empty()) return;
+    const std::string batch = std::exchange(waiting, {});
+    const std::uint64_t to_say = std::exchange(unsaid, 0);
+    is_writing = true;
+    lock.unlock();
+    const std::uint64_t lost = count_lines(write_all(file, batch));
+    const bool is_said = to_say == 0 || (lost == 0 && write_all(file, notice_of_drop(to_say)).empty());
+    lock.lock();
+    is_writing = false;
+    dropped += lost;
+    unsaid += lost + (is_said ? 0 : to_say);
+    is_idle.notify_all();
+  }
+}
+
+LogWriter::LogWriter(int file, std::size_t capacity) : queue_(std::make_shared<Queue>()) {
+  queue_->file = file;
+  queue_->capacity = capacity;
+  start_quiet_thread([queue = queue_] { queue->run(); });
+}
+
+LogWriter::~LogWriter() {
+  const std::scoped_lock lock(queue_->mutex);
+  queue_->is_closed = true;
+  queue_->has_work.notify_one();
+}
+
+bool LogWriter::add(std::string_view lines) {
+  std::unique_lock lock(queue_->mutex);
+  const std::size_t room = queue_->capacity - queue_->waiting.size();
+  const std::size_t fits = lines.size() <= room ? lines.size() : lines.substr(0, room).rfind('\n') + 1;
+  queue_->waiting.append(lines.substr(0, fits));
+  const std::uint64_t lost = count_lines(lines.substr(fits));
+  queue_->dropped += lost;
+  queue_->unsaid += lost;
+  lock.unlock();
+  queue_->has_work.notify_one();
+  return lost == 0;
+}
+
+bool LogWriter::flush(std::chrono::milliseconds longest) {
+  std::unique_lock lock(queue_->mutex);
+  return queue_->is_idle.wait_for(lock, longest, [this] { return queue_->waiting.empty() && !queue_->is_writing; });
+}
+
+std::uint64_t LogWriter::dropped() const {
+  const std::scoped_lock lock(queue_->mutex);
+  return queue_->dropped;
+}
+
+}  // namespace konductor::core

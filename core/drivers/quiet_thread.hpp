@@ -1,0 +1,21 @@
+#pragma once
+
+#include <csignal>
+#include <pthread.h>
+#include <thread>
+#include <utility>
+
+namespace konductor::core {
+
+/// Runs `work` on a detached thread that takes no signals, so that all of them reach the event loop's thread.
+template <class Work>
+void start_quiet_thread(Work work) {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  std::thread(std::move(work)).detach();
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,8 @@
+konductor_library(core_history
+  SOURCES
+    history_line.cpp
+  HEADERS
+    history_line.hpp
+  LINK konductor::core_model
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

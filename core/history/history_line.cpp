@@ -1,0 +1,201 @@
+#include "core/history/history_line.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstddef>
+#include <fmt/format.h>
+#include <iterator>
+
+namespace konductor::core {
+namespace {
+
+constexpr std::size_t longest_value = 1024;  // bytes
+
+template <class Value>
+struct LineMember {
+  std::string_view name;
+  Value HistoryLine::* value;
+};
+
+constexpr LineMember<std::string> text_members[] = {{"kind", &HistoryLine::kind},
+                                                    {"object", &HistoryLine::object},
+                                                    {"claim", &HistoryLine::claim},
+                                                    {"uid", &HistoryLine::uid},
+                                                    {"holder", &HistoryLine::holder},
+                                                    {"pod", &HistoryLine::pod},
+                                                    {"key", &HistoryLine::key},
+                                                    {"options", &HistoryLine::options},
+                                                    {"item", &HistoryLine::item},
+                                                    {"end", &HistoryLine::end},
+                                                    {"reason", &HistoryLine::reason},
+                                                    {"detail", &HistoryLine::detail},
+                                                    {"recording", &HistoryLine::recording}};
+constexpr LineMember<std::int64_t> number_members[] = {{"seq", &HistoryLine::seq},
+                                                       {"units", &HistoryLine::units},
+                                                       {"token", &HistoryLine::token},
+                                                       {"round", &HistoryLine::round},
+                                                       {"lines", &HistoryLine::lines}};
+constexpr LineMember<std::optional<kube::WallTime>> time_members[] = {
+    {"requestedAt", &HistoryLine::requested_at}, {"grantedAt", &HistoryLine::granted_at}, {"at", &HistoryLine::at}};
+constexpr std::string_view repeated_member = "repeated";
+
+struct EventWords {
+  std::string_view name;
+  std::string_view message;
+};
+
+// In the order of HistoryEvent.
+constexpr std::array<EventWords, 11> event_words{{{"unknown", ""},
+                                                  {"granted", "claim granted"},
+                                                  {"consumed", "units consumed"},
+                                                  {"ended", "claim ended"},
+                                                  {"opened", "object opened"},
+                                                  {"closed", "object closed"},
+                                                  {"failed", "object failed"},
+                                                  {"started", "history started"},
+                                                  {"alive", "history goes on"},
+                                                  {"stopped", "history stopped"},
+                                                  {"dropped", "log lines were dropped: the reader is too slow"}}};
+
+void replace_marker(std::string& text, std::string_view with) {
+  for (auto at = text.find(history_marker); at != std::string::npos; at = text.find(history_marker, at + with.size()))
+    text.replace(at, history_marker.size(), with);
+}
+
+void append_name(std::string& members, std::string_view name) {
+  members.append(",\"").append(name).append("\":");
+}
+
+/// Appends a JSON string of printable ASCII, so that neither a terminal nor a log store acts on a character.
+void append_quoted(std::string& members, const std::string& text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  if (text.size() <= longest_value && std::ranges::all_of(text, is_plain) &&
+      text.find(history_marker) == std::string::npos) {
+    members.append(1, '"').append(text).append(1, '"');
+    return;
+  }
+  std::string quoted =
+      nlohmann::json(kube::cut_text(text, longest_value)).dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+  replace_marker(quoted, R"(konductor\u0045vent)");
+  members += quoted;
+}
+
+void append_seconds(std::string& members, std::string_view name, kube::Duration time) {
+  // The clocks of a client and of two operators can differ by a second.
+  const auto ms = std::max<std::int64_t>(std::chrono::floor<std::chrono::milliseconds>(time).count(), 0);
+  append_name(members, name);
+  fmt::format_to(std::back_inserter(members), "{}.{:03}", ms / 1000, ms % 1000);
+}
+
+}  // namespace
+
+std::string_view to_string(HistoryEvent event) noexcept {
+  return event_words[static_cast<std::size_t>(event)].name;
+}
+
+std::string history_name(const KindDeclaration& kind) {
+  return kind.group == api_group ? kind.names.kind : kind.names.kind + "." + kind.group;
+}
+
+HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
+  HistoryLine line{.object = kube::to_string(claim.spec.primitive),
+                   .claim = claim.metadata.key,
+                   .uid = claim.metadata.uid,
+                   .holder = claim.spec.holder,
+                   .pod = claim.spec.pod_name,
+                   .key = std::string(identity_of(claim, kind))};
+  for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
+    const FieldDeclaration& field = kind.claim_fields[i];
+    if (field.choices.empty() || claim.spec.fields[i].text.empty()) continue;
+    if (!line.options.empty()) line.options += ",";
+    line.options += field.path.substr(field.path.find('.') + 1) + "=" + claim.spec.fields[i].text;
+  }
+  return line;
+}
+
+void add_terms(HistoryLine& line, const Claim& claim) {
+  line.units = claim.status.held_units > 0 ? claim.status.held_units : claim.spec.units;
+  line.requested_at = kube::WallTime{kube::Duration{claim.spec.asked_at}};
+  if (claim.status.granted_at.empty()) return;
+  line.item = claim.status.given;
+  line.token = claim.status.token;
+  if (claim.status.granted_time != 0) {
+    line.granted_at = kube::WallTime{kube::Duration{claim.status.granted_time}};
+  } else if (const auto time = kube::parse_rfc3339(claim.status.granted_at)) {
+    line.granted_at = *time;
+  }
+}
+
+void append_members(std::string& members, const HistoryLine& part) {
+  for (const auto& [name, value] : text_members) {
+    if ((part.*value).empty()) continue;
+    append_name(members, name);
+    append_quoted(members, part.*value);
+  }
+  for (const auto& [name, value] : number_members) {
+    if (part.*value == 0) continue;
+    append_name(members, name);
+    members += std::to_string(part.*value);
+  }
+  for (const auto& [name, value] : time_members) {
+    if (!(part.*value)) continue;
+    append_name(members, name);
+    members.append(1, '"').append(kube::to_rfc3339_micro(*(part.*value))).append(1, '"');
+  }
+  if (!part.repeated) return;
+  append_name(members, repeated_member);
+  members += "true";
+}
+
+void append_durations(std::string& members, const HistoryLine& times, kube::WallTime at, bool has_ended) {
+  if (times.requested_at) append_seconds(members, "waitedSeconds", times.granted_at.value_or(at) - *times.requested_at);
+  if (times.granted_at && has_ended) append_seconds(members, "heldSeconds", at - *times.granted_at);
+}
+
+std::string history_text(HistoryEvent event, std::string_view members, kube::WallTime now) {
+  const EventWords& words = event_words[static_cast<std::size_t>(event)];
+  return fmt::format("{{\"time\":\"{}\",\"level\":\"{}\",\"message\":\"{}\",\"{}\":\"{}\"{}}}\n",
+                     kube::to_rfc3339_micro(now), event == HistoryEvent::dropped ? "warning" : "info", words.message,
+                     history_marker, words.name, members);
+}
+
+MemberRead read_member(HistoryLine& line, std::string_view name, std::string_view value) {
+  for (const auto& member : text_members) {
+    if (member.name != name) continue;
+    if (value.size() > 4 * longest_value) return MemberRead::malformed;
+    line.*member.value = value;
+    return MemberRead::taken;
+  }
+  for (const auto& member : number_members) {
+    if (member.name != name) continue;
+    const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), line.*member.value);
+    return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
+  }
+  for (const auto& member : time_members) {
+    if (member.name != name) continue;
+    const auto time = kube::parse_rfc3339(value);
+    if (time) line.*member.value = *time;
+    return time ? MemberRead::taken : MemberRead::malformed;
+  }
+  if (name == repeated_member) {
+    line.repeated = value == "true";
+    return MemberRead::taken;
+  }
+  if (name != history_marker) return MemberRead::foreign;
+  // An event of a later release stays `unknown`. Its line still counts in its recording.
+  const auto* found = std::ranges::find(event_words, value, &EventWords::name);
+  if (found != event_words.end()) line.event = static_cast<HistoryEvent>(found - event_words.begin());
+  return MemberRead::taken;
+}
+
+std::string without_marker(std::string text) {
+  replace_marker(text, "konductor-Event");
+  return text;
+}
+
+}  // namespace konductor::core

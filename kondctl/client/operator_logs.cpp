@@ -1,0 +1,115 @@
+#include "kondctl/client/operator_logs.hpp"
+
+#include "kondctl/client/elections.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <boost/asio/co_spawn.hpp>
+#include <nlohmann/json.hpp>
+
+#include <exception>
+#include <fmt/format.h>
+#include <optional>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* operator_label = "app.kubernetes.io/name=konductor";
+constexpr const char* operator_container = "konductor";
+constexpr kube::Duration silent_kubelet = std::chrono::seconds{15};
+
+kube::Resource pods_with_logs() {
+  return {"", "v1", "pods"};
+}
+
+/// No role of Konductor has these rights, so the usual advice does not fit.
+Error lacks_log_right(const char* right, const std::string& ns) {
+  return {
+      Errc::forbidden,
+      fmt::format("you may not read the operator's log: you lack the right to {} in namespace {}. The log shows all "
+                  "namespaces, so no role of Konductor has this right. Ask an administrator for `list` on pods and "
+                  "`get` on pods/log there, or give an export of the log with --from FILE",
+                  right, ns)};
+}
+
+void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<OperatorLog>& logs) {
+  const nlohmann::json* containers = kube::find_path(pod, "status.containerStatuses");
+  if (containers == nullptr || !containers->is_array()) return;
+  for (const nlohmann::json& container : *containers) {
+    const std::string& name = kube::text_at(container, "name");
+    if (name != operator_container && containers->size() > 1) continue;
+    const auto has = [&container](const char* path) { return kube::find_path(container, path) != nullptr; };
+    const kube::NamespacedName of{ns, kube::text_at(pod, "metadata.name")};
+    if (has("lastState.terminated")) logs.push_back({of, name, true, false});
+    if (has("state.running") || has("state.terminated")) logs.push_back({of, name, false, has("state.running")});
+  }
+}
+
+boost::asio::awaitable<void> stream_log(kube::KubeClient& client, const kube::Request& request,
+                                        const kube::StreamSink& sink, std::optional<Result<void>>& out) {
+  auto ended = co_await client.stream(request, sink, silent_kubelet);
+  out = std::move(ended);
+}
+
+}  // namespace
+
+Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
+  const std::string ns = operator_namespace();
+  kube::ListOptions options;
+  options.label_selector = operator_label;
+  options.limit = 0;
+  const auto pods = session.ask(kube::list(pods_with_logs(), ns, options),
+                                "list the operator's Pods in namespace " + ns, kube::mono_now() + Session::for_objects);
+  if (!pods) return pods.error().code == Errc::forbidden ? lacks_log_right("list pods", ns) : pods.error();
+  std::vector<OperatorLog> logs;
+  if (const nlohmann::json* items = kube::member(*pods, "items"); items != nullptr && items->is_array())
+    for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
+  if (!logs.empty()) return logs;
+  return Error{
+      Errc::unavailable,
+      fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
+                  "is in another namespace, set {}. Otherwise give its log with --from FILE",
+                  operator_label, ns, operator_ns_variable)};
+}
+
+Result<void> read_operator_log(Session& session, const OperatorLog& log,
+                               const std::function<bool(std::string_view)>& take) {
+  kube::Request request = kube::get(pods_with_logs(), log.pod);
+  request.target += "/log?container=" + kube::percent_encode(log.container) + (log.is_previous ? "&previous=true" : "");
+  request.accept = "application/json, */*";
+  const std::string doing =
+      fmt::format("get the {}log of pod {}", log.is_previous ? "previous " : "", kube::to_string(log.pod));
+  session.console.detail("GET " + request.target);
+  std::optional<kube::Response> refusal;
+  kube::StreamStop stop;
+  kube::StreamSink sink;
+  sink.stop = &stop;
+  sink.on_response = [&refusal](const kube::Response& response) {
+    if (response.status != 200) refusal = response;
+  };
+  sink.on_bytes = [&](std::string_view bytes) {
+    if (!take(bytes)) stop.stop();
+  };
+  std::optional<Result<void>> ended;
+  boost::asio::co_spawn(session.io, stream_log(*session.client, request, sink, ended),
+                        [&session](const std::exception_ptr&) { session.io.stop(); });
+  session.io.restart();
+  session.io.run();
+  if (refusal) {
+    // A 403 can also be the kubelet's answer to the API server, about nodes/proxy.
+    const auto right = kube::missing_right(*refusal);
+    if (right && right->resource == "pods/log") return lacks_log_right("get pods/log", log.pod.ns);
+    const auto answer = kube::classify(*refusal, doing);
+    return answer ? Error{Errc::protocol_violation, fmt::format("{}: status {}", doing, refusal->status)}
+                  : answer.error();
+  }
+  if (!ended) return Error{Errc::cancelled, doing + ": interrupted"};
+  if (*ended) return {};
+  // Refusals of rights come as errors for a while, because a server that has just started gives them wrongly.
+  if (kube::missing_right_in(ended->error().detail)) return lacks_log_right("get pods/log", log.pod.ns);
+  return Error{ended->error().code, doing + ": " + ended->error().detail};
+}
+
+}  // namespace konductor::kondctl

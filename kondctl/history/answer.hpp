@@ -1,0 +1,48 @@
+#pragma once
+
+#include "core/history/history_line.hpp"
+#include "kondctl/history/coverage.hpp"
+#include "kondctl/history/query.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// One claim. It was granted if its line has `granted_at`.
+struct HistoryRow {
+  enum class State { unknown, holds, consumed, ended };  // `unknown`: the log has its grant, but no end
+  State state = State::unknown;
+  core::HistoryLine line;  // `at` is its end, or the present for a claim that holds
+  // Only for `unknown`: it held until `ended_after` at least, and was gone at `ended_before`.
+  std::optional<kube::WallTime> ended_after = {};
+  std::optional<kube::WallTime> ended_before = {};
+};
+
+struct HistoryAnswer {
+  HistoryQuery query;
+  std::vector<HistoryRow> rows;             // by the time of the grant, or else of the end
+  std::vector<core::HistoryLine> changes;   // when the object opened, closed or failed
+  std::vector<kube::Duration> waiting_now;  // how long each waiting claim has waited
+  std::optional<CoveredTime> covered;       // without gaps that are before the time of the query
+  kube::WallTime now{};
+  std::string why_present_unknown;     // empty: `rows` has all present holders
+  std::vector<std::string> unread;     // a sentence for each log that could not be read
+  std::int64_t dropped = 0;            // lines of any kind that the operators have reported as dropped
+  bool is_mentioned = false;           // a line names the object, at whichever time
+  std::vector<std::string> namesakes;  // some objects of this kind and name in other namespaces
+
+  /// Returns whether no holder can be missing. A gap after the time of the query counts too: it may have the end of a
+  /// claim whose grant is older than the log.
+  [[nodiscard]] bool is_complete() const;
+};
+
+[[nodiscard]] std::string as_text(const HistoryAnswer& answer, bool is_wide);
+/// docs/history.md promises the members.
+[[nodiscard]] nlohmann::json as_json(const HistoryAnswer& answer);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,213 @@
+#include "kondctl/history/collector.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::HistoryEvent;
+using core::HistoryLine;
+
+constexpr std::size_t most_forgettable = 20'000;
+constexpr std::size_t most_earlier = 2'000'000;
+constexpr std::size_t most_drops = 10'000;
+constexpr std::size_t most_namesakes = 3;
+constexpr auto clocks_differ = std::chrono::seconds{2};  // each process knows the API server's time to a second
+constexpr auto log_delay = std::chrono::seconds{5};      // from the operator's write until the kubelet serves the line
+
+HistoryRow row_of(HistoryLine&& line) {
+  using State = HistoryRow::State;
+  if (line.event == HistoryEvent::ended) return {State::ended, std::move(line)};
+  return {line.event == HistoryEvent::consumed ? State::consumed : State::unknown, std::move(line)};
+}
+
+/// Returns whether the line says more than the row. Of two ends the earlier one is nearer to the truth.
+bool improves(const HistoryLine& line, const HistoryRow& row) {
+  if (line.event != HistoryEvent::ended) return !row.line.granted_at;
+  if (row.state != HistoryRow::State::ended) return line.granted_at.has_value();
+  if (line.granted_at.has_value() != row.line.granted_at.has_value()) return line.granted_at.has_value();
+  return std::tie(line.at, line.end, line.reason) < std::tie(row.line.at, row.line.end, row.line.reason);
+}
+
+/// Sorts the changes, and leaves out those that two leaders have logged.
+std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
+  std::ranges::sort(changes, {}, [](const HistoryLine& line) { return std::tie(line.at, line.round, line.event); });
+  std::vector<HistoryLine> kept;
+  std::map<std::tuple<std::string, HistoryEvent, std::int64_t>, std::size_t> last;
+  for (HistoryLine& line : changes) {
+    const auto [before, is_new] = last.try_emplace({line.uid, line.event, line.round}, kept.size());
+    if (!is_new) {
+      const HistoryLine& other = kept[before->second];
+      const bool is_other_source = line.recording != other.recording || line.recording.empty();
+      if (is_other_source && (line.round > 0 || *line.at - *other.at < clocks_differ)) continue;
+      before->second = kept.size();
+    }
+    kept.push_back(std::move(line));
+  }
+  return kept;
+}
+
+/// The end of such a claim was not logged. So it lies in a gap, or after the log.
+void bound_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
+  const kube::WallTime seen = *row.line.at;
+  row.ended_after = seen;
+  if (present.why_unknown.empty()) row.ended_before = present.at;
+  if (!covered || seen < covered->from) return;
+  const auto gap = std::ranges::lower_bound(covered->gaps, seen, {}, &LogGap::to);
+  row.ended_after = std::max(seen, gap == covered->gaps.end() ? covered->to : gap->from);
+  if (row.ended_before && covered->to >= present.at && gap != covered->gaps.end())
+    row.ended_before = covered->gaps.back().to;
+}
+
+/// Returns the time that a live log must have reached. If it has not, the operator hangs or its log is blocked.
+kube::WallTime expected_activity(const PresentClaims& present) {
+  kube::WallTime time = present.at - core::history_heartbeat - log_delay;
+  for (const core::Claim& claim : present.claims) {
+    const kube::WallTime granted{kube::Duration{claim.status.granted_time}};
+    if (granted < present.at - log_delay) time = std::max(time, granted - clocks_differ);
+  }
+  return time;
+}
+
+}  // namespace
+
+HistoryCollector::HistoryCollector(HistoryQuery query)
+    : query_(std::move(query)), kind_(core::history_name(*query_.kind)), object_(kube::to_string(query_.object)) {}
+
+void HistoryCollector::add(HistoryLine&& line) {
+  has_lines_ = true;
+  if (line.event == HistoryEvent::dropped && *line.at >= query_.from && dropped_.size() < most_drops)
+    dropped_[*line.at] = std::clamp<std::int64_t>(line.lines, 0, std::int64_t{1} << 40U);
+  if (line.kind != kind_ || is_too_large()) return;
+  if (!line.recording.empty()) last_recording_ = line.recording;
+  const Coverage::Seen seen = coverage_.add(line);
+  if (seen == Coverage::Seen::again) return;
+  if (line.object != object_) {
+    const std::string_view name = std::string_view(line.object).substr(line.object.find('/') + 1);
+    if (name == query_.object.name) namesakes_.insert(line.object);
+    if (namesakes_.size() > most_namesakes) namesakes_.erase(std::prev(namesakes_.end()));
+    return;
+  }
+  is_mentioned_ = true;
+  switch (line.event) {
+    case HistoryEvent::granted:
+    case HistoryEvent::consumed:
+    case HistoryEvent::ended: {
+      const bool may_return = line.repeated || seen == Coverage::Seen::unsure;
+      return add_claim(std::move(line), may_return);
+    }
+    case HistoryEvent::opened:
+    case HistoryEvent::closed:
+    case HistoryEvent::failed: return add_change(std::move(line));
+    default: return;
+  }
+}
+
+void HistoryCollector::end_log(bool is_live) {
+  std::string last = std::exchange(last_recording_, {});
+  if (is_live) live_recordings_.push_back(std::move(last));
+}
+
+bool HistoryCollector::is_too_large() const {
+  return claims_.size() + changes_.size() > most_rows || earlier_.size() > most_earlier;
+}
+
+bool HistoryCollector::is_asked(const HistoryLine& line) const {
+  return query_.holder.empty() || query_.means(line.holder) || query_.means(line.pod);
+}
+
+void HistoryCollector::add_claim(HistoryLine&& line, bool may_return) {
+  const bool is_end = line.event == HistoryEvent::ended;
+  if (!is_end && !line.granted_at) line.granted_at = line.at;
+  if (!is_asked(line)) return;
+  // Only a claim that holds lasts for a time, and has two lines.
+  const bool lasts = line.granted_at && line.event != HistoryEvent::consumed;
+  const kube::WallTime first = line.granted_at.value_or(*line.at);
+  if (first >= query_.to || (!lasts && first < query_.from) || (!line.granted_at && query_.is_moment())) return;
+  Sighting seen{!is_end, may_return};
+  const auto known = claims_.find(line.uid);
+  if (known != claims_.end())
+    seen = {seen.has_grant || known->second.seen.has_grant, may_return || known->second.seen.may_return};
+  if ((is_end && *line.at < query_.from) || earlier_.contains(line.uid)) {
+    if (known != claims_.end()) claims_.erase(known);
+    return add_earlier(line.uid, seen);
+  }
+  Collected& collected = known == claims_.end() ? claims_[line.uid] : known->second;
+  collected.seen = seen;
+  if (!collected.row.line.at || improves(line, collected.row)) collected.row = row_of(std::move(line));
+}
+
+/// A grant without an end looks like a holder. So an earlier end is remembered until its grant has come, and a little
+/// longer, because a leader that was suspended can log the grant once more.
+void HistoryCollector::add_earlier(const std::string& uid, Sighting seen) {
+  Sighting& known = earlier_[uid];
+  const bool had_grant = known.has_grant;
+  known = {had_grant || seen.has_grant, known.may_return || seen.may_return};
+  if (had_grant || !known.has_grant) return;
+  forgettable_.push_back(uid);
+  if (forgettable_.size() <= most_forgettable) return;
+  if (!earlier_.at(forgettable_.front()).may_return) earlier_.erase(forgettable_.front());
+  forgettable_.pop_front();
+}
+
+void HistoryCollector::add_change(HistoryLine&& line) {
+  if (*line.at >= query_.to) return;
+  if (*line.at >= query_.from) {
+    changes_.push_back(std::move(line));
+  } else if (query_.is_moment() && (!change_before_ || *change_before_->at < *line.at)) {
+    change_before_ = std::move(line);
+  }
+}
+
+void HistoryCollector::add_present(const PresentClaims& present, HistoryAnswer& answer) {
+  for (const core::Claim& claim : present.claims) {
+    HistoryLine line = core::identity_line(claim, *query_.kind);
+    core::add_terms(line, claim);
+    if (!is_asked(line)) continue;
+    if (claim.status.phase == core::Phase::pending && query_.kind->mode == core::Mode::granted &&
+        !claim.metadata.deleting && !query_.is_moment())
+      answer.waiting_now.push_back(std::max(present.at - *line.requested_at, kube::Duration{0}));
+    if (claim.status.held_units == 0 || earlier_.contains(line.uid)) continue;
+    line.granted_at = line.granted_at.value_or(*line.requested_at);
+    if (*line.granted_at >= query_.to) continue;
+    HistoryRow& row = claims_[line.uid].row;
+    if (row.state == HistoryRow::State::ended) continue;  // it has ended since the list
+    line.at = std::max(present.at, *line.granted_at);
+    row = {HistoryRow::State::holds, std::move(line)};
+  }
+}
+
+HistoryAnswer HistoryCollector::answer(const PresentClaims& present, std::vector<std::string> unread) && {
+  HistoryAnswer answer;
+  answer.query = query_;
+  answer.now = present.at;
+  answer.why_present_unknown = present.why_unknown;
+  answer.is_mentioned = is_mentioned_;
+  answer.namesakes.assign(namesakes_.begin(), namesakes_.end());
+  if (unread.empty())
+    for (const std::string& live : live_recordings_) coverage_.extend(live, expected_activity(present), present.at);
+  answer.unread = std::move(unread);
+  answer.covered = coverage_.covered();
+  for (const auto& [time, lines] : dropped_) answer.dropped += lines;
+  add_present(present, answer);
+  while (!claims_.empty()) {
+    HistoryRow row = std::move(claims_.extract(claims_.begin()).mapped().row);
+    if (row.state == HistoryRow::State::unknown) bound_end(row, answer.covered, present);
+    // The list of claims may be older than such a grant.
+    if (row.ended_before && *row.line.granted_at > present.at - clocks_differ)
+      row = {HistoryRow::State::holds, std::move(row.line)};
+    if (!row.ended_before || *row.ended_before >= query_.from) answer.rows.push_back(std::move(row));
+  }
+  std::ranges::sort(answer.rows, {}, [](const HistoryRow& row) {
+    return std::tie(row.line.granted_at ? row.line.granted_at : row.line.at, row.line.token, row.line.uid);
+  });
+  if (change_before_) changes_.push_back(std::move(*change_before_));
+  answer.changes = without_repetitions(std::move(changes_));
+  if (answer.covered) std::erase_if(answer.covered->gaps, [this](const LogGap& gap) { return gap.to < query_.from; });
+  return answer;
+}
+
+}  // namespace konductor::kondctl

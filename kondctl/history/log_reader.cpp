@@ -1,0 +1,118 @@
+#include "kondctl/history/log_reader.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t signature_size = 4;
+constexpr std::size_t longest_prefix = 48;  // "2024-01-15T10:30:00.123456789+00:00 stderr F "
+
+/// Returns the command that unpacks a file with this start, or an empty text.
+std::string_view unpacker_of(std::string_view start) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> formats{{{"\x1f\x8b", "zcat"},
+                                                                                  {"\x28\xb5\x2f\xfd", "zstdcat"},
+                                                                                  {"\3757zX", "xzcat"},
+                                                                                  {"BZh", "bzcat"},
+                                                                                  {"PK\3\4", "unzip -p"}}};
+  for (const auto& [signature, command] : formats)
+    if (start.starts_with(signature)) return command;
+  return {};
+}
+
+void append_utf8(std::string& text, char32_t code) {
+  const unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  constexpr std::array<char32_t, 4> first{0, 0xc0, 0xe0, 0xf0};
+  text += static_cast<char>(first[more] | (code >> (6 * more)));
+  for (unsigned left = more; left > 0; --left) text += static_cast<char>(0x80U | ((code >> (6 * (left - 1))) & 0x3fU));
+}
+
+}  // namespace
+
+Result<void> LogReader::feed(std::string_view bytes) {
+  if (encoding_ == Encoding::utf8) {
+    read_text(bytes);
+    return {};
+  }
+  undecoded_ += bytes;
+  if (encoding_ == Encoding::unknown) {
+    if (undecoded_.size() < signature_size) return {};
+    if (const auto command = unpacker_of(undecoded_); !command.empty())
+      return Error{Errc::bad_config,
+                   "is compressed: use `" + std::string(command) + " FILE | kondctl history ... --from -`"};
+    // Windows PowerShell writes UTF-16. Without a byte order mark, each character of ASCII has one zero byte.
+    const auto has_zeros = [this](std::size_t at) {
+      return undecoded_[at] == 0 && undecoded_[at + 2] == 0 && undecoded_[1 - at] != 0;
+    };
+    encoding_ = undecoded_.starts_with("\xff\xfe") || has_zeros(1)   ? Encoding::utf16_little
+                : undecoded_.starts_with("\xfe\xff") || has_zeros(0) ? Encoding::utf16_big
+                                                                     : Encoding::utf8;
+  }
+  read_text(encoding_ == Encoding::utf8 ? std::exchange(undecoded_, {}) : from_utf16());
+  return {};
+}
+
+std::uint64_t LogReader::finish() {
+  scanner_.finish();
+  return scanner_.unreadable();
+}
+
+/// Takes all whole characters out of `undecoded_`.
+std::string LogReader::from_utf16() {
+  const std::size_t high = encoding_ == Encoding::utf16_big ? 0 : 1;
+  const auto unit_at = [&](std::size_t at) -> char32_t {
+    return (char32_t{static_cast<unsigned char>(undecoded_[at + high])} << 8U) |
+           static_cast<unsigned char>(undecoded_[at + 1 - high]);
+  };
+  std::string text;
+  std::size_t at = 0;
+  for (; at + 2 <= undecoded_.size(); at += 2) {
+    char32_t code = unit_at(at);
+    if ((code & 0xfc00U) == 0xd800) {
+      if (at + 4 > undecoded_.size()) break;
+      if (const char32_t second = unit_at(at + 2); (second & 0xfc00U) == 0xdc00) {
+        code = 0x10000 + ((code & 0x3ffU) << 10U) + (second & 0x3ffU);
+        at += 2;
+      }
+    }
+    append_utf8(text, code);
+  }
+  undecoded_.erase(0, at);
+  return text;
+}
+
+void LogReader::read_text(std::string_view text) {
+  while (!text.empty()) {
+    if (is_in_prefix_) {
+      read_prefix(text.front());
+      text.remove_prefix(1);
+      continue;
+    }
+    const std::size_t end = text.find('\n');
+    if (end == std::string_view::npos) return scanner_.feed(text);
+    scanner_.feed(text.substr(0, is_partial_ ? end : end + 1));
+    text.remove_prefix(end + 1);
+    is_in_prefix_ = true;
+  }
+}
+
+/// A line of a runtime's file begins with "TIME STREAM TAG ". The tag P says that the next line continues it.
+void LogReader::read_prefix(char next) {
+  prefix_ += next;
+  is_partial_ = false;
+  if (next == ' ' && (prefix_.ends_with(" stderr P ") || prefix_.ends_with(" stdout P "))) {
+    is_partial_ = true;
+  } else if (next != ' ' || !(prefix_.ends_with(" stderr F ") || prefix_.ends_with(" stdout F "))) {
+    if (next != '\n' && next != '{' && kube::is_digit(prefix_.front()) && prefix_.size() < longest_prefix) return;
+    scanner_.feed(prefix_);
+  }
+  prefix_.clear();
+  is_in_prefix_ = next == '\n';
+}
+
+}  // namespace konductor::kondctl

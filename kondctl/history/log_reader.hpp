@@ -1,0 +1,38 @@
+#pragma once
+
+#include "kondctl/history/line_scanner.hpp"
+#include "kube/values/error.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace konductor::kondctl {
+
+/// Reads the history lines of one log, which comes in pieces of any size. The log may be UTF-8 or UTF-16, and may be a
+/// container runtime's file with lines in several parts.
+class LogReader {
+ public:
+  explicit LogReader(LineScanner::Sink sink) : scanner_(std::move(sink)) {}
+
+  /// The error says that the log is compressed. Its text continues the name of the file.
+  Result<void> feed(std::string_view bytes);
+  /// Call this at the end of the log. Returns how many history lines were cut or malformed.
+  std::uint64_t finish();
+
+ private:
+  enum class Encoding { unknown, utf8, utf16_little, utf16_big };
+
+  [[nodiscard]] std::string from_utf16();
+  void read_text(std::string_view text);
+  void read_prefix(char next);
+
+  LineScanner scanner_;
+  Encoding encoding_ = Encoding::unknown;
+  std::string undecoded_;  // the first bytes of the log, or a part of a character of UTF-16
+  std::string prefix_;     // the start of the line, while it may be that of a runtime
+  bool is_in_prefix_ = true;
+  bool is_partial_ = false;  // the next line continues this one
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,106 @@
+#include "kondctl/history/query.hpp"
+
+#include "kondctl/commands/command_tree.hpp"
+#include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/suggestion.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <optional>
+#include <vector>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t date_size = 10;  // "2024-01-15"
+
+/// Reads "24h" or "7d", also with "ago" behind it.
+std::optional<kube::Duration> parse_age(std::string_view text) {
+  if (text.ends_with(" ago")) text.remove_suffix(4);
+  const bool is_days = text.size() > 1 && text.size() < 7 && text.ends_with('d') &&
+                       std::all_of(text.begin(), text.end() - 1, kube::is_digit);
+  if (is_days) return std::chrono::days{std::stoi(std::string(text))};
+  const auto age = kube::parse_duration(text);
+  return age ? std::optional(*age) : std::nullopt;
+}
+
+/// Reads RFC 3339, in which the date, the seconds or the zone may be missing.
+std::optional<kube::WallTime> parse_clock_time(std::string text, kube::WallTime now) {
+  if (text.ends_with(" UTC")) text.resize(text.size() - 4);
+  if (text.size() > 1 && text[1] == ':') text.insert(0, "0");
+  const bool has_date = text.size() < 3 || text[2] != ':';
+  if (!has_date) text.insert(0, kube::to_rfc3339(now).substr(0, date_size + 1));
+  if (text.size() == date_size) text += "T00:00";
+  constexpr std::size_t minutes_end = date_size + 6;
+  if (text.size() < minutes_end) return std::nullopt;
+  if (text[date_size] == ' ') text[date_size] = 'T';
+  if (text.size() == minutes_end || text[minutes_end] != ':') text.insert(minutes_end, ":00");
+  if (text.find_first_of("Z+-", minutes_end) == std::string::npos) text += "Z";
+  auto time = kube::parse_rfc3339(text);
+  if (!time) return std::nullopt;
+  if (has_date) return *time;
+  // The last time at which the clock showed this.
+  return *time + std::chrono::floor<std::chrono::days>(now - *time);
+}
+
+Result<kube::WallTime> parse_past(std::string_view flag, std::string_view typed, kube::WallTime now) {
+  const std::string text(kube::trimmed(typed));
+  if (text == "now") return now;
+  if (const auto age = parse_age(text)) return now - *age;
+  const auto time = parse_clock_time(text, now);
+  if (!time) {
+    return Error{Errc::bad_config, fmt::format("--{}: {} is no time: write 2024-01-15T03:10:00Z, or 03:10 for UTC, or "
+                                               "24h for so long ago",
+                                               flag, kube::quoted(text))};
+  }
+  if (*time <= now + std::chrono::minutes{1}) return *time;
+  return Error{Errc::bad_config,
+               fmt::format("--{}: {} is in the future; it is {} now. A time without a zone such as +02:00 is UTC", flag,
+                           kube::to_rfc3339(*time), kube::to_rfc3339(now))};
+}
+
+Result<HistoryQuery> parse_history_object(std::string_view object, std::span<const core::KindDeclaration> kinds) {
+  const std::size_t slash = object.find('/');
+  const std::string word = kube::in_lower_case(object.substr(0, slash));
+  const core::KindDeclaration* kind = kind_named(kinds, word);
+  if (kind == nullptr || slash == std::string_view::npos) {
+    std::vector<std::string> words;
+    words.reserve(kinds.size());
+    for (const core::KindDeclaration& one : kinds) words.push_back(one.word());
+    return Error{Errc::bad_config,
+                 fmt::format("{} is no primitive: write KIND/NAME, where KIND is one of {}{}", kube::quoted(object),
+                             joined(words), kind == nullptr ? did_you_mean(word, words) : "")};
+  }
+  auto name = parse_object_name(object.substr(slash + 1));
+  if (!name) return name.error();
+  return HistoryQuery{kind, std::move(*name)};
+}
+
+}  // namespace
+
+bool HistoryQuery::means(std::string_view name) const {
+  constexpr std::string_view separators = "-./@: ";
+  return name.starts_with(holder) &&
+         (name.size() == holder.size() || separators.find(name[holder.size()]) != std::string_view::npos);
+}
+
+Result<HistoryQuery> parse_history_query(std::string_view object, const HistoryOptions& flags,
+                                         std::span<const core::KindDeclaration> kinds, kube::WallTime now) {
+  auto query = parse_history_object(kube::trimmed(object), kinds);
+  if (!query) return query;
+  if (flags.since && flags.at) return Error{Errc::bad_config, "--since cannot be used with --at: give one of them"};
+  if (flags.holder && flags.holder->empty()) return Error{Errc::bad_config, "--holder is empty: give a name"};
+  query->holder = flags.holder.value_or("");
+  if (!flags.since && !flags.at) return query;
+  const auto time = flags.at ? parse_past("at", *flags.at, now) : parse_past("since", *flags.since, now);
+  if (!time) return time.error();
+  query->from = *time;
+  // The table shows whole seconds, and a time that is copied from it must find its row.
+  const bool is_whole = *time == std::chrono::floor<std::chrono::seconds>(*time);
+  if (flags.at) query->to = *time + (is_whole ? kube::Duration{std::chrono::seconds{1}} : kube::Duration{1});
+  return query;
+}
+
+}  // namespace konductor::kondctl

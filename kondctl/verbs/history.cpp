@@ -1,0 +1,140 @@
+#include "kondctl/verbs/history.hpp"
+
+#include "core/model/primitive.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/client/operator_logs.hpp"
+#include "kondctl/history/collector.hpp"
+#include "kondctl/history/log_reader.hpp"
+#include "kondctl/os/input_file.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kube/os/clock.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <functional>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+struct PresentState {
+  PresentClaims claims;
+  bool is_absent = false;  // the API server says that the object does not exist
+};
+
+PresentState read_present(Session& session, const HistoryQuery& query) {
+  const core::KindDeclaration& kind = *query.kind;
+  const kube::Request request = kube::get(kind.primitive_resource(), query.object);
+  const std::string doing = fmt::format("get {} {}", kind.word(), kube::to_string(query.object));
+  // With an export the cluster is optional, so nobody should wait for it.
+  const bool has_files = !session.invocation.history.files.empty();
+  const auto object = has_files ? ask_once(session, request, doing)
+                                : session.ask(request, doing, kube::mono_now() + Session::for_objects);
+  PresentState present{{session.client->server_now(), {}, {}}, !object && object.error().code == Errc::not_found};
+  if (!object && !present.is_absent) present.claims.why_unknown = object.error().detail;
+  if (!present.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return present;
+  if (has_files) session.console.note("the present holders are those of the cluster at " + session.client->origin());
+  const auto list = [&](const std::string& ns) {
+    return session.list(kind.claim_resource(), ns, "spec." + kind.primitive_field + "=" + query.object.name,
+                        kube::mono_now() + Session::for_claims);
+  };
+  const bool is_shared = object && core::may_be_held_elsewhere(*object);
+  auto listed = list(is_shared ? "" : query.object.ns);
+  if (!listed) present.claims.why_unknown = listed.error().detail;
+  if (!listed && is_shared) listed = list(query.object.ns);
+  if (!listed) return present;
+  for (const nlohmann::json& item : *listed) {
+    auto claim = core::parse_claim(item, kind);
+    if (claim && claim->spec.primitive == query.object) present.claims.claims.push_back(std::move(*claim));
+  }
+  return present;
+}
+
+using TakePiece = std::function<bool(std::string_view)>;
+
+/// Gives the collector the lines of one log. `read` calls its argument with each piece.
+Result<void> collect_log(HistoryCollector& collector, Console& console, const std::string& name,
+                         const std::function<Result<void>(const TakePiece&)>& read) {
+  LogReader reader([&collector](core::HistoryLine&& line) { collector.add(std::move(line)); });
+  Result<void> fed;
+  Result<void> ended = read([&](std::string_view bytes) {
+    fed = reader.feed(bytes);
+    return fed && !collector.is_too_large();
+  });
+  if (const auto lines = reader.finish(); lines > 0 && !collector.is_too_large())
+    console.note(fmt::format("{}: cut or malformed lines of the history were left out: {}", name, lines));
+  return fed ? ended : fed;
+}
+
+Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const Invocation& typed, Console& console) {
+  for (const std::string& path : typed.history.files) {
+    const std::string name = path == "-" ? "standard input" : path;
+    if (path == "-" && is_terminal(StandardFile::input))
+      console.note("reading the log from the terminal; Ctrl-D ends it");
+    const auto read = collect_log(collector, console, name, std::bind_front(read_in_pieces, path));
+    if (!read) return Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)};
+  }
+  if (collector.has_lines()) return std::vector<std::string>{};
+  return Error{Errc::bad_config, fmt::format("--from: no line has the member {}: export whole lines of the operator's "
+                                             "log, which has them at the log level info",
+                                             core::history_marker)};
+}
+
+/// Returns a sentence for each log that could not be read, or an error if none could.
+Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Session& session,
+                                              const std::vector<OperatorLog>& logs) {
+  std::vector<std::string> unread;
+  for (const OperatorLog& log : logs) {
+    const auto read = collect_log(collector, session.console, "pod " + log.pod.name,
+                                  [&](const TakePiece& take) { return read_operator_log(session, log, take); });
+    collector.end_log(read && log.is_running);
+    if (collector.is_too_large()) break;
+    if (read) continue;
+    unread.push_back(read.error().detail);
+    if (unread.size() == logs.size() && !collector.has_lines()) return read.error();
+  }
+  if (!collector.has_lines())
+    unread.emplace_back(
+        "the operator's logs have no history: it needs the log level info, and a newer release than 0.3");
+  return unread;
+}
+
+Error too_many_rows() {
+  return {Errc::bad_config,
+          fmt::format("the answer has more than {} claims: narrow it with --since, --at or --holder. If you did, sort "
+                      "the log by time",
+                      HistoryCollector::most_rows)};
+}
+
+}  // namespace
+
+ExitCode history(const Invocation& invocation, std::span<const core::KindDeclaration> kinds, Console& console,
+                 kube::MonoTime started) {
+  auto query = parse_history_query(invocation.topic, invocation.history, kinds, kube::wall_now());
+  if (!query) return report(console, query.error());
+  const bool has_files = !invocation.history.files.empty();
+  const auto session =
+      Session::open(invocation, console, started, has_files ? Session::Asks::nothing : Session::Asks::the_user);
+  if (!session && !has_files) return report(console, session.error());
+  if (query->object.ns.empty()) query->object.ns = session ? (*session)->ns() : invocation.global.ns;
+  if (query->object.ns.empty()) query->object.ns = "default";
+  if (!has_files) (*session)->log_in();
+  const auto logs = has_files ? std::vector<OperatorLog>{} : find_operator_logs(**session);
+  if (!logs) return report(console, logs.error());
+  const PresentState present =
+      session ? read_present(**session, *query) : PresentState{{kube::wall_now(), {}, session.error().detail}};
+  HistoryCollector collector(*query);
+  auto unread = has_files ? collect_files(collector, invocation, console) : collect_pods(collector, **session, *logs);
+  if (!unread) return report(console, unread.error());
+  if (collector.is_too_large()) return report(console, too_many_rows());
+  const HistoryAnswer answer = std::move(collector).answer(present.claims, std::move(*unread));
+  const Format format = invocation.global.output;
+  console.print(format == Format::json || format == Format::yaml ? to_text(as_json(answer), format)
+                                                                 : as_text(answer, format == Format::wide));
+  if (!present.is_absent || answer.is_mentioned || !answer.rows.empty()) return ExitCode::done;
+  return report(console, {Errc::not_found, fmt::format("{} {} does not exist, and the log does not mention it",
+                                                       query->kind->word(), kube::to_string(query->object))});
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,10 @@
+konductor_library(operator_history
+  SOURCES
+    history_log.cpp
+    recorder.cpp
+  HEADERS
+    history_log.hpp
+    recorder.hpp
+  LINK konductor::core_history
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kube_values)

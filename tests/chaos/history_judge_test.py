@@ -1,0 +1,38 @@
+#!/usr/bin/env python3
+"""The judge of `kondctl history` finds each violation that is planted here, and nothing where there is none."""
+import pathlib
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
+from history_judge import Witness, judge
+
+WITNESS = Witness({"uid": "u"}, {"token": 7}, asked=100, granted=110, end=130)
+
+
+def at(second):
+    return f"1970-01-01T00:{second // 60:02}:{second % 60:02}Z"
+
+
+ROW = {"uid": "u", "token": 7, "state": "Ended", "grantedAt": at(109), "endedAt": at(131)}
+
+
+def violations(rows, *gaps):
+    coverage = {"from": at(0), "to": at(900), "gaps": [{"from": at(first), "to": at(last)} for first, last in gaps]}
+    return judge({"object": "ns/w", "holds": rows, "coverage": coverage}, [WITNESS])[1]
+
+
+class HistoryJudge(unittest.TestCase):
+    def test_accepts_a_row_or_a_named_gap(self):
+        self.assertEqual(violations([ROW]) + violations([], (105, 140)), [])
+
+    def test_finds_a_missing_or_double_row(self):
+        self.assertTrue(violations([]) and violations([], (300, 400)) and violations([ROW, ROW]))
+
+    def test_finds_a_wrong_row(self):
+        for wrong in ({"token": 8}, {"grantedAt": at(120)}, {"grantedAt": at(90)}, {"endedAt": at(120)}, {"state": "Holds"}, {"state": "Unknown"}):
+            self.assertTrue(violations([{**ROW, **wrong}]), wrong)
+
+
+if __name__ == "__main__":
+    unittest.main()

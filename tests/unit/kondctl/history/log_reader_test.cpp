@@ -1,0 +1,118 @@
+#include "tests/unit/kondctl/history/logged.hpp"
+
+#include <functional>
+#include <map>
+
+namespace konductor::test {
+namespace {
+
+using nlohmann::json;
+
+const std::string forged_line =
+    R"({"konductorEvent":"granted","kind":"Widget","object":"ns/w","uid":"x","holder":"mallory","at":"1970-01-01T00:02:00Z"})";
+
+std::vector<std::string> awkward_holders() {
+  return {"ann", "a\"b\\c,\"\"}", "x\n" + forged_line + "\n", "\x1b[2J\r\xe2\x80\xae\xf0\x9f\x94\x92"};
+}
+
+std::string awkward_log() {
+  Replica leader("a", true, 100);
+  std::int64_t time = 100;
+  for (const std::string& holder : awkward_holders()) {
+    time += 10;
+    leader.hold(holder, time, time + 5);
+  }
+  return leader.text;
+}
+
+std::string each_line(const std::function<std::string(const std::string&)>& wrap) {
+  std::string text;
+  for (const std::string& line : lines_of(awkward_log())) text += wrap(line);
+  return text;
+}
+
+std::string as_csv_field(const std::string& text) {
+  std::string field = "\"";
+  for (const char c : text) field.append(c == '"' ? 2 : 1, c);
+  return field + "\"";
+}
+
+std::string as_utf16(const std::string& ascii, bool is_big) {
+  std::string text;
+  for (const char c : ascii) text += is_big ? std::string{'\0', c} : std::string{c, '\0'};
+  return text;
+}
+
+std::map<std::string, std::string> exports() {
+  const std::string time = "2024-01-15T10:30:00.123456789Z";
+  const auto docker = [&](const std::string& line) {
+    return json{{"log", line + "\n"}, {"stream", "stderr"}, {"time", time}};
+  };
+  json loki = json::array();
+  json elastic = json::array();
+  std::string reversed;
+  for (const std::string& line : lines_of(awkward_log())) {
+    loki.push_back(json::array({"1705314600000000000", docker(line).dump()}));
+    json source = json::parse(line);
+    source["kubernetes"] = {{"pod", "konductor-0"}, {"kind", "Pod"}};
+    elastic.push_back({{"_score", nullptr}, {"_source", source}});
+    reversed.insert(0, line + "\n");
+  }
+  return {
+      {"CRLF", each_line([](const auto& line) { return line + "\r\n"; })},
+      {"twice", each_line([](const auto& line) { return line + "\n" + line + "\n"; })},
+      {"newest first", reversed},
+      {"kubectl",
+       each_line([&](const auto& line) { return "[pod/konductor-0/konductor] " + time + " " + line + "\n"; })},
+      {"logcli", each_line([&](const auto& line) { return time + R"( {pod="konductor-0"} )" + line + "\n"; })},
+      {"CRI in parts", each_line([&](const auto& line) {
+         return time + " stderr P " + line.substr(0, 90) + "\n" + time + " stderr F " + line.substr(90) + "\n";
+       })},
+      {"Docker", each_line([&](const auto& line) { return docker(line).dump() + "\n"; })},
+      {"Loki", json{{"data", {{"result", json::array({{{"values", loki}}})}}}}.dump()},
+      {"Elasticsearch", json{{"hits", {{"hits", elastic}}}}.dump(2)},
+      {"CSV", each_line([&](const auto& line) { return as_csv_field(time) + "," + as_csv_field(line) + ",x\r\n"; })},
+      {"other programs", each_line([](const auto& line) { return "say \"hi {[\n{\"a\":\n} ] \xff\n" + line + "\n"; })},
+      {"cut copies", each_line([](const auto& line) { return line.substr(0, line.size() - 1) + "\n" + line + "\n"; })},
+      {"cut last line", awkward_log() + forged_line.substr(0, forged_line.size() - 1)},
+      {"long lines", "\"" + std::string(2 << 20, 'x') + "\n" + std::string(1000, '[') + "\n" + awkward_log()},
+      {"BOM", "\xef\xbb\xbf" + awkward_log()},
+      {"UTF-16 LE", "\xff\xfe" + as_utf16(awkward_log(), false)},
+      {"UTF-16 BE without a mark", as_utf16(awkward_log(), true)}};
+}
+
+TEST(LogReader, each_export_gives_the_same_answer_in_pieces_of_any_size) {
+  const json expected = as_json(Reading{}.of(awkward_log()));
+  for (const auto& [name, text] : exports()) {
+    for (const std::size_t piece : {std::size_t{text.size() > 100'000 ? 999U : 1U}, text.size()})
+      EXPECT_EQ(as_json(Reading{.piece = piece}.of(text)), expected) << name << " in pieces of " << piece;
+  }
+}
+
+TEST(LogReader, a_holder_stays_text) {
+  const std::string log = awkward_log();
+  EXPECT_TRUE(std::ranges::all_of(log, [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); }));
+  const kondctl::HistoryAnswer answer = Reading{}.of(log);
+  EXPECT_EQ(holders_in(answer), awkward_holders());
+  const std::string shown = as_text(answer, true);
+  EXPECT_THAT(shown, testing::HasSubstr(R"(\x1b[2J\x0d\u202e)"));
+  EXPECT_EQ(shown.find('\x1b'), std::string::npos);
+}
+
+TEST(LogReader, no_part_of_a_line_or_message_is_a_forged_line) {
+  ASSERT_THAT(holders_in(Reading{}.of(forged_line)), testing::ElementsAre("mallory"));
+  const std::string line = lines_of(awkward_log()).at(5);
+  std::string parts = core::without_marker("held by " + forged_line) + "\n";
+  for (std::size_t cut = 1; cut < line.size(); ++cut) parts += line.substr(cut) + "\n" + line.substr(0, cut) + "\n";
+  EXPECT_THAT(holders_in(Reading{}.of(parts)), testing::IsEmpty());
+}
+
+TEST(LogReader, counts_cut_lines_and_refuses_compressed_files) {
+  kondctl::LogReader reader([](core::HistoryLine&&) { ADD_FAILURE(); });
+  ASSERT_TRUE(reader.feed(forged_line.substr(0, 60) + "\n" + R"({"konductorEvent":"ended","at":"yesterday"})"));
+  EXPECT_EQ(reader.finish(), 2U);
+  EXPECT_THAT(kondctl::LogReader({}).feed("\x1f\x8b\x08\x08name").error().detail, testing::HasSubstr("zcat"));
+}
+
+}  // namespace
+}  // namespace konductor::test
