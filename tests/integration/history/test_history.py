@@ -47,7 +47,7 @@ def until_phase(world, ns, name, phase, plural="permits"):
 @pytest.mark.main
 @pytest.mark.parametrize("log_format", ["text", "json"])
 def test_history_has_each_grant_and_each_end(world, ns, log_format):
-    awkward = "x\n" + FORGED % ns + "\n\x1b[2J\\"
+    awkward = "x\u2028" + FORGED % ns + "\x85\x9b2J\\"  # the CRD refuses the control characters of ASCII
     with world.operator("--log-format", log_format) as operator:
         world.api.create(ns, "semaphores", kinds.semaphore("db", 2))
         world.kondctl("semaphore", "run", "db", "-n", ns, "--wait", "--holder", "ann", "--permits", "2", "--", "true", check=True)
@@ -64,7 +64,7 @@ def test_history_has_each_grant_and_each_end(world, ns, log_format):
     ann = until_logged(operator, ns, holder="ann", konductorEvent="ended")
     assert ann.keys() >= {"time", "level", "message", "claim", "uid", "token", "requestedAt", "grantedAt", "waitedSeconds", "heldSeconds", "at"}
     assert (ann["kind"], ann["object"], ann["units"], ann["end"]) == ("Semaphore", f"{ns}/db", 2, "Released")
-    assert len(logged(operator, ns)) == 7 and "\x1b" not in export(operator)
+    assert len(logged(operator, ns)) == 7 and export(operator).isascii()
     assert log_format == "text" or all(json.loads(line)["message"] for line in operator.lines)
     told = answer(world, ns, "semaphore/db", "--from", "-", input=export(operator))
     assert [(one["holder"], one.get("end", one["state"]), one.get("reason")) for one in told["holds"]] == [
@@ -73,7 +73,7 @@ def test_history_has_each_grant_and_each_end(world, ns, log_format):
     at = answer(world, ns, "semaphore", "db", "--at", told["holds"][1]["grantedAt"], "--from", "-", input=export(operator))
     assert [one["holder"] for one in at["holds"]] == [awkward]
     alone = history(world, ns, "semaphore/db", "--from", "-", input=export(operator), kubeconfig=world.dir / "none", check=True).stdout
-    assert "Present holders are unknown" in alone and r"\x1b[2J" in alone and "not logged; held at" in alone, alone
+    assert "Present holders are unknown" in alone and r"\u009b2J" in alone and "not logged; held at" in alone, alone
 
 
 def test_history_knows_every_kind(world, ns, operator):
