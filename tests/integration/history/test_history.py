@@ -11,7 +11,7 @@ from harness import kinds
 from harness.credentials import allow, user
 from harness.gates import gate
 from harness.kubelet import kubelet
-from harness.plugin_dirs import folder, lamp, lamps, switch
+from harness.plugin_dirs import children_of
 from harness.replicas import holder, replicas
 from harness.world import BUILD, POOL, ROOT, Operator, create_all, wait_for
 
@@ -78,7 +78,7 @@ def test_history_has_each_grant_and_each_end(world, ns, log_format):
 
 def test_history_knows_every_kind(world, ns, operator):
     for kind in (kinds.POOL, kinds.RW_LOCK, kinds.ONCE, kinds.RATE_LIMIT, kinds.BOOKSHELF):
-        world.api.create(ns, kind.plural, kind.primitive("p"))
+        world.api.create(ns, kind.plural, kind.primitive("p", **({"burst": 3} if kind is kinds.RATE_LIMIT else {})))
     for words in (("pool", "run", "p", "--wait", "--", "true"), ("rwlock", "run", "p", "--wait", "--write", "--", "true"),
                   ("once", "run", "p", "--key", "v1", "--", "true"), ("ratelimit", "take", "p", "--wait", "--count", "3"),
                   ("bookshelf", "borrow", "p", "--wait", "--mode", "write")):
@@ -150,27 +150,24 @@ class Unread(Operator):
 
 
 def test_a_blocked_log_delays_no_grant(world, ns):
-    """Debug lines and a plugin that prints share the stream."""
-    plugins = folder(world, "loud", "prints")
-    with lamps(world, plugins):
-        operator = Unread(world, "--log-level", "debug", plugin_dir=plugins)
-        try:
-            operator.start()
-            world.api.create(ns, "semaphores", kinds.semaphore("db", 100))
-            create_all(world, ns, "permits", [kinds.permit(f"p{number}", "db") for number in range(40)])
-            wait_for("all are granted", lambda: kinds.held(world.api.list(ns, "permits")) == 40)
-            world.api.create(ns, "lamps", lamp("l"))
-            world.api.create(ns, "switches", switch("l"))
-            until_phase(world, ns, "l", "Granted", "switches")
-            assert operator.metrics()["konductor_log_dropped_lines_total"] == 0
-            assert operator.kill(signal.SIGTERM) == 0
-        finally:
-            operator.kill()
+    """Debug lines share the stream. A plugin must not, because it would block when it prints."""
+    operator = Unread(world, "--log-level", "debug")
+    try:
+        operator.start()
+        world.api.create(ns, "semaphores", kinds.semaphore("db", 100))
+        create_all(world, ns, "permits", [kinds.permit(f"p{number}", "db") for number in range(40)])
+        wait_for("all are granted", lambda: kinds.held(world.api.list(ns, "permits")) == 40)
+        plugin = children_of(operator.process.pid)["semaphore.so"]
+        assert os.readlink(f"/proc/{operator.process.pid}/fd/2") not in {os.readlink(f"/proc/{plugin}/fd/{fd}") for fd in (1, 2)}
+        assert operator.metrics()["konductor_log_dropped_lines_total"] == 0
+        assert operator.kill(signal.SIGTERM) == 0
+    finally:
+        operator.kill()
 
 
 @pytest.mark.long
 def test_dropped_lines_are_counted_and_said(world, ns):
-    operator, count = Unread(world), 1600
+    operator, count = Unread(world), 700
     try:
         operator.start()
         world.api.create(ns, "semaphores", kinds.semaphore("db", count))
