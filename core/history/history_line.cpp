@@ -92,6 +92,17 @@ void append_seconds(std::string& members, std::string_view name, kube::Duration 
   fmt::format_to(std::back_inserter(members), "{}.{:03}", ms / 1000, ms % 1000);
 }
 
+/// Also reads a time that a tool has written again: "2024-01-15 10:30:00+0000".
+Result<kube::WallTime> parse_exported_time(std::string_view value) {
+  auto time = kube::parse_rfc3339(value);
+  constexpr std::size_t date_end = 10;
+  if (time || value.size() < 2 * date_end) return time;
+  std::string text(value);
+  if (text[date_end] == ' ') text[date_end] = 'T';
+  if (const char sign = text[text.size() - 5]; sign == '+' || sign == '-') text.insert(text.size() - 2, 1, ':');
+  return kube::parse_rfc3339(text);
+}
+
 }  // namespace
 
 std::string_view to_string(HistoryEvent event) noexcept {
@@ -173,12 +184,13 @@ MemberRead read_member(HistoryLine& line, std::string_view name, std::string_vie
   }
   for (const auto& member : number_members) {
     if (member.name != name) continue;
+    if (value.ends_with(".0")) value.remove_suffix(2);  // some tools have only floating-point numbers
     const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), line.*member.value);
     return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
   }
   for (const auto& member : time_members) {
     if (member.name != name) continue;
-    const auto time = kube::parse_rfc3339(value);
+    const auto time = parse_exported_time(value);
     if (time) line.*member.value = *time;
     return time ? MemberRead::taken : MemberRead::malformed;
   }

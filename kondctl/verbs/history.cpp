@@ -76,9 +76,10 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
     if (!read) return Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)};
   }
   if (collector.has_lines()) return std::vector<std::string>{};
-  return Error{Errc::bad_config, fmt::format("--from: no line has the member {}: export whole lines of the operator's "
-                                             "log, which has them at the log level info",
-                                             core::history_marker)};
+  return Error{Errc::bad_config,
+               fmt::format("--from: no readable line has the member {}: export whole lines of the operator's "
+                           "log, which has them at the log level info",
+                           core::history_marker)};
 }
 
 /// Returns a sentence for each log that could not be read, or an error if none could.

@@ -76,6 +76,11 @@ std::map<std::string, std::string> exports() {
       {"cut copies", each_line([](const auto& line) { return line.substr(0, line.size() - 1) + "\n" + line + "\n"; })},
       {"cut last line", awkward_log() + forged_line.substr(0, forged_line.size() - 1)},
       {"long lines", "\"" + std::string(2 << 20, 'x') + "\n" + std::string(1000, '[') + "\n" + awkward_log()},
+      {"written again", each_line([](std::string line) {
+         line.insert(line.rfind(",\"at\""), ".0");
+         line[line.rfind('T')] = ' ';
+         return line.replace(line.rfind('Z'), 1, "+0000") + "\n";
+       })},
       {"BOM", "\xef\xbb\xbf" + awkward_log()},
       {"UTF-16 LE", "\xff\xfe" + as_utf16(awkward_log(), false)},
       {"UTF-16 BE without a mark", as_utf16(awkward_log(), true)}};
