@@ -34,10 +34,11 @@ std::vector<std::string> idle_annotations(const Job& job, std::span<const core::
     for (const auto& [key, value] : job.annotations)
       if (!is_for_any_pod(key, kinds)) idle.insert(key);
   } else {
-    idle = {until_annotation, ready_timeout_annotation};
+    for (const char* key : {until_annotation, ready_timeout_annotation})
+      if (job.has_annotation(key)) idle.insert(key);
     for (const auto& kind : kinds)
-      for (auto& key : annotations_for(kind)) idle.insert(std::move(key));
-    std::erase_if(idle, [&job](const std::string& key) { return !job.has_annotation(key); });
+      for (auto& key : annotations_for(kind))
+        if (job.has_annotation(key)) idle.insert(std::move(key));
   }
   for (const auto& need : needs)
     for (const auto& key : annotations_for(*need.kind)) idle.erase(key);

@@ -355,9 +355,8 @@ Needs needs_of(const Job& job, Kinds kinds) {
   read_grants(job, reading);
   if (job.suspended && !is_pod) refuse_misspelt_labels(job, kinds, reading);
   if (const auto why = why_it_cannot_wait(job); !reading.needs.empty() && !why.empty()) reading.refuse(why);
-  const auto read_terms = has_label ? terms_of(job) : Terms{};
-  if (!read_terms) reading.refuse(read_terms.error().detail);
-  const Terms terms = read_terms ? *read_terms : Terms{};
+  const auto [terms, mistake] = has_label ? terms_of(job) : ReadTerms{};
+  reading.refuse(mistake);
   if (is_pod) reading.refuse(why_pod_cannot_have(job, reading.needs, terms));
   if (!reading.mistake.empty()) return {{}, {true, invalid_request, reading.mistake}, terms};
   if (auto event = other_gates_event(job)) return {{}, std::move(*event), terms};

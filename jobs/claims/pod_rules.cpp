@@ -2,6 +2,7 @@
 
 #include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -19,10 +20,11 @@ std::optional<Needs> needs_of_idle_pod(const Job& pod) {
     if (!pod.has_annotation(stop_annotation)) return std::nullopt;
     return Needs{{}, {false, waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
   }
-  const auto terms = terms_of(pod);
-  if (terms) return Needs{{}, {}, *terms};
+  const auto [terms, mistake] = terms_of(pod);
   // A Pod that never had a gate may have copies of its workload's annotations.
-  return pod.has_annotation(opened_annotation) ? wrong(terms.error().detail) : Needs{};
+  Needs needs = mistake.empty() || !pod.has_annotation(opened_annotation) ? Needs{} : wrong(mistake);
+  needs.terms = terms;
+  return needs;
 }
 
 std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, const Terms& terms) {
@@ -58,6 +60,18 @@ std::optional<core::PlanEvent> other_gates_event(const Job& pod) {
   return core::PlanEvent{
       false, waiting_reason,
       fmt::format("another controller must first remove the scheduling gate {}", joined(others, " and "))};
+}
+
+std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector<Need>& needs) {
+  const auto held = std::ranges::find_if(needs, &Need::is_held);
+  if (pod.pod_group.empty() || held == needs.end()) return std::nullopt;
+  return core::PlanEvent{
+      true, "PartOfPodGroup",
+      fmt::format(
+          "the Pod belongs to the group {}, but each Pod asks for {} by itself. If the group must run together, "
+          "it can get only a part and hold that for ever. Gate only one of its Pods, or let a suspended "
+          "workload wait",
+          kube::quoted(pod.pod_group), to_string(*held))};
 }
 
 core::PlanEvent needs_renewal_event(const Need& need) {

@@ -27,6 +27,9 @@ inline constexpr const char* gates_are_final = "Scheduling gates cannot be chang
 /// wait for the end of a Pod which waits for the same grant.
 [[nodiscard]] std::optional<core::PlanEvent> other_gates_event(const Job& pod);
 
+/// Returns a Warning if a scheduler may start the Pod only together with others, which may wait for what it holds.
+[[nodiscard]] std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector<Need>& needs);
+
 [[nodiscard]] core::PlanEvent needs_renewal_event(const Need& need);
 
 }  // namespace konductor::jobs

@@ -6,6 +6,7 @@
 #include "kube/values/text.hpp"
 
 #include <fmt/format.h>
+#include <utility>
 
 namespace konductor::jobs {
 namespace {
@@ -29,9 +30,9 @@ std::string read_term(const Job& job, const std::string& key, const std::string&
     terms.fails_with_its_need = word == "fail";
   } else if (key == on_replace_annotation) {
     if (word != "cancel" && word != "finish") return "write Cancel or Finish";
-    terms.ends_when_replaced = word == "cancel";
-    if (terms.ends_when_replaced && !job.type->can_be_failed())
+    if (word == "cancel" && !job.type->can_be_failed())
       return fmt::format("Konductor cannot cancel a {}, so remove the annotation", job.type->kind);
+    terms.ends_when_replaced = word == "cancel";
   } else if (key == replacement_annotation) {
     if (word != "failed" && word != "terminatingorfailed") return "write Failed or TerminatingOrFailed";
     terms.keeps_replacement_policy = word != "failed";
@@ -52,19 +53,22 @@ std::string read_term_of_pod(const Job& pod, const std::string& key, const std::
 
 }  // namespace
 
-Result<Terms> terms_of(const Job& job) {
+ReadTerms terms_of(const Job& job) {
   const auto read = job.type->is_pod() ? read_term_of_pod : read_term;
   Terms terms;
+  std::string mistake;
   for (const auto& [key, value] : job.annotations) {
     if (!key.starts_with(prefix)) continue;
     const std::string cure = read(job, key, kube::in_lower_case(kube::trimmed(value)), terms);
-    if (!cure.empty())
-      return Error{Errc::invalid, fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure)};
+    if (!cure.empty() && mistake.empty())
+      mistake = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure);
   }
-  if (terms.ready_timeout && !terms.holds_until_ready)
-    return Error{Errc::invalid, fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation,
-                                            until_annotation)};
-  return terms;
+  if (terms.ready_timeout && !terms.holds_until_ready) {
+    terms.ready_timeout.reset();
+    if (mistake.empty())
+      mistake = fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation, until_annotation);
+  }
+  return {terms, std::move(mistake)};
 }
 
 }  // namespace konductor::jobs

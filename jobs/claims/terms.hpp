@@ -1,11 +1,11 @@
 #pragma once
 
 #include "jobs/workloads/job.hpp"
-#include "kube/values/error.hpp"
 #include "kube/values/time.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 namespace konductor::jobs {
 
@@ -21,7 +21,10 @@ struct Terms {
   std::optional<kube::Duration> ready_timeout = {};
 };
 
-/// The error is the message for people.
-[[nodiscard]] Result<Terms> terms_of(const Job& job);
+struct ReadTerms {
+  Terms terms;          // of the annotations that are right: a running Pod must still give its grant back
+  std::string mistake;  // the first one, as a message for people
+};
+[[nodiscard]] ReadTerms terms_of(const Job& job);
 
 }  // namespace konductor::jobs

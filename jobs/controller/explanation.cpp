@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <fmt/format.h>
 #include <string>
+#include <utility>
 
 namespace konductor::jobs {
 namespace {
@@ -156,9 +157,11 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   }
   if (const auto failure = failure_of(job, claims, needs, situation.now))
     return about_need(failure->need, {failure->why});
+  if (!job.suspended && job.type->is_pod()) {
+    const auto event = event_of_running_pod(job, claims, needs.terms, situation.now);
+    return {event.reason.empty() ? needs.event : event, lost_claim_event(job, claims)};
+  }
   if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
-  if (!job.suspended && job.type->is_pod())
-    return {event_of_running_pod(job, claims, needs.terms, situation.now), lost_claim_event(job, claims)};
   if (!job.suspended) return {on_running(job, claims, needs)};
   return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }
@@ -176,6 +179,7 @@ std::vector<PlanEvent> warnings_about(const Job& job, const Needs& needs) {
                         fmt::format("{} has no effect, because none of the kinds that the {} names reads it",
                                     joined(needs.idle), job.type->noun())});
   }
+  if (auto warning = pod_group_event(job, needs.all)) warnings.push_back(std::move(*warning));
   for (const auto& need : needs.all) {
     if (!need.is_current()) continue;
     for (const auto* condition : {&need.watched->state.outdated, &need.watched->state.guessed})

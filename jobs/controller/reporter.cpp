@@ -49,10 +49,13 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
   const std::string late = annotation_text(explanation.late_warning);
   const auto warn_at = known.late_warning.since(late, now.mono) + use_.settings.warn_after;
   // A former leader may have warned already.
-  if (!late.empty() && (now.mono >= warn_at || job.annotation(waiting_annotation) == late)) {
+  const bool is_due = now.mono >= warn_at || job.annotation(waiting_annotation) == late;
+  // A running Pod names no needs, so each kind whose claims are not listed yet may have the one that it lacks.
+  const bool is_certain = job.suspended || use_.view.synced();
+  if (!late.empty() && is_due && is_certain) {
     explanation = {.event = explanation.late_warning, .need = explanation.need};
   } else if (!late.empty()) {
-    use_.due.add(key, warn_at);
+    use_.due.add(key, is_due ? now.mono + use_.settings.warn_after : warn_at);
   }
   // Between two reasons a Job has none for a moment. An alert must not resolve then.
   if (!explanation.event.reason.empty() || needs.all.empty() || !job.suspended)

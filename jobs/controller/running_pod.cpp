@@ -51,14 +51,19 @@ core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim
     return {true, "AnnotationIgnored",
             fmt::format("{} has no effect on a Pod whose gates are open. Delete the Pod to give up its place",
                         stop_annotation)};
-  if (pod.has_annotation(opened_annotation) || !pod.has_annotation(waiting_annotation)) return {};
+  const bool was_gated = pod.has_annotation(waiting_annotation) || !claims.empty();
+  if (pod.has_annotation(opened_annotation) || !was_gated) return {};
   return {true, "StartedWithoutWaiting",
           "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
           "harm"};
 }
 
 core::PlanEvent lost_claim_event(const Job& pod, const std::vector<KeptClaim>& claims) {
-  if (std::ranges::count_if(claims, &KeptClaim::holds) >= claims_to_hold(pod)) return {};
+  const auto is_held = [&claims](const std::string& uid) {
+    return std::ranges::any_of(
+        claims, [&uid](const KeptClaim& kept) { return kept.holds() && kept.claim.metadata.uid == uid; });
+  };
+  if (std::ranges::all_of(uids_to_hold(pod), is_held)) return {};
   return {true, "RunsWithoutClaim",
           "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "
           "Pod if that does harm"};

@@ -48,6 +48,7 @@ struct Job {
   Texts annotations;
   // Only Pods have these. A Pod is `suspended` while it has a scheduling gate of Konductor.
   std::vector<std::string> scheduling_gates;  // also those of other controllers
+  std::string pod_group;                      // a scheduler may start its members only together; read while it is gated
   bool is_ready = false;
   bool is_of_job = false;  // its template may have the token and the values of its Job's grants
 

@@ -9,6 +9,21 @@
 #include <algorithm>
 
 namespace konductor::jobs {
+namespace {
+
+/// Reads the marks of kube-scheduler, its plugin Coscheduling, Kueue, YuniKorn and Volcano.
+std::string pod_group_of(const nlohmann::json& object, const Job& pod) {
+  for (const char* path : {"spec.schedulingGroup.podGroupName", "spec.workloadRef.podGroup"})
+    if (const std::string& name = kube::text_at(object, path); !name.empty()) return name;
+  for (const char* key : {"scheduling.x-k8s.io/pod-group", "kueue.x-k8s.io/pod-group-name"})
+    if (const auto label = pod.labels.find(key); label != pod.labels.end()) return label->second;
+  if (const auto name = pod.annotation("yunikorn.apache.org/task-group-name"); !name.empty()) return std::string(name);
+  // Volcano makes a group "podgroup-UID" for each ordinary Pod, which by default needs only one member.
+  const auto name = pod.annotation("scheduling.k8s.io/group-name");
+  return name.starts_with("podgroup-") ? "" : std::string(name);
+}
+
+}  // namespace
 
 const WorkloadType& pod_type() {
   static const WorkloadType type = [] {
@@ -28,20 +43,23 @@ std::optional<GateName> parse_gate_name(std::string_view gate) {
   return GateName{gate.substr(0, at > 0 ? at - 1 : 0), gate.substr(at + std::string_view(prefix).size())};
 }
 
-std::ptrdiff_t claims_to_hold(const Job& pod) {
-  if (pod.has_annotation(until_annotation)) return 0;
-  return std::ranges::count_if(split_list(pod.annotation(started_annotation)),
-                               [](const std::string& mark) { return mark.starts_with(held_mark); });
+std::vector<std::string> uids_to_hold(const Job& pod) {
+  std::vector<std::string> uids;
+  if (pod.has_annotation(until_annotation)) return uids;
+  for (const std::string& mark : split_list(pod.annotation(started_annotation)))
+    if (mark.starts_with(held_mark)) uids.push_back(mark.substr(std::string_view(held_mark).size()));
+  return uids;
 }
 
 void read_pod_state(const nlohmann::json& object, Job& pod) {
   pod.is_of_job = pod.labels.contains(workload_types().front().pods.uid_label);
-  for (Texts* texts : {&pod.labels, &pod.annotations})
-    std::erase_if(*texts, [](const auto& one) { return !one.first.starts_with(prefix); });
   if (const auto* gates = kube::find_path(object, "spec.schedulingGates"))
     for (const auto& gate : *gates) pod.scheduling_gates.push_back(kube::text_at(gate, "name"));
   pod.suspended = pod.is_held =
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
+  if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
+  for (Texts* texts : {&pod.labels, &pod.annotations})
+    std::erase_if(*texts, [](const auto& one) { return !one.first.starts_with(prefix); });
   // The API server binds no Pod that is being deleted. A Pod on a node works until it has ended.
   pod.deleting = pod.deleting && kube::text_at(object, "spec.nodeName").empty();
   const std::string& phase = kube::text_at(object, "status.phase");

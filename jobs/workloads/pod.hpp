@@ -4,10 +4,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <cstddef>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 /// A Pod as a workload of `konductor pods`. It waits behind scheduling gates, and not by labels.
 namespace konductor::jobs {
@@ -37,8 +38,8 @@ struct GateName {
 /// Returns nothing for a gate of another controller.
 [[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
 
-/// Returns how many claims the Pod was started with that it holds until it has ended.
-[[nodiscard]] std::ptrdiff_t claims_to_hold(const Job& pod);
+/// Returns the UIDs of the claims that the Pod was started with, and holds until it has ended.
+[[nodiscard]] std::vector<std::string> uids_to_hold(const Job& pod);
 
 /// The part of parse_job() for Pods. It keeps only Konductor's labels and annotations.
 void read_pod_state(const nlohmann::json& object, Job& pod);

@@ -17,8 +17,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* key : jobs::written_by_people) {
     jobs::Job job;
     job.annotations[key] = text;
-    const auto terms = jobs::terms_of(job);
-    fuzz::expect(terms || terms.error().detail.find(key) != std::string::npos, "an error names the annotation");
+    const std::string mistake = jobs::terms_of(job).mistake;
+    fuzz::expect(mistake.empty() || mistake.find(key) != std::string::npos, "an error names the annotation");
   }
   if (const auto age = core::parse_work_age(text))
     fuzz::expect(age->created > 0 && age->sequence >= core::WorkAge::no_sequence, "an age is one that the ABI has");

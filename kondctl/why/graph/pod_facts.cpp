@@ -142,7 +142,7 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
     const jobs::Terms& terms = read->needs.terms;
     facts.opened = OpenedPod{*since, terms.holds_until_ready, terms.ready_timeout.has_value(), read->job.is_ready,
-                             jobs::claims_to_hold(read->job)};
+                             std::ssize(jobs::uids_to_hold(read->job))};
   }
 }
 

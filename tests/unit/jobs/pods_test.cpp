@@ -214,9 +214,43 @@ TEST(GatedPod, frees_its_place_at_its_ready_timeout_with_a_warning) {
   EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning ReadyTimedOut")));
 }
 
+TEST(GatedPod, frees_its_place_although_another_annotation_is_wrong) {
+  const char* ready = R"({"status": {"conditions": [{"type": "Ready", "status": "True"}]}})";
+  for (const char* wrong : {"priority", "ready-timeout", "timeout"}) {
+    PodBench bench(patched(running_pod({{"until", "Ready"}, {wrong, "high"}}), ready, 400), {claim("Granted")});
+    EXPECT_EQ(about(bench.only()), deletion) << wrong;
+    EXPECT_THAT(bench.events, ElementsAre(HasSubstr(wrong)));
+  }
+  PodBench bench(running_pod({{"until", "Ready"}, {"ready-timeout", "1m"}, {"priority", "high"}}), {claim("Granted")});
+  bench.pass(seconds{60});
+  EXPECT_EQ(about(bench.only()), deletion);
+  EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning ReadyTimedOut")));
+}
+
+TEST(GatedPod, is_warned_if_it_holds_as_a_part_of_a_group) {
+  const std::vector<std::pair<const char*, bool>> cases = {
+      {R"({"spec": {"schedulingGroup": {"podGroupName": "train"}}})", true},
+      {R"({"spec": {"workloadRef": {"name": "w", "podGroup": "train"}}})", true},
+      {R"({"metadata": {"labels": {"scheduling.x-k8s.io/pod-group": "train"}}})", true},
+      {R"({"metadata": {"labels": {"kueue.x-k8s.io/pod-group-name": "train"}}})", true},
+      {R"({"metadata": {"annotations": {"yunikorn.apache.org/task-group-name": "train"}}})", true},
+      {R"({"metadata": {"annotations": {"scheduling.k8s.io/group-name": "train"}}})", true},
+      {R"({"metadata": {"annotations": {"scheduling.k8s.io/group-name": "podgroup-4f52"}}})", false}};
+  const auto warning = testing::Contains(HasSubstr("Warning PartOfPodGroup"));
+  for (const auto& [patch, is_warned] : cases) {
+    PodBench holder(patched(pod({gate}), patch, 400));
+    EXPECT_EQ(about(holder.only()), "POST tickets");
+    EXPECT_EQ(testing::Value(holder.events, warning), is_warned) << patch;
+    PodBench counted(patched(pod({gate}), patch, 400), {}, {counting_widgets()});
+    counted.work();
+    EXPECT_FALSE(testing::Value(counted.events, warning)) << patch;
+  }
+}
+
 TEST(GatedPod, gets_warnings_but_no_write_once_its_gates_are_gone) {
   const std::vector<std::tuple<json, std::vector<json>, const char*>> cases = {
       {pod({}, {{"waiting", "Waiting: x"}}), {claim("Pending")}, "somebody else has removed"},
+      {pod({}), {claim("Pending")}, "somebody else has removed"},
       {running_pod({{"stop", ""}}), {claim("Granted")}, "AnnotationIgnored"},
       {running_pod(), {claim("Revoking")}, "RevocationIgnored"},
       {running_pod({{"until", "later"}}), {claim("Granted")}, "write Ready"}};
@@ -229,10 +263,26 @@ TEST(GatedPod, gets_warnings_but_no_write_once_its_gates_are_gone) {
 }
 
 TEST(GatedPod, gets_a_warning_if_it_goes_on_without_its_claim) {
-  PodBench bench(running_pod());
-  bench.work();
+  json another = claim("Granted");
+  another["metadata"]["uid"] = "t2";
+  for (const auto& claims : {std::vector<json>{}, std::vector<json>(1, another)}) {
+    PodBench bench(running_pod(), claims, {widgets()});
+    bench.work();
+    EXPECT_THAT(bench.events, IsEmpty());
+    bench.pass(seconds{30});
+    bench.work();
+    EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning RunsWithoutClaim")));
+  }
+}
+
+TEST(GatedPod, has_not_lost_a_claim_that_is_only_not_listed_yet) {
+  PodBench bench(running_pod(), {}, {kinds()[0], kinds()[2]});
+  for (int turn = 0; turn < 3; ++turn) {
+    bench.work();
+    bench.pass(seconds{30});
+  }
   EXPECT_THAT(bench.events, IsEmpty());
-  bench.pass(seconds{30});
+  bench.machine.on_claim(1, mark(kube::ViewEvent::Kind::synced, 100));
   bench.work();
   EXPECT_THAT(bench.events, ElementsAre(HasSubstr("Warning RunsWithoutClaim")));
 }
