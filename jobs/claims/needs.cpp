@@ -30,6 +30,7 @@ constexpr const char* how_to_write_number = ": write a whole number from 1 to 21
 struct Reading {
   std::vector<Need> needs;
   std::string mistake;
+  std::size_t of_labels = 0;  // the first needs; those of a Pod come from its scheduling gates
 
   void refuse(std::string why) {
     if (mistake.empty()) mistake = std::move(why);
@@ -200,8 +201,13 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
     if (!units || kind->units_field.empty())
       return reading.refuse(where + (kind->units_field.empty() ? ": this kind has no units" : how_to_write_units(job)));
     need.units = *units;
+    return add(job, reading, where, std::move(need));
   }
-  add(job, reading, where, std::move(need));
+  // The annotation with the units belongs to a label that reads it. Without such a label it can only mean the list.
+  const bool is_for_label =
+      std::ranges::any_of(std::span(reading.needs).first(reading.of_labels),
+                          [kind](const Need& one) { return one.kind->units_field == kind->units_field; });
+  (is_for_label ? add : add_with_units)(job, reading, where, std::move(need));
 }
 
 /// Reads "FIELD=VALUE", which belongs to the item before it.
@@ -248,10 +254,10 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
 
 void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
-  const std::size_t of_labels = reading.needs.size();
+  reading.of_labels = reading.needs.size();
   for (const auto& item : items_of(job, for_annotation, has_wait_sign(job), reading)) {
     if (item.find('=') < item.find('/') && kind_called(item.substr(0, item.find('=')), kinds) == nullptr) {
-      read_item_field(item, reading.needs.size() > of_labels, reading);
+      read_item_field(item, reading.needs.size() > reading.of_labels, reading);
     } else {
       read_item(item, job, kinds, reading);
     }

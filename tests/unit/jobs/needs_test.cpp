@@ -60,6 +60,12 @@ TEST(Needs, come_from_the_label_of_any_declared_kind) {
       {{.labels = {{"sync.konductor.io/wait", "true"}},
         .annotations = {{"sync.konductor.io/for", "widget/a/w, door/b/d, door/a/d"}}},
        "door a/d=1, door b/d=1, widget a/w=1"},
+      {{.labels = {{"sync.konductor.io/wait", "true"}},
+        .annotations = {{"sync.konductor.io/for", "widget/a, widget/b=2, door/d"}, {units_annotation, "3"}}},
+       "door d=1, widget a=3, widget b=2"},
+      {{.labels = {{"sync.konductor.io/wait", "true"}, {widget_label, "w"}},
+        .annotations = {{"sync.konductor.io/for", "widget/a"}, {units_annotation, "3"}}},
+       "widget a=1, widget w=3"},
   };
   for (const auto& [job, expected] : cases) {
     const auto found = needs(job, kinds);
