@@ -89,10 +89,13 @@ std::string end_in_words(const HistoryRow& row) {
 
 std::string table_of_claims(const HistoryAnswer& answer, bool is_wide) {
   const core::KindDeclaration& kind = *answer.query.kind;
-  std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "HOLDER", title_of(kind.identity_field),
+  std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER", title_of(kind.identity_field),
                           title_of(kind.given_word), "OPTIONS", "UNITS", "TOKEN", "CLAIM", "POD", "END"}};
   const bool has_units =
       is_wide || std::ranges::any_of(answer.rows, [](const auto& row) { return row.line.units != 1; });
+  const bool is_shared = std::ranges::any_of(answer.rows, [&answer](const HistoryRow& row) {
+    return !row.line.claim.empty() && namespace_of_claim(row.line) != answer.query.object.ns;
+  });
   const auto shown = [](bool is_shown, std::string text) { return is_shown ? std::move(text) : std::string{}; };
   const auto duration = [](std::optional<kube::Duration> time) { return time ? human_duration(*time) : "-"; };
   for (const HistoryRow& row : answer.rows) {
@@ -100,8 +103,9 @@ std::string table_of_claims(const HistoryAnswer& answer, bool is_wide) {
     const char* const no_end = row.state == RowState::unknown ? "?" : "-";
     table.push_back({line.granted_at ? kube::to_rfc3339(*line.granted_at) : "-",
                      row.state == RowState::ended ? kube::to_rfc3339(*line.at) : no_end, duration(time_held(row)),
-                     duration(time_waited(row)), line.holder.empty() ? line.claim : line.holder, line.key, line.item,
-                     line.options, shown(has_units, std::to_string(line.units)),
+                     duration(time_waited(row)), shown(is_shared, namespace_of_claim(line)),
+                     line.holder.empty() ? line.claim : line.holder, line.key, line.item, line.options,
+                     shown(has_units, std::to_string(line.units)),
                      shown(is_wide && line.token != 0, std::to_string(line.token)), shown(is_wide, line.claim),
                      shown(is_wide, line.pod), end_in_words(row)});
   }
@@ -244,6 +248,10 @@ json json_of_coverage(const HistoryAnswer& answer) {
 }
 
 }  // namespace
+
+std::string namespace_of_claim(const core::HistoryLine& line) {
+  return line.claim.substr(0, line.claim.find('/'));
+}
 
 bool HistoryAnswer::is_complete() const {
   return covered && covered->gaps.empty() && covered->to >= now &&

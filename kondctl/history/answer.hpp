@@ -45,4 +45,6 @@ struct HistoryAnswer {
 /// docs/history.md promises the members.
 [[nodiscard]] nlohmann::json as_json(const HistoryAnswer& answer);
 
+[[nodiscard]] std::string namespace_of_claim(const core::HistoryLine& line);
+
 }  // namespace konductor::kondctl

@@ -116,7 +116,12 @@ bool HistoryCollector::is_too_large() const {
 }
 
 bool HistoryCollector::is_asked(const HistoryLine& line) const {
-  return query_.holder.empty() || query_.means(line.holder) || query_.means(line.pod);
+  if (query_.holder.empty() || query_.means(line.holder) || query_.means(line.pod)) return true;
+  // The holder "job/deploy" is also called "deploy", and `why` writes "job/NAMESPACE/deploy".
+  const std::size_t slash = line.holder.find('/');
+  if (slash == std::string::npos) return false;
+  const std::string name = line.holder.substr(slash + 1);
+  return query_.means(name) || query_.means(line.holder.substr(0, slash + 1) + namespace_of_claim(line) + "/" + name);
 }
 
 void HistoryCollector::add_claim(HistoryLine&& line, bool may_return) {

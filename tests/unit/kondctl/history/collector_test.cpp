@@ -94,6 +94,24 @@ TEST(History, dropped_last_lines_show_within_a_second) {
   EXPECT_THAT(as_text(Reading{}.of(leader.text), false), HasSubstr("the log lacks 2 lines"));
 }
 
+TEST(History, tells_namesakes_of_two_namespaces_apart) {
+  Replica leader("a", true, 100);
+  for (const std::string ns : {"ns", "team"}) {
+    engine::HistoryEntry grant{core::HistoryEvent::granted, wall(110), {}};
+    core::append_members(
+        grant.members,
+        {.object = "ns/w", .claim = ns + "/c", .uid = ns, .holder = "job/deploy", .units = 1, .granted_at = wall(110)});
+    leader.pass(110, {grant});
+  }
+  Reading reading;
+  EXPECT_THAT(as_text(reading.of(leader.text), false), testing::ContainsRegex("team +job/deploy"));
+  for (const auto& [typed, found] :
+       {std::pair("deploy", 2U), {"job/deploy", 2U}, {"job/team/deploy", 1U}, {"ploy", 0U}}) {
+    reading.query.holder = typed;
+    EXPECT_EQ(reading.of(leader.text).rows.size(), found) << typed;
+  }
+}
+
 TEST(History, a_holder_older_than_the_log_is_not_nobody) {
   Replica leader("a", true, 1000);
   leader.end("ann", 50, 1010);
