@@ -91,6 +91,12 @@ Reach reach_of_home(const Graph& graph) {
     std::ranges::copy(graph.chain_links(id), std::back_inserter(reach.links));
   }
   reach.subjects = reach.nodes.size();
+  // Other namespaces may ask in vain for a primitive of this one, also for one that does not exist.
+  for (const Node& node : graph.nodes) {
+    if (node.ref.ns != graph.home) continue;
+    std::ranges::copy_if(node.queue, std::back_inserter(reach.links),
+                         [&graph](LinkId id) { return graph.nodes[graph.links[id].from].ref.ns != graph.home; });
+  }
   follow_links(graph, reach);
   return reach;
 }

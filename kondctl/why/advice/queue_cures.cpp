@@ -153,6 +153,14 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
   if (!advice.in_the_way && !holders.empty()) advice.cures.push_back(end_of_a_holder(graph, link, holders, trial));
   if (advice.in_the_way && trial && trial->after({{*advice.in_the_way}}).is_served)
     advice.cures.push_back(end_of_waiter(graph, graph.links[*advice.in_the_way]));
+  if (const auto full = graph.nodes[link.from].full_need) {
+    // The workload would give this grant back. Nobody should lose work or protection for that.
+    std::erase_if(advice.cures, [](const Cure& cure) { return cure.effect != Cure::Effect::changes; });
+    advice.cures.push_back(
+        hint(fmt::format("It is not enough to make room here: {} also needs {}, which is full too. To see its holders",
+                         graph.label(link.from), graph.subject(*full)),
+             status_command(graph.nodes[*full].ref)));
+  }
   std::ranges::stable_partition(advice.cures, [](const Cure& cure) {
     return cure.effect == Cure::Effect::changes || cure.effect == Cure::Effect::owners_decision;
   });

@@ -97,11 +97,12 @@ struct Node {
   // Only workers.
   std::optional<kube::WallTime> since;  // when it began to wait
   bool is_running = false;
-  bool needs_controller = false;  // `konductor jobs` starts it, or frees its claims; for a Pod, `konductor pods`
-  std::size_t repeats = 0;        // gated Pods of the same owner that wait as this one does
-  bool is_repeat = false;         // it is one of those, so chains leave it out
-  bool is_seen_working = false;   // a Pod of it runs, and shows no sign that its work has ended
-  bool can_be_repeated = false;   // it has failed, and people may delete it and create it again
+  bool needs_controller = false;    // `konductor jobs` starts it, or frees its claims; for a Pod, `konductor pods`
+  std::size_t repeats = 0;          // gated Pods of the same owner that wait as this one does
+  bool is_repeat = false;           // it is one of those, so chains leave it out
+  bool is_seen_working = false;     // a Pod of it runs, and shows no sign that its work has ended
+  bool can_be_repeated = false;     // it has failed, and people may delete it and create it again
+  std::optional<NodeId> full_need;  // a primitive without room for it, which it asks for only later
 
   // Only primitives.
   const core::KindDeclaration* kind = nullptr;

@@ -19,7 +19,8 @@ namespace {
 using Of = Source::Of;
 using kube::ViewEvent;
 
-constexpr std::size_t most_sources = 200;  // each is a connection; namespaces beyond that count as hidden
+constexpr std::size_t most_sources = 200;    // each is a connection; namespaces beyond that count as hidden
+constexpr std::size_t most_neighbours = 10;  // other namespaces whose Pods are read
 
 }  // namespace
 
@@ -29,6 +30,12 @@ Inventory::Inventory(const Catalogue& catalogue, std::string home, const std::ve
 }
 
 bool Inventory::apply(const Source& source, const ViewEvent& event, kube::WallTime now) {
+  const bool has_changed = store(source, event, now);
+  if (!event.object && is_complete()) look_at_neighbours();
+  return has_changed;
+}
+
+bool Inventory::store(const Source& source, const ViewEvent& event, kube::WallTime now) {
   Listing& listing = listings_.at(source);
   if (event.kind == ViewEvent::Kind::failed) {
     const bool is_final = is_refusal(event.code, listing.is_synced());
@@ -59,10 +66,11 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   const auto* pod = std::get_if<PodFacts>(&*facts);
   if (pod != nullptr && known != objects.end() && *pod == std::get<PodFacts>(known->second)) return false;
   if (!home_.empty() && name.ns == home_) follow_references(source, *facts);
-  if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(home_));
+  const std::string& scope = home_.empty() ? home_ : name.ns;
+  if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(scope));
   const auto* workload = std::get_if<WorkloadFacts>(&*facts);
   if (workload != nullptr && workload->lacks_pod_since && !workload->job.is_held && !workload->job.is_over())
-    listings_.try_emplace(refusal_source(home_));
+    listings_.try_emplace(refusal_source(scope));
   objects.insert_or_assign(known, name, std::move(*facts));
   return true;
 }
@@ -107,6 +115,32 @@ void Inventory::look_everywhere() {
   if (listings_.contains(sources_of(catalogue_.kinds.front(), {}).front())) return;
   for (const auto& kind : catalogue_.kinds)
     for (const Source& source : sources_of(kind, {})) listings_.try_emplace(source);
+}
+
+/// A holder of another namespace may be the reason why a shared queue stands still. Only views that read whole Pods
+/// judge that.
+void Inventory::look_at_neighbours() {
+  if (home_.empty() || !listings_.contains(pod_source(home_))) return;
+  using Primitive = std::pair<const core::KindDeclaration*, kube::NamespacedName>;
+  std::set<Primitive> asked;
+  each<ClaimRecord>(Of::claims, [&](const Source& source, const auto& name, const ClaimRecord& known) {
+    if (name.ns == home_) asked.emplace(source.kind, known.view.claim.spec.primitive);
+  });
+  std::set<std::string> neighbours;
+  std::set<Source> wanted;
+  each<ClaimRecord>(Of::claims, [&](const Source& source, const auto& name, const ClaimRecord& known) {
+    const core::Claim& claim = known.view.claim;
+    const bool is_work = known.workload || !claim.spec.pod_name.empty();
+    if (name.ns == home_ || !is_work || !core::holds(claim.status.phase)) return;
+    if (claim.spec.primitive.ns != home_ && !asked.contains({source.kind, claim.spec.primitive})) return;
+    if (neighbours.size() == most_neighbours && !neighbours.contains(name.ns)) return;
+    neighbours.insert(name.ns);
+    wanted.insert(pod_source(name.ns));
+    for (const auto& type : catalogue_.types)
+      if (type.is_batch_job() || (known.workload && type.singular == known.workload->ref.type))
+        wanted.insert(workload_source(type, name.ns));
+  });
+  for (const Source& source : wanted) listings_.try_emplace(source);
 }
 
 bool Inventory::is_complete() const {

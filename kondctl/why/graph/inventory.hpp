@@ -60,11 +60,13 @@ class Inventory {
   [[nodiscard]] const std::string& home() const { return home_; }
 
  private:
+  bool store(const Source& source, const kube::ViewEvent& event, kube::WallTime now);
   bool put(const Source& source, const kube::ViewEvent& event, Objects& objects);
   std::optional<Facts> read(const Source& source, const kube::ViewEvent& event);
   void follow_references(const Source& source, const Facts& facts);
   void look_into(const core::KindDeclaration* kind, const std::string& ns);
   void look_everywhere();
+  void look_at_neighbours();
 
   Catalogue catalogue_;
   std::string home_;

@@ -21,6 +21,14 @@ Source election_source(const kube::NamespacedName& lease) {
   return {Of::election, kube::lease_resource(), lease.ns, lease.name};
 }
 
+Source workload_source(const jobs::WorkloadType& type, const std::string& ns) {
+  return {Of::workloads, type.resource, ns, {}, nullptr, &type};
+}
+
+Source pod_source(const std::string& ns, Of of) {
+  return {of, {"", "v1", "pods"}, ns};
+}
+
 Source deployment_source(const std::string& ns) {
   return {Of::deployments, {"apps", "v1", "deployments"}, ns};
 }
@@ -35,10 +43,9 @@ std::vector<Source> first_sources(const Catalogue& catalogue, const std::string&
                                  election_source({operator_ns, core::jobs_lock_name}),
                                  election_source({operator_ns, core::pods_lock_name})};
   for (const auto& kind : catalogue.kinds) std::ranges::move(sources_of(kind, ns), std::back_inserter(sources));
-  for (const auto& type : catalogue.types) sources.push_back({Of::workloads, type.resource, ns, {}, nullptr, &type});
-  const kube::Resource of_pods{"", "v1", "pods"};
-  sources.push_back({pods == Pods::whole ? Of::pods : Of::pod_metadata, of_pods, ns});
-  if (pods == Pods::in_part) sources.push_back({Of::pending_pods, of_pods, ns});
+  for (const auto& type : catalogue.types) sources.push_back(workload_source(type, ns));
+  sources.push_back(pod_source(ns, pods == Pods::whole ? Of::pods : Of::pod_metadata));
+  if (pods == Pods::in_part) sources.push_back(pod_source(ns, Of::pending_pods));
   return sources;
 }
 

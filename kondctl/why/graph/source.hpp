@@ -48,6 +48,8 @@ struct Source {
 [[nodiscard]] std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns);
 
 [[nodiscard]] Source election_source(const kube::NamespacedName& lease);
+[[nodiscard]] Source workload_source(const jobs::WorkloadType& type, const std::string& ns);
+[[nodiscard]] Source pod_source(const std::string& ns, Source::Of of = Source::Of::pods);
 [[nodiscard]] Source deployment_source(const std::string& ns);
 [[nodiscard]] Source refusal_source(const std::string& ns);
 

@@ -165,6 +165,9 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
                      .since = waiting_since(job),
                      .units = need->units,
                      .message = grants ? "it has not asked yet" : ""});
+    } else if (const Node& later = graph.nodes[asked];
+               need->is_held() && later.capacity && later.used + need->units > *later.capacity) {
+      graph.nodes[id].full_need = asked;
     }
   }
   if (!graph.nodes[id].cause) judge_note(graph, id, facts);

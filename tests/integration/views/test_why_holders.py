@@ -12,6 +12,7 @@ from harness.pipelines import (
     until_reason,
 )
 from harness.scenes import leading_programs, scene_in
+from harness.teams import ALL
 from harness.world import wait_for
 
 
@@ -78,6 +79,30 @@ def test_offers_no_priority_that_changes_nothing(scene):
     answer = scene.why("holder/waits-us", "InUse")
     assert answer.effects == ["EndsWork"]
     scene.cure(answer)
+
+
+def test_offers_to_end_no_holder_while_another_need_is_full(scene):
+    lock = scene.primitive("lock", LEASE)
+    scene.holds(lock, "ann")
+    other = scene.holds(scene.q, "bob")
+    in_line(scene, needing("both", "semaphore/q, lease/lock"))
+    assert scene.why("job/both", "InUse").says("also needs semaphore q, which is full").cures == []
+    scene.q.release(other)
+    scene.cure(scene.why("job/both", "InUse"))
+
+
+def test_finds_the_trouble_of_a_shared_queue_in_other_namespaces(scene, world, system):
+    scene.primitive("db", allowedNamespaces=ALL)
+    shared = f"semaphore/{scene.ns}/db"
+    with scene_in(world, system) as holding, scene_in(world, system) as waiting:
+        holding.create(needing("stuck", shared))
+        holding.runs("stuck", phase="Pending", containerStatuses=[container("c", waiting={"reason": "ImagePullBackOff"})])
+        in_line(waiting, needing("next", shared))
+        for asker, target in ((scene, "semaphore/db"), (scene, ""), (waiting, ""), (waiting, "job/next")):
+            answer = asker.why(target, "PodNotRunning").says("ImagePullBackOff")
+        waiting.cure(answer, then=holding.confirm_deletions)
+        waiting.create(needing("huge", f"{shared}=5"))
+        scene.why("", "ExceedsLimit").says(f"job/{waiting.ns}/huge")
 
 
 def test_a_paused_key_goes_on_after_its_owner_has_changed_the_spec(scene):
