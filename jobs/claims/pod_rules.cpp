@@ -69,8 +69,7 @@ std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector
       true, "PartOfPodGroup",
       fmt::format(
           "the Pod belongs to the group {}, but each Pod asks for {} by itself. If the group must run together, "
-          "it can get only a part and hold that for ever. Gate only one of its Pods, or let a suspended "
-          "workload wait",
+          "it can get only a part and hold that for ever. Let only one of its Pods ask, or a suspended workload",
           kube::quoted(pod.pod_group), to_string(*held))};
 }
 
