@@ -40,7 +40,8 @@ def test_why_does_not_blame_a_correct_job(scene, world, plugins):
         assert "edit" not in scene.why(f"job/{name}", "PluginMissing").says(LACK).text
     assert {"job/label", "job/list"} <= scene.waiting().keys()
     with world.operator("jobs", plugin_dir=plugins):
-        wait_for("it quotes the controller", lambda: "`konductor jobs` says: " in scene.why("job/label", "PluginMissing").text)
+        # No operator runs, and `konductor jobs` says that only after 30 s.
+        wait_for("it quotes the controller", lambda: "`konductor jobs` says: " in scene.why("job/label", "PluginMissing").text, 60)
         scene.why("job/typo", "InvalidRequest")
 
 
