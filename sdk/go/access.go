@@ -7,6 +7,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"konductor.io/sdk/go/internal/clock"
 )
@@ -23,8 +24,9 @@ type action struct {
 }
 
 type scope struct {
-	resource, namespace string
-	name                string // empty for claims: their names are random, so no role lists them
+	resource  schema.GroupVersionResource
+	namespace string
+	name      string // empty for claims: their names are random, so no role lists them
 }
 
 // A span has the first and the last of refusals that no success has interrupted.

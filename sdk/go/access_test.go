@@ -13,7 +13,7 @@ import (
 )
 
 func TestWhichRefusalPasses(t *testing.T) {
-	permits := schema.GroupResource{Group: groupVersion.Group, Resource: "permits"}
+	permits := schema.GroupResource{Group: defaultGroup, Resource: "permits"}
 	forbidden := func(why string) error { return apierrors.NewForbidden(permits, "q", errors.New(why)) }
 	roles := forbidden(`User "ci" cannot get resource "permits" in API group "sync.konductor.io" in the namespace "a"`)
 	proxy := apierrors.NewGenericServerResponse(403, "get", permits, "q", "no", 0, true)
@@ -54,7 +54,7 @@ func TestWhichRefusalPasses(t *testing.T) {
 		h := newAccessHistory()
 		var got error
 		for _, s := range c.steps {
-			got = h.record(action{s.verb, scope{resource: "permits", namespace: s.namespace}}, s.err, clock.Instant(s.second*time.Second))
+			got = h.record(action{s.verb, scope{resource: semaphoreKind.claims(), namespace: s.namespace}}, s.err, clock.Instant(s.second*time.Second))
 			if !errors.Is(got, s.err) {
 				t.Errorf("%s: %v became %v", name, s.err, got)
 			}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,36 +16,39 @@ import (
 	"konductor.io/sdk/go/internal/clock"
 )
 
-// A request is what one call asks of a Semaphore or a Lease. It can take several claims, one after the other.
-type request struct {
-	client      *Client
-	kind        kind
-	name        string
-	fields      map[string]any // of the claim's spec
-	wait        bool
-	ttl         time.Duration // 0: the primitive's
-	stopGrace   time.Duration
-	waitTimeout time.Duration // 0: none
-	invalid     error         // why no claim can be made
-}
-
-func (c *Client) newRequest(k kind, name string, wait bool, options []Option) *request {
-	r := &request{client: c, kind: k, name: name, wait: wait, stopGrace: defaultStopGrace}
-	r.fields = map[string]any{"wait": wait, "lifetime": "TTL"}
-	for _, option := range options {
-		option(r)
-	}
-	if r.ttl != 0 {
-		r.fields["ttl"] = r.ttl.String()
-	}
-	return r
-}
-
 // These end a claim, but not the request.
 var (
 	errExpired      = errors.New("the waiting claim was not renewed within its TTL")
 	errRevokedEarly = errors.New("the grant was revoked before the work began")
 )
+
+// errDoneAlready ends a request whose work has succeeded before.
+var errDoneAlready = errors.New("the work has succeeded already; if the holders of this kind report, set HoldersReport in its Kind")
+
+// A grant is a claim that the operator has just granted.
+type grant struct {
+	claim *claim
+	state *state
+	since clock.Instant // the operator counts the TTL from a later moment
+
+	feed         *feed
+	watching     context.Context // of the feed
+	stopWatching context.CancelFunc
+}
+
+// do waits for a grant, calls work, and releases the grant.
+func (r *request) do(ctx context.Context, work func(context.Context, *Held) error) error {
+	held, err := r.acquireFor(ctx, ctx)
+	switch {
+	case r.kind.HoldersReport && errors.Is(err, errDoneAlready):
+		return nil
+	case err != nil:
+		return err
+	case r.kind.HoldersReport:
+		return held.runAndReport(work)
+	}
+	return held.run(work)
+}
 
 // acquire returns a granted claim whose context outlasts ctx.
 func (r *request) acquire(ctx context.Context) (*Held, error) {
@@ -53,83 +57,92 @@ func (r *request) acquire(ctx context.Context) (*Held, error) {
 
 // acquireFor returns a granted claim whose context is derived from work.
 func (r *request) acquireFor(ctx, work context.Context) (held *Held, err error) {
-	cancel := func() {}
-	if r.waitTimeout != 0 {
-		ctx, cancel = context.WithTimeout(ctx, r.waitTimeout)
-	} else if !r.wait {
-		ctx, cancel = context.WithTimeoutCause(ctx, patience, fmt.Errorf("%w within %v", ErrNoAnswer, patience))
-	}
-	defer cancel()
-	err = r.client.with(ctx, r.kind, r.name, func(ctx context.Context, t target) (err error) {
-		if r.invalid != nil {
-			return r.invalid
+	err = r.ask(ctx, func(ctx context.Context, g grant) error {
+		s, since, err := r.confirm(ctx, g.claim, g.state, g.since)
+		if err != nil {
+			return err
 		}
+		if ttl := s.Status.TTL.Duration; ttl < r.ttl {
+			klog.FromContext(ctx).Info("The TTL is shorter than WithTTL asks for: the object's spec.ttl is the limit", "ttl", ttl)
+		}
+		held = newHeld(work, g.claim, s, since, r.stopGrace)
+		held.keep(g.watching, g.stopWatching, g.feed, since)
+		return nil
+	})
+	return held, err
+}
+
+// ask makes one claim after the other, until accept has taken a grant or the request has failed.
+// If accept returns nil, it must see to it that the watch stops.
+func (r *request) ask(ctx context.Context, accept func(context.Context, grant) error) error {
+	if r.invalid != nil {
+		return r.named(r.invalid)
+	}
+	ctx, cancel := r.limit(ctx)
+	defer cancel()
+	return r.client.with(ctx, r.kind, r.name, func(ctx context.Context, t target) error {
 		for assumed := assumedTTL; ; {
 			c := t.newClaim()
-			if held, err = r.try(ctx, work, c, assumed); err == nil {
+			err := r.try(ctx, c, assumed, accept)
+			if err == nil {
 				return nil
 			}
 			_, left := c.remove(ctx, withdrawalTimeout)
 			if errors.Is(err, errExpired) {
 				assumed = max(assumed/4, shortestTTL)
-			} else if !errors.Is(err, errRevokedEarly) {
+			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) {
 				return errors.Join(err, left)
 			}
 			klog.FromContext(ctx).Info("Asking again", "reason", errors.Join(err, left).Error())
 		}
 	})
-	return held, err
 }
 
 // try creates a claim and waits for its grant. If nobody is ahead, that takes one write and one watch.
-func (r *request) try(ctx, work context.Context, c *claim, assumed time.Duration) (held *Held, err error) {
+func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, accept func(context.Context, grant) error) error {
 	var owners []metav1.OwnerReference
 	who := c.target.who
 	if who.podUID != "" {
 		owners = append(owners, metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: who.podName, UID: types.UID(who.podUID)})
 	}
-	since := clock.Now() // the operator counts the TTL from a later moment
 	s, err := c.create(ctx, r.fields, owners)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	// The watch goes on while the claim is held.
-	keeping, stopKeeping := context.WithCancel(context.WithoutCancel(ctx))
-	defer func() {
-		if held == nil {
-			stopKeeping()
-		}
-	}()
-	f := c.follow(keeping, s)
+	g := grant{claim: c, since: c.sent}
+	g.watching, g.stopWatching = context.WithCancel(context.WithoutCancel(ctx))
+	g.feed = c.follow(g.watching, s)
 
 	inLine, leaveLine := context.WithCancel(ctx)
 	if who.podUID == "" { // the waiting claim of a Pod does not expire
-		go r.keepPlace(inLine, c, f, since, assumed)
+		go r.keepPlace(inLine, c, g.feed, c.sent, assumed)
 	}
 	wasFound := false
-	s, err = f.until(ctx, func(u update, waited time.Duration) verdict {
-		since = max(since, u.renewed)
+	g.state, err = g.feed.until(ctx, func(u update, waited time.Duration) verdict {
+		g.since = max(g.since, u.renewed)
+		if r.wait && r.kind.isConsumed() && u.state == nil && !u.isDeletion {
+			return over(errVoid) // the operator deletes the claim soon after its grant
+		}
 		v := judgeClaim(u.state, c.uid, r.wait)
 		// A claim keeps its place if its primitive is deleted later.
 		isMissing := errors.Is(v.err, ErrNotFound)
 		wasFound = wasFound || !isMissing && v.err != errNoOperator
 		v.isOver = v.isOver || isMissing && !wasFound && waited >= absencePatience
+		if !v.isOver && r.onWaiting != nil {
+			r.onWaiting(v.err, v.err != errNoOperator)
+		}
 		return v
 	})
 	leaveLine()
 	if err == nil {
-		s, since, err = r.confirm(ctx, c, s, since)
+		err = accept(ctx, g)
 	}
 	if err != nil {
-		return nil, err
+		g.stopWatching()
 	}
-	if ttl := s.Status.TTL.Duration; ttl < r.ttl {
-		klog.FromContext(ctx).Info("The TTL is shorter than WithTTL asks for: the object's spec.ttl is the limit", "ttl", ttl)
-	}
-	held = newHeld(work, c, s, since, r.stopGrace)
-	held.keep(keeping, stopKeeping, f, since)
-	return held, nil
+	return err
 }
 
 // keepPlace renews a waiting claim. Such a claim does not show its TTL, so this reads the primitive, but only if the
@@ -139,13 +152,24 @@ func (r *request) keepPlace(ctx context.Context, c *claim, f *feed, since clock.
 		return
 	}
 	if !c.target.isElsewhere() {
-		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout(cmp.Or(r.ttl, ttl)))
-		if primitive, _ := c.target.primitive().get(attempt); primitive != nil {
-			ttl = cmp.Or(primitive.Spec.TTL.Duration, defaultTTL)
-		}
-		cancel()
+		ttl = cmp.Or(c.target.readTTL(ctx, renewalTimeout(cmp.Or(r.ttl, ttl))), ttl)
 	}
 	c.keepRenewing(ctx, since, min(cmp.Or(r.ttl, ttl), ttl), func(u update) { f.send(ctx, u) })
+}
+
+// readTTL returns the TTL of the primitive, or 0 if it cannot be read. Claims that ask within a second share one request.
+func (t target) readTTL(ctx context.Context, timeout time.Duration) time.Duration {
+	o := t.primitive()
+	read, _ := t.client.ttlReads.LoadOrStore(o.api.scope, sync.OnceValue(func() time.Duration {
+		defer time.AfterFunc(time.Second, func() { t.client.ttlReads.Delete(o.api.scope) })
+		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+		defer cancel()
+		if primitive, _ := o.get(attempt); primitive != nil {
+			return cmp.Or(primitive.Spec.TTL.Duration, defaultTTL)
+		}
+		return 0
+	}))
+	return read.(func() time.Duration)()
 }
 
 // confirm makes sure that at least half of the TTL of a granted claim is left. It renews the claim if necessary.
@@ -185,15 +209,19 @@ func judgeClaim(s *state, uid types.UID, wait bool) verdict {
 	case isMissing:
 		return verdict{isOver: phase == phaseDenied, err: because(ErrNotFound, "%v", why)}
 	case phase == phaseDenied && why.Reason == "Unavailable":
-		return over(because(ErrBusy, "%v", why))
+		return over(denial{ErrBusy, why})
+	case phase == phaseDenied && why.Reason == "DoneAlready":
+		return over(errDoneAlready)
+	case why.Reason == "ExceedsLimit":
+		return over(fmt.Errorf("%w; ask for less, or raise the limit", denial{ErrRefused, why}))
+	case phase == phaseDenied:
+		return over(denial{ErrRefused, why})
 	case phase == phaseExpired && why.Reason == "TTLExpired" && wait:
 		return over(errExpired)
 	case phase == phaseRevoking && why.Reason != "Superseded" && wait:
 		return over(errRevokedEarly)
 	case phase == phaseRevoking || hasEnded(phase):
 		return over(because(ErrRefused, "the claim is %s: %v", phase, why))
-	case why.Reason == "ExceedsLimit":
-		return over(because(ErrRefused, "%v; ask for less, or raise the limit", why))
 	case phase == "" && why.Type == "":
 		return waiting(errNoOperator)
 	}
@@ -201,5 +229,5 @@ func judgeClaim(s *state, uid types.UID, wait bool) verdict {
 }
 
 func hasEnded(phase string) bool {
-	return phase == phaseDenied || phase == phaseExpired || phase == phaseRevoked
+	return phase == phaseDenied || phase == phaseExpired || phase == phaseRevoked || phase == phaseFinished
 }

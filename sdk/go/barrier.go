@@ -38,7 +38,8 @@ func (b Barrier) Wait(ctx context.Context) error {
 // arrives. So use a name that a retry has too, such as the index of a Job.
 //
 // Arrive waits 30 seconds for a Barrier that does not exist yet, and then returns [ErrNotFound].
-// At a Barrier of another namespace, only [Barrier.ArriveAndWait] is sure to notice a missing or unexpected round.
+// It returns [ErrRefused] for a missing or unexpected round. If the client may not read the Barrier, only the operator
+// can tell that, so Arrive waits two seconds for a denial.
 func (b Barrier) Arrive(ctx context.Context, participant string) error {
 	return b.arrive(ctx, participant, false)
 }
@@ -64,7 +65,7 @@ func (b Barrier) arrive(ctx context.Context, participant string, wait bool) erro
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		if t.isElsewhere() {
-			return arriveElsewhere(ctx, t.newClaim(), fields, wait)
+			return b.arriveElsewhere(ctx, t.newClaim(), fields, wait)
 		}
 		return b.arriveHere(ctx, t, fields, wait)
 	})
@@ -84,7 +85,7 @@ func (b Barrier) arriveHere(ctx context.Context, t target, fields map[string]any
 	if v := b.judge(s); v.isOver && (v.err != nil || s.Status.Phase == phaseFailed) {
 		return v.err // nothing is counted any more; a round that has opened before stays open
 	}
-	owner := metav1.OwnerReference{APIVersion: groupVersion.String(), Kind: t.kind.name, Name: t.name, UID: s.Metadata.UID}
+	owner := metav1.OwnerReference{APIVersion: t.kind.groupVersion().String(), Kind: t.kind.Name, Name: t.name, UID: s.Metadata.UID}
 	if _, err := t.newClaim().create(ctx, fields, []metav1.OwnerReference{owner}); err != nil || !wait {
 		return err
 	}
@@ -92,29 +93,62 @@ func (b Barrier) arriveHere(ctx context.Context, t target, fields map[string]any
 }
 
 // arriveElsewhere follows the Arrival, on which the operator repeats what the Barrier has decided.
-func arriveElsewhere(ctx context.Context, c *claim, fields map[string]any, wait bool) error {
+func (b Barrier) arriveElsewhere(ctx context.Context, c *claim, fields map[string]any, wait bool) error {
 	s, err := c.create(ctx, fields, nil)
 	if err != nil {
 		return err
 	}
-	_, err = c.follow(ctx, s).until(ctx, func(u update, waited time.Duration) verdict {
+	f := c.follow(ctx, s)
+	s, err = f.until(ctx, func(u update, waited time.Duration) verdict {
 		v := judgeArrival(u.state, c.uid, wait)
 		if !v.isOver && !wait && waited >= absencePatience+patience { // the operator refuses only after absencePatience
 			return over(fmt.Errorf("%w: %w", ErrNoAnswer, v.err))
 		}
 		return v
 	})
-	return err
+	if err != nil || s.condition("Served").Status == "True" || b.round != nil && *b.round == 1 { // no Barrier denies round 1
+		return err
+	}
+	return b.awaitDenial(ctx, c, f)
+}
+
+// denialPatience is many times what an operator takes between binding an Arrival and denying it.
+const denialPatience = 2 * time.Second
+
+// awaitDenial returns nil if the Barrier accepts the round of an Arrival that is bound to it. The operator binds an
+// Arrival before it looks at the round, and then writes on it only to deny it, or when the Barrier has decided.
+func (b Barrier) awaitDenial(ctx context.Context, c *claim, f *feed) error {
+	attempt, cancel := context.WithTimeout(ctx, denialPatience)
+	barrier, _ := c.target.primitive().get(attempt)
+	cancel()
+	if barrier.exists() {
+		if v := b.judge(barrier); errors.Is(v.err, ErrRefused) {
+			return v.err
+		}
+		return nil
+	}
+	quiet, cancel := context.WithTimeout(ctx, denialPatience)
+	defer cancel()
+	_, err := f.until(quiet, func(u update, _ time.Duration) verdict { return judgeArrival(u.state, c.uid, true) })
+	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	// The watch may lag.
+	var s *state
+	if err := retry(ctx, func(ctx context.Context) (err error) { s, err = c.get(ctx); return err }); err != nil {
+		return err
+	}
+	return judgeArrival(s, c.uid, false).err
 }
 
 func (b Barrier) judge(s *state) verdict {
 	switch {
 	case b.round == nil && s.Spec.Reusable:
-		return over(because(ErrRefused, "it is reusable: name the round with Round"))
+		return over(denial{ErrRefused, condition{Reason: "RoundMissing"}})
 	case b.round == nil:
 		return judgePhase(s, s.Status.Phase == phaseOpen)
 	case !s.Spec.Reusable:
-		return over(because(ErrRefused, "it has no rounds, because spec.reusable is not true: leave out Round"))
+		return over(denial{ErrRefused, condition{Reason: "NotReusable"}})
 	case *b.round < 1:
 		return over(because(ErrRefused, "there is no round %d: the first is 1", *b.round))
 	}
@@ -130,7 +164,7 @@ func judgeArrival(s *state, uid types.UID, wait bool) verdict {
 	case s.Status.Phase == phaseDenied && why.Reason == "NotAvailable":
 		return over(because(ErrNotFound, "%v", why))
 	case s.Status.Phase == phaseDenied:
-		return over(because(ErrRefused, "%v", why))
+		return over(denial{ErrRefused, why})
 	case s.Status.PrimitiveUID == "":
 		return waiting(errors.New("no operator has counted the Arrival: is konductor running, and does the Barrier allow this namespace?"))
 	case served.Status == "False":

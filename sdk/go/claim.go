@@ -22,13 +22,14 @@ import (
 // A claim that is left behind may be granted, and would block others for its whole TTL.
 const withdrawalTimeout = 10 * time.Second
 
-// A claim is a Permit, a LeaseRequest or an Arrival. Its name is random, so no other process has a claim of that name.
+// A claim is a request to a primitive, such as a Permit or an Arrival. Its name is random, so no other process has a claim of that name.
 type claim struct {
 	object
 	target   target
-	uid      types.UID // empty until create has succeeded
-	mayExist bool
-	mayCome  bool // the API server may still be working on a create
+	uid      types.UID     // empty until create has succeeded
+	sent     clock.Instant // before the first create
+	mayExist bool          // false also if the claim must not be deleted
+	mayCome  bool          // the API server may still be working on a create
 
 	mu        sync.Mutex
 	renewTime time.Time // of the last renewal that was sent
@@ -40,18 +41,18 @@ func (t target) newClaim() *claim {
 }
 
 func (t target) claims(api dynamic.Interface) resource {
-	return t.client.resource(api, scope{resource: t.kind.claimResource, namespace: t.claimNamespace})
+	return t.client.resource(api, scope{resource: t.kind.claims(), namespace: t.claimNamespace})
 }
 
 // manifest returns a claim with these fields in its spec. It names the Pod or the user, as the guards demand.
 func (t target) manifest(name string, fields map[string]any, now time.Time) *unstructured.Unstructured {
-	spec := map[string]any{t.kind.singular(): t.name, "holder": t.who.holder(), "requestedAt": timestamp(now)}
+	spec := map[string]any{t.kind.field(): t.name, "holder": t.who.holder(), "requestedAt": timestamp(now)}
 	maps.Copy(spec, fields)
 	if t.isElsewhere() {
 		spec["namespace"] = t.namespace
 	}
 	m := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
-	m.SetGroupVersionKind(groupVersion.WithKind(t.kind.claimName))
+	m.SetGroupVersionKind(t.kind.groupVersion().WithKind(t.kind.ClaimName))
 	m.SetName(name)
 	if t.who.podUID != "" {
 		spec["pod"] = map[string]any{"name": t.who.podName, "uid": t.who.podUID}
@@ -65,6 +66,8 @@ func timestamp(t time.Time) string { return t.UTC().Format(metav1.RFC3339Micro) 
 
 // create creates the claim once, however many answers are lost. Kubernetes deletes it with its owners.
 func (c *claim) create(ctx context.Context, fields map[string]any, owners []metav1.OwnerReference) (*state, error) {
+	defer c.api.client.lanes.creates.enter(ctx)()
+	c.sent = clock.Now()
 	manifest := c.target.manifest(c.name, fields, time.Now())
 	manifest.SetOwnerReferences(owners)
 	var s *state
@@ -91,6 +94,7 @@ func (c *claim) create(ctx context.Context, fields map[string]any, owners []meta
 
 // renew sends one renewal. It has the UID, so that it cannot renew another claim of the same name.
 func (c *claim) renew(ctx context.Context) update {
+	defer c.api.client.lanes.renewals.enter(ctx)()
 	c.mu.Lock()
 	c.renewTime = nextRenewTime(c.renewTime, time.Now())
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q},"spec":{"renewTime":%q}}`, c.uid, timestamp(c.renewTime))
@@ -130,7 +134,9 @@ func (c *claim) remove(ctx context.Context, timeout time.Duration) (wasGone bool
 	if !c.mayExist {
 		return false, nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	ctx = context.WithoutCancel(ctx)
+	defer c.api.client.lanes.releases.enter(ctx)()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var options metav1.DeleteOptions
 	if c.uid != "" {
@@ -151,8 +157,8 @@ func (c *claim) remove(ctx context.Context, timeout time.Duration) (wasGone bool
 	})
 	if err != nil {
 		// Only the text of err: its timeout is not the caller's.
-		return false, fmt.Errorf("the claim may stay until its TTL is over (%v); to free it now: kubectl delete -n %s %s.%s %s",
-			err, c.target.claimNamespace, c.target.kind.claimResource, groupVersion.Group, c.name)
+		return false, fmt.Errorf("the claim may stay until its TTL is over (%v); to free it now: kubectl delete -n %s %s %s",
+			err, c.target.claimNamespace, c.target.kind.claims().GroupResource(), c.name)
 	}
 	return wasGone, nil
 }

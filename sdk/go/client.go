@@ -19,8 +19,6 @@ import (
 	"k8s.io/klog/v2"
 )
 
-var groupVersion = schema.GroupVersion{Group: "sync.konductor.io", Version: "v1"}
-
 // A Client talks to one cluster. Create one for the whole program: it is safe for concurrent use, as is all that
 // it returns.
 //
@@ -30,6 +28,9 @@ type Client struct {
 	renewals  dynamic.Interface
 	namespace string
 	identity  atomic.Pointer[identity] // nil until the first use
+	lanes     lanes
+	ttlReads  sync.Map // see readTTL
+	rateLines sync.Map // a *rateLine for each lineID
 
 	mu     sync.Mutex // for access
 	access accessHistory
@@ -52,7 +53,7 @@ func NewClient(config *rest.Config, namespace string) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("creating a client for Konductor's renewals: %w", err)
 	}
-	return &Client{api: api, renewals: renewals, namespace: namespace, access: newAccessHistory()}, nil
+	return &Client{api: api, renewals: renewals, namespace: namespace, lanes: newLanes(), access: newAccessHistory()}, nil
 }
 
 // An identity is whom the API server takes this client for. The guards judge by the same facts.
@@ -63,6 +64,10 @@ type identity struct {
 
 func (c *Client) identify(ctx context.Context) (identity, error) {
 	if known := c.identity.Load(); known != nil {
+		return *known, nil
+	}
+	defer c.lanes.creates.enter(ctx)()
+	if known := c.identity.Load(); known != nil { // another goroutine has asked meanwhile
 		return *known, nil
 	}
 	authentication := schema.GroupVersion{Group: "authentication.k8s.io", Version: "v1"}
@@ -112,33 +117,17 @@ func (who identity) holder() string {
 	return fmt.Sprintf("%s-%d", cmp.Or(host, "process"), os.Getpid())
 }
 
-// A kind has the names of a primitive and of its claims.
-type kind struct {
-	name, resource           string
-	claimName, claimResource string
-}
-
-var (
-	semaphoreKind = kind{"Semaphore", "semaphores", "Permit", "permits"}
-	leaseKind     = kind{"Lease", "leases", "LeaseRequest", "leaserequests"}
-	barrierKind   = kind{"Barrier", "barriers", "Arrival", "arrivals"}
-	gateKind      = kind{name: "Gate", resource: "gates"}
-)
-
-// singular is also the field of a claim's spec that names the primitive.
-func (k kind) singular() string { return strings.ToLower(k.name) }
-
 // A target is a primitive, as one client reaches it.
 type target struct {
 	client          *Client
 	who             identity
-	kind            kind
+	kind            Kind
 	namespace, name string
 	claimNamespace  string
 }
 
 // with calls use with the primitive of this name, and adds the name to errors and to the log.
-func (c *Client) with(ctx context.Context, k kind, name string, use func(context.Context, target) error) error {
+func (c *Client) with(ctx context.Context, k Kind, name string, use func(context.Context, target) error) error {
 	who, err := c.identify(ctx)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", k.singular(), name, err)
@@ -156,7 +145,7 @@ func (c *Client) with(ctx context.Context, k kind, name string, use func(context
 }
 
 // locate finds the namespaces of a primitive and of its claims. A Pod's claims are always in the Pod's namespace.
-func locate(k kind, name, clientNamespace string, who identity) (target, error) {
+func locate(k Kind, name, clientNamespace string, who identity) (target, error) {
 	t := target{who: who, kind: k, name: name}
 	t.namespace = cmp.Or(clientNamespace, who.podNamespace)
 	t.claimNamespace = cmp.Or(who.podNamespace, clientNamespace)
@@ -180,5 +169,5 @@ func (t target) String() string { return t.kind.singular() + " " + t.namespace +
 func (t target) isElsewhere() bool { return t.namespace != t.claimNamespace }
 
 func (t target) primitive() object {
-	return object{t.client.resource(t.client.api, scope{t.kind.resource, t.namespace, t.name}), t.name}
+	return object{t.client.resource(t.client.api, scope{t.kind.primitives(), t.namespace, t.name}), t.name}
 }

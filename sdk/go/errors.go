@@ -17,7 +17,7 @@ var (
 	ErrRevoked = errors.New("the holder is asked to leave")
 	// ErrReleased is what a Held reports after its release.
 	ErrReleased = errors.New("the claim is released")
-	// ErrBusy means that TryAcquire found nothing free.
+	// ErrBusy means that a call which does not wait, such as TryAcquire, found nothing free. See also [RetryAfter].
 	ErrBusy = errors.New("busy")
 	// ErrNotFound means that the object does not exist, or does not allow this namespace.
 	ErrNotFound = errors.New("not found")

@@ -87,6 +87,35 @@ func ExampleLease_Lead() {
 	}
 }
 
+func ExampleOnce_Do() {
+	err := client.Once("schema").Key(os.Getenv("RELEASE")).Do(ctx, func(ctx context.Context, held *konductor.Held) error {
+		return upload(ctx, "schema", held.Token())
+	})
+	if err != nil {
+		log.Fatal(err) // the next replica tries
+	}
+}
+
+func ExampleRateLimit_WaitN() {
+	tokens := client.RateLimit("llm-tokens")
+	for _, part := range parts {
+		if err := tokens.WaitN(ctx, len(part)); err != nil {
+			log.Fatal(err)
+		}
+		log.Print("sending ", part)
+	}
+}
+
+func ExampleStatus() {
+	status, err := client.Lease("scheduler").Status(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, claim := range status.Holders {
+		log.Printf("%s leads since %v, and %d wait", claim.Holder, claim.Since, len(status.Waiting))
+	}
+}
+
 func ExampleBarrier_ArriveAndWait() {
 	worker := os.Getenv("JOB_COMPLETION_INDEX")
 	for round := 1; round <= 3; round++ {

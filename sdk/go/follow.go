@@ -31,10 +31,11 @@ func (o object) get(ctx context.Context) (*state, error) {
 
 // An update is a state of an object, or an error.
 type update struct {
-	state   *state
-	renewed clock.Instant // if the state answers a renewal: when that was sent
-	err     error
-	isFinal bool // err is not going to pass
+	state      *state
+	renewed    clock.Instant // if the state answers a renewal: when that was sent
+	err        error
+	isFinal    bool // err is not going to pass
+	isDeletion bool // a watch has shown the deletion, so no earlier state was missed
 }
 
 // A feed has the updates of one object, for one reader at a time.
@@ -77,12 +78,14 @@ func (f *feed) fill(ctx context.Context, o object, known *state) {
 
 func (f *feed) read(ctx context.Context, o object) (*state, error) {
 	var s *state
+	leave := o.api.client.lanes.reads.enter(ctx)
 	err := retry(ctx, func(attempt context.Context) (err error) {
 		if s, err = o.get(attempt); isTransient(err) {
 			f.send(ctx, update{err: err})
 		}
 		return err
 	})
+	leave()
 	f.send(ctx, update{state: s, err: err, isFinal: err != nil})
 	return s, err
 }
@@ -112,7 +115,7 @@ func (f *feed) watch(ctx context.Context, o object, version string) error {
 		case watch.Error:
 			return apierrors.FromObject(event.Object)
 		case watch.Deleted:
-			f.send(ctx, update{})
+			f.send(ctx, update{isDeletion: true})
 		case watch.Added, watch.Modified:
 			s, err := decode(event.Object.(*unstructured.Unstructured), nil)
 			f.send(ctx, update{state: s, err: err, isFinal: err != nil})

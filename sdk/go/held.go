@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,6 +24,7 @@ const (
 type Held struct {
 	claim     *claim
 	token     int64
+	given     string
 	ttl       time.Duration
 	stopGrace time.Duration
 
@@ -39,7 +41,7 @@ type Held struct {
 }
 
 func newHeld(work context.Context, c *claim, granted *state, since clock.Instant, stopGrace time.Duration) *Held {
-	h := &Held{claim: c, token: granted.Status.Token, ttl: granted.Status.TTL.Duration, stopGrace: stopGrace}
+	h := &Held{claim: c, token: granted.Status.Token, given: granted.Status.Given, ttl: granted.Status.TTL.Duration, stopGrace: stopGrace}
 	h.term = termFrom(since, h.ttl, stopGrace)
 	h.work, h.stopWork = context.WithCancelCause(work)
 	h.release, h.released = sync.OnceValues(h.releaseNow), make(chan struct{})
@@ -50,7 +52,20 @@ func newHeld(work context.Context, c *claim, granted *state, since clock.Instant
 // Pass it to what you protect, which must refuse a token that is smaller than the largest one it has seen.
 func (h *Held) Token() int64 { return h.token }
 
-// Claim returns the namespace and name of the Permit or LeaseRequest.
+// Item returns the item of a Pool, or the value that a third party's kind has given. Commas separate several items.
+func (h *Held) Item() string { return h.given }
+
+// Items returns the items of a Pool.
+func (h *Held) Items() []string { return itemsOf(h.given) }
+
+func itemsOf(given string) []string {
+	if given == "" {
+		return nil
+	}
+	return strings.Split(given, ",")
+}
+
+// Claim returns the namespace and name of the claim, such as a Permit.
 func (h *Held) Claim() types.NamespacedName {
 	return types.NamespacedName{Namespace: h.claim.target.claimNamespace, Name: h.claim.name}
 }
@@ -79,6 +94,7 @@ func (h *Held) Deadline() time.Time {
 
 // Release gives the place to the next holder. Call it when the work has ended, also after a loss.
 // It takes no context, because the work's may have ended, and tries for at most ten seconds.
+// If hundreds of claims are released at once, it first waits for its turn.
 //
 // The error matches [ErrLost] if the claim was lost before. Later calls return the same.
 func (h *Held) Release() error {
@@ -112,12 +128,15 @@ func (h *Held) releaseNow() (lost, left error) {
 	close(h.released)
 	h.mu.Lock()
 	lost = h.checkLocked()
+	isReported := errors.Is(lost, ErrReleased)
 	h.endLocked(ErrReleased)
 	timeout := min(max(h.term.deadline.Sub(clock.Now()), shortestRelease), longestRelease)
 	h.mu.Unlock()
 
 	wasGone, err := h.claim.remove(h.work, timeout)
-	if lost == nil && wasGone {
+	if isReported { // report has ended the claim, and has said what came of that
+		lost = nil
+	} else if lost == nil && wasGone {
 		lost = fmt.Errorf("%s: %w: %w", h.claim.target, ErrLost, errDeleted)
 	}
 	if err != nil {

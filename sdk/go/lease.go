@@ -8,24 +8,16 @@ import (
 )
 
 // A Lease has one holder at a time. Each call makes a claim of its own, so it is not reentrant.
-type Lease struct {
-	client  *Client
-	name    string
-	options []Option
-}
+type Lease struct{ primitive }
 
 // Lease returns the Lease of sync.konductor.io with this name. It sends no request, and creates no object.
 func (c *Client) Lease(name string, options ...Option) Lease {
-	return Lease{client: c, name: name, options: options}
+	return Lease{primitive{client: c, kind: leaseKind, name: name, options: options}}
 }
 
 // Do waits for the Lease, calls work, and releases the Lease. The rules are those of [Semaphore.Do].
 func (l Lease) Do(ctx context.Context, work func(ctx context.Context, held *Held) error) error {
-	held, err := l.request(true).acquireFor(ctx, ctx)
-	if err != nil {
-		return err
-	}
-	return held.run(work)
+	return l.request(true).do(ctx, work)
 }
 
 // Lead takes part in a leader election, and calls lead each time this process becomes the leader.
@@ -60,8 +52,4 @@ func (l Lease) Acquire(ctx context.Context) (*Held, error) {
 // TryAcquire returns [ErrBusy] if the Lease is not free now. The rules are those of [Semaphore.TryAcquire].
 func (l Lease) TryAcquire(ctx context.Context) (*Held, error) {
 	return l.request(false).acquire(ctx)
-}
-
-func (l Lease) request(wait bool) *request {
-	return l.client.newRequest(leaseKind, l.name, wait, l.options)
 }

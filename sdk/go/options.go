@@ -2,7 +2,7 @@ package konductor
 
 import "time"
 
-// An Option changes the claims on a Semaphore or a Lease.
+// An Option changes the claims on a primitive, such as a Semaphore.
 type Option func(*request)
 
 // WithTTL sets how long a claim lives without a renewal: at least a second, and at most the object's spec.ttl.

@@ -21,7 +21,7 @@ type resource struct {
 }
 
 func (c *Client) resource(api dynamic.Interface, s scope) resource {
-	return resource{api.Resource(groupVersion.WithResource(s.resource)).Namespace(s.namespace), c, s}
+	return resource{api.Resource(s.resource).Namespace(s.namespace), c, s}
 }
 
 func (r resource) record(verb string, err error) error {
@@ -43,7 +43,13 @@ func (r resource) get(ctx context.Context, name string) (*unstructured.Unstructu
 	return object, r.record("get", err)
 }
 
+func (r resource) list(ctx context.Context, fieldSelector string) (*unstructured.UnstructuredList, error) {
+	list, err := r.api.List(ctx, metav1.ListOptions{FieldSelector: fieldSelector})
+	return list, r.record("list", err)
+}
+
 func (r resource) watch(ctx context.Context, name, version string) (watch.Interface, error) {
+	defer r.client.lanes.reads.enter(ctx)() // only until the watch is open
 	watcher, err := r.api.Watch(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + name, ResourceVersion: version})
 	return watcher, r.record("watch", err)
 }

@@ -1,32 +1,23 @@
 package konductor
 
-import (
-	"context"
-	"strings"
-)
+import "context"
 
 // A Semaphore limits how many holders work at the same time. Each call makes a claim of its own, so goroutines of one
 // process are separate holders.
-type Semaphore struct {
-	client  *Client
-	name    string
-	options []Option
-	key     *string
-}
+type Semaphore struct{ primitive }
 
 // Semaphore returns the Semaphore with this name. It sends no request, and creates no object.
 func (c *Client) Semaphore(name string, options ...Option) Semaphore {
-	return Semaphore{client: c, name: name, options: options}
+	return Semaphore{primitive{client: c, kind: semaphoreKind, name: name, options: options}}
 }
 
 // Key returns the same Semaphore for one key, such as a customer. The Semaphore must have spec.perKey.
-// A key is a text of 1 to 253 bytes. Blanks at its ends do not count, as in kondctl.
+// A key is a text of 1 to 253 bytes in UTF-8. Blanks at its ends do not count, as in kondctl.
 // A key with a variable that nothing has expanded, such as "app-$RELEASE", is refused with [ErrRefused].
 // Write "verbatim:" before a key that may have such a text; the prefix is not stored.
 //
 //	err := client.Semaphore("sync").Key("customer-42").Do(ctx, 1, syncCustomer)
 func (s Semaphore) Key(key string) Semaphore {
-	key = strings.Trim(key, blanks)
 	s.key = &key
 	return s
 }
@@ -37,11 +28,7 @@ func (s Semaphore) Key(key string) Semaphore {
 // ctx has ended. Do returns the error of work. If the claim was lost, the error matches [ErrLost] too, even if work
 // succeeded. A release that fails is only logged: the claim then ends with its TTL.
 func (s Semaphore) Do(ctx context.Context, n int, work func(ctx context.Context, held *Held) error) error {
-	held, err := s.request(n, true).acquireFor(ctx, ctx)
-	if err != nil {
-		return err
-	}
-	return held.run(work)
+	return s.withUnits(n).request(true).do(ctx, work)
 }
 
 // Acquire waits for n permits. The caller must use [Held.Context] for the work, and call [Held.Release].
@@ -58,20 +45,11 @@ func (s Semaphore) Do(ctx context.Context, n int, work func(ctx context.Context,
 //	err = upload(held.Context(), held.Token())
 //	return errors.Join(err, held.Release())
 func (s Semaphore) Acquire(ctx context.Context, n int) (*Held, error) {
-	return s.request(n, true).acquire(ctx)
+	return s.withUnits(n).request(true).acquire(ctx)
 }
 
 // TryAcquire is like [Semaphore.Acquire], but returns [ErrBusy] if the permits are not free now.
 // It waits ten seconds for the operator's answer, and then returns [ErrNoAnswer].
 func (s Semaphore) TryAcquire(ctx context.Context, n int) (*Held, error) {
-	return s.request(n, false).acquire(ctx)
-}
-
-func (s Semaphore) request(n int, wait bool) *request {
-	r := s.client.newRequest(semaphoreKind, s.name, wait, s.options)
-	r.fields["permits"] = int64(n)
-	if s.key != nil {
-		r.fields["key"], r.invalid = identityText("key", *s.key)
-	}
-	return r
+	return s.withUnits(n).request(false).acquire(ctx)
 }

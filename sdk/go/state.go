@@ -19,6 +19,7 @@ const (
 	phaseDenied   = "Denied"
 	phaseExpired  = "Expired"
 	phaseRevoked  = "Revoked"
+	phaseFinished = "Finished"
 	phaseOpen     = "Open"
 	phaseFailed   = "Failed"
 )
@@ -31,10 +32,11 @@ type state struct {
 }
 
 type metadata struct {
-	UID               types.UID `json:"uid"`
-	ResourceVersion   string    `json:"resourceVersion"`
-	Generation        int64     `json:"generation"`
-	DeletionTimestamp string    `json:"deletionTimestamp"`
+	UID               types.UID   `json:"uid"`
+	ResourceVersion   string      `json:"resourceVersion"`
+	Generation        int64       `json:"generation"`
+	CreationTimestamp metav1.Time `json:"creationTimestamp"`
+	DeletionTimestamp string      `json:"deletionTimestamp"`
 }
 
 type spec struct {
@@ -47,6 +49,8 @@ type status struct {
 	Conditions         []condition     `json:"conditions"`
 	Token              int64           `json:"token"`
 	TTL                metav1.Duration `json:"ttl"`
+	Given              string          `json:"given"`
+	GrantedAt          metav1.Time     `json:"grantedAt"`
 	Grace              metav1.Duration `json:"grace"`
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`

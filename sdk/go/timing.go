@@ -8,6 +8,7 @@ import (
 
 const (
 	shortestTTL      = time.Second      // that the CRDs allow
+	longestTTL       = 8760 * time.Hour // that the CRDs allow
 	defaultTTL       = 10 * time.Minute // of the operator, if neither the claim nor the primitive has one
 	assumedTTL       = 30 * time.Second // of a primitive that the client cannot read
 	defaultStopGrace = 10 * time.Second

@@ -63,6 +63,7 @@ func TestVerdictOnAWaitingClaim(t *testing.T) {
 		"not allowed":       {waits(claimIn("Denied", "NotAvailable")), over(ErrNotFound)},
 		"nothing free":      {tries(claimIn("Denied", "Unavailable")), over(ErrBusy)},
 		"above the limit":   {waits(claimIn("Pending", "ExceedsLimit")), over(ErrRefused)},
+		"done already":      {waits(claimIn("Denied", "DoneAlready")), over(errDoneAlready)},
 		"displaced":         {waits(claimIn("Denied", "Superseded")), over(ErrRefused)},
 		"expired":           {waits(claimIn("Expired", "TTLExpired")), over(errExpired)},
 		"expired, no wait":  {tries(claimIn("Expired", "TTLExpired")), over(ErrRefused)},
@@ -73,6 +74,16 @@ func TestVerdictOnAWaitingClaim(t *testing.T) {
 		"deleted":           {waits(nil), over(errDeleted)},
 		"being deleted":     {waits(deleting), over(errDeleted)},
 		"another's grant":   {judgeClaim(claimIn("Granted", "Granted"), "other", true), over(errDeleted)},
+	})
+}
+
+func TestVerdictOnAReportedOutcome(t *testing.T) {
+	checkVerdicts(t, map[string][2]verdict{
+		"not recorded yet": {judgeReport(claimIn("Granted", "Granted"), "ours"), waiting(errNoOperator)},
+		"recorded":         {judgeReport(claimIn("Finished", "Succeeded"), "ours"), over(nil)},
+		"too late":         {judgeReport(claimIn("Expired", "TTLExpired"), "ours"), over(ErrLost)},
+		"deleted":          {judgeReport(nil, "ours"), over(ErrLost)},
+		"another's":        {judgeReport(claimIn("Finished", "Succeeded"), "other"), over(ErrLost)},
 	})
 }
 

@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"sync/atomic"
 	"testing"
@@ -28,6 +29,26 @@ func TestBarrierOpensEachRoundForAllParticipants(t *testing.T) {
 				result := start(func() error { return ann.Round(round).ArriveAndWait(w.ctx, "ann") })
 				w.must(bob.Round(round).ArriveAndWait(w.ctx, "bob"))
 				w.must(result())
+			}
+		})
+	}
+}
+
+func TestArriveNoticesAWrongRoundInAnotherNamespace(t *testing.T) {
+	for _, reusable := range []bool{false, true} {
+		t.Run(fmt.Sprint("reusable ", reusable), func(t *testing.T) {
+			w := newWorld(t)
+			w.create(elsewhere, "Barrier", fmt.Sprintf(`"expected": 9, "reusable": %v, "allowedNamespaces": {"from": "All"}`, reusable))
+			admin, err := konductor.NewClient(w.config, home)
+			w.must(err)
+			for _, client := range []*konductor.Client{admin, w.user()} { // only the first may read the Barrier
+				right := client.Barrier(elsewhere + "/" + w.name)
+				wrong := right.Round(2)
+				if reusable {
+					right, wrong = wrong, right
+				}
+				w.wantError(wrong.Arrive(w.ctx, "ann"), konductor.ErrRefused, "Round")
+				w.must(right.Arrive(w.ctx, "ann"))
 			}
 		})
 	}

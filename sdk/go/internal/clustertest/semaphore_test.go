@@ -103,10 +103,8 @@ func TestErrorsSayWhyAndLeaveNoClaim(t *testing.T) {
 	w.create(home, "Semaphore", `"permits": 1`)
 	w.hold(semaphore)
 	w.wantError(try(semaphore, 1), konductor.ErrBusy)
-	w.wantError(try(semaphore, 0), konductor.ErrRefused, "spec.permits")
-	w.wantError(try(semaphore.Key(""), 1), konductor.ErrRefused, "spec.key")
 	w.wantError(try(semaphore.Key("k"), 1), konductor.ErrRefused, "KeyUnexpected")
-	w.wantError(try(client.Semaphore(w.name, konductor.WithTTL(30)), 1), konductor.ErrRefused, "spec.ttl")
+	w.wantError(try(client.Semaphore(w.name, konductor.WithPriority(1<<30)), 1), konductor.ErrRefused, "spec.priority")
 	w.wantError(semaphore.Do(w.ctx, 2, nothing), konductor.ErrRefused, "ExceedsLimit")
 	w.wantClaims("permits", 1)
 }

@@ -1,6 +1,6 @@
 // Package clustertest tests the SDK on a real API server with an operator and the guards.
 // tests/integration/sdk/test_go.py starts them, and runs these tests. Only `make verify` runs TestLong* and
-// TestWithoutOperator*.
+// TestWithoutOperator*. The tests of same_rules_test.go also run on the fake, which needs no cluster.
 package clustertest
 
 import (
@@ -10,6 +10,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -47,16 +49,20 @@ func newWorld(t *testing.T) *world {
 	if home == "" {
 		t.Skip("needs a cluster: tests/integration/run --only test_go")
 	}
-	t.Parallel()
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
-	t.Cleanup(cancel)
-	w := &world{T: t, ctx: ctx, name: fmt.Sprintf("q%08x", rand.Uint32())}
+	w := worldWithoutCluster(t)
 	var err error
 	w.config, err = clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
 	w.must(err)
 	w.config.QPS = -1
 	w.admin = dynamic.NewForConfigOrDie(w.config)
 	return w
+}
+
+func worldWithoutCluster(t *testing.T) *world {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
+	t.Cleanup(cancel)
+	return &world{T: t, ctx: ctx, name: fmt.Sprintf("q%08x", rand.Uint32())}
 }
 
 func (w *world) must(err error) {
@@ -77,6 +83,36 @@ func (w *world) wantError(err, want error, words ...string) {
 			w.Fatalf("%q is not in: %v", word, err)
 		}
 	}
+}
+
+func (w *world) wantEqual(got, want any) {
+	w.Helper()
+	if !reflect.DeepEqual(got, want) {
+		w.Fatalf("got %v, want %v", got, want)
+	}
+}
+
+// wantRetryAfter allows for the time that the test has taken, and for the operator's rounding.
+func (w *world) wantRetryAfter(err error, want time.Duration) {
+	w.Helper()
+	w.wantError(err, konductor.ErrBusy)
+	if got, _ := konductor.RetryAfter(err); got < want-3*time.Minute || got > want+2*time.Second {
+		w.Fatalf("got %v, want %v: %v", got, want, err)
+	}
+}
+
+// untilWaiting returns the status as soon as the operator has put so many claims in line.
+func (w *world) untilWaiting(primitive interface {
+	Status(context.Context) (konductor.Status, error)
+}, count int) (status konductor.Status) {
+	w.Helper()
+	w.until(fmt.Sprint(count, " claims wait"), func() bool {
+		var err error
+		status, err = primitive.Status(w.ctx)
+		w.must(err)
+		return len(status.Waiting) == count && !slices.ContainsFunc(status.Waiting, func(c konductor.ClaimStatus) bool { return c.Reason == "" })
+	})
+	return status
 }
 
 func (w *world) until(what string, condition func() bool) {
@@ -132,7 +168,8 @@ func (w *world) create(namespace, kind, spec string) {
 	var object unstructured.Unstructured
 	const text = `{"apiVersion": "sync.konductor.io/v1", "kind": %q, "metadata": {"name": %q}, "spec": {%s}}`
 	w.must(json.Unmarshal(fmt.Appendf(nil, text, kind, w.name, spec), &object.Object))
-	_, err := w.api(namespace, strings.ToLower(kind)+"s").Create(w.ctx, &object, metav1.CreateOptions{FieldValidation: "Strict"})
+	resource := strings.Replace(strings.ToLower(kind)+"s", "shelfs", "shelves", 1)
+	_, err := w.api(namespace, resource).Create(w.ctx, &object, metav1.CreateOptions{FieldValidation: "Strict"})
 	w.must(err)
 }
 
@@ -190,10 +227,29 @@ func start(f func() error) func() error {
 
 func (w *world) hold(s konductor.Semaphore) *konductor.Held {
 	w.Helper()
-	held, err := s.Acquire(w.ctx, 1)
+	return w.keep(s.Acquire(w.ctx, 1))
+}
+
+// keep takes the results of an Acquire, and releases the claim at the end of the test.
+func (w *world) keep(held *konductor.Held, err error) *konductor.Held {
+	w.Helper()
 	w.must(err)
 	w.Cleanup(func() { held.Release() })
 	return held
 }
+
+// inParallel calls f in so many goroutines, and returns their errors.
+func inParallel(count int, f func() error) (err error) {
+	var results []func() error
+	for range count {
+		results = append(results, start(f))
+	}
+	for _, result := range results {
+		err = errors.Join(err, result())
+	}
+	return err
+}
+
+func failure[T any](_ T, err error) error { return err }
 
 func nothing(context.Context, *konductor.Held) error { return nil }

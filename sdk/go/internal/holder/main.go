@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -18,11 +19,17 @@ import (
 )
 
 var (
+	kind      = flag.String("kind", "semaphore", "kind of the object")
 	namespace = flag.String("namespace", "", "namespace of the claim")
 	ttl       = flag.Duration("ttl", 0, "TTL of the claim")
 	wait      = flag.Bool("wait", false, "wait for the grant")
 	timeout   = flag.Duration("timeout", 0, "give up waiting after this time")
 	permits   = flag.Int("permits", 1, "how many permits to take")
+	count     = flag.Int("count", 1, "how many items or units to take")
+	read      = flag.Bool("read", false, "share the lock with other readers")
+	fail      = flag.Bool("fail", false, "let the work fail")
+	times     = flag.Int("times", 1, "how often to take units")
+	pause     = flag.Duration("pause", 0, "pause the rate instead")
 	key       = flag.String("key", "", "key of the claim")
 	holder    = flag.String("holder", "", "name of the holder")
 )
@@ -50,19 +57,86 @@ func hold(name string) error {
 	if *holder != "" {
 		options = append(options, konductor.WithHolder(*holder))
 	}
-	semaphore := client.Semaphore(name, options...)
-	if *key != "" {
-		semaphore = semaphore.Key(*key)
+	switch *kind {
+	case "semaphore":
+		return holdUnits(ctx, keyed(client.Semaphore(name, options...)), *permits)
+	case "pool":
+		return holdUnits(ctx, client.Pool(name, options...), *count)
+	case "lease":
+		return holdLock(ctx, client.Lease(name, options...))
+	case "rwlock":
+		if *read {
+			return holdLock(ctx, client.RWLock(name, options...).Reader())
+		}
+		return holdLock(ctx, client.RWLock(name, options...))
+	case "once":
+		return keyed(client.Once(name, options...)).Do(ctx, work)
+	case "ratelimit":
+		return take(ctx, keyed(client.RateLimit(name, options...)))
 	}
+	return fmt.Errorf("there is no kind %q", *kind)
+}
+
+func keyed[T interface{ Key(string) T }](primitive T) T {
+	if *key == "" {
+		return primitive
+	}
+	return primitive.Key(*key)
+}
+
+type workFunc = func(context.Context, *konductor.Held) error
+
+type withUnits interface {
+	Do(context.Context, int, workFunc) error
+	TryAcquire(context.Context, int) (*konductor.Held, error)
+}
+
+type lock interface {
+	Do(context.Context, workFunc) error
+	TryAcquire(context.Context) (*konductor.Held, error)
+}
+
+func holdUnits(ctx context.Context, primitive withUnits, n int) error {
 	if *wait {
-		return semaphore.Do(ctx, *permits, work)
+		return primitive.Do(ctx, n, work)
 	}
-	held, err := semaphore.TryAcquire(ctx, *permits)
+	return workAndRelease(primitive.TryAcquire(ctx, n))
+}
+
+func holdLock(ctx context.Context, primitive lock) error {
+	if *wait {
+		return primitive.Do(ctx, work)
+	}
+	return workAndRelease(primitive.TryAcquire(ctx))
+}
+
+func workAndRelease(held *konductor.Held, err error) error {
 	if err != nil {
 		return err
 	}
 	err = work(held.Context(), held)
 	return errors.Join(err, held.Release())
+}
+
+func take(ctx context.Context, rate konductor.RateLimit) error {
+	if *pause != 0 {
+		return rate.Pause(ctx, *pause)
+	}
+	takeN := rate.TryN
+	if *wait {
+		takeN = rate.WaitN
+	}
+	for range *times {
+		if err := takeN(ctx, *count); err != nil {
+			return err
+		}
+		printLine(time.Now(), 0, "")
+	}
+	return nil
+}
+
+func printLine(at time.Time, token int64, items string) {
+	fmt.Println(strings.TrimSpace(fmt.Sprintf("%d.%06d %d %s", at.Unix(), at.Nanosecond()/1000, token, items)))
 }
 
 // work ignores its context, so that only Check can stop it.
@@ -77,9 +151,12 @@ func work(_ context.Context, held *konductor.Held) error {
 		if err := held.Check(); err != nil {
 			return err
 		}
-		fmt.Printf("%d.%06d %d\n", now.Unix(), now.Nanosecond()/1000, held.Token())
+		printLine(now, held.Token(), held.Item())
 		select {
 		case <-inputEnded:
+			if *fail {
+				return errors.New("the work has failed")
+			}
 			return nil
 		case <-time.After(50 * time.Millisecond):
 		}

@@ -1,0 +1,64 @@
+package konductor
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"time"
+)
+
+// A denial is the operator's reason for not granting a claim.
+type denial struct {
+	class error // such as ErrBusy
+	why   condition
+}
+
+func (d denial) Unwrap() error { return d.class }
+
+// Error names the arguments of this package where the operator names those of kondctl.
+func (d denial) Error() string {
+	why := d.why
+	if words, found := ownWords[why.Reason]; found {
+		why.Message = words
+	}
+	why.Message = flagInParentheses.ReplaceAllString(why.Message, "")
+	return fmt.Sprintf("%v: %v", d.class, why)
+}
+
+// ownWords has messages by reason.
+var ownWords = map[string]string{
+	"KeyMissing":    "it has spec.perKey, so each claim needs a key: name one with Key",
+	"KeyUnexpected": "it has no spec.perKey: set that, or leave out Key",
+	"RoundMissing":  "it is reusable: name the round with Round",
+	"NotReusable":   "it has no rounds, because spec.reusable is not true: leave out Round",
+}
+
+var (
+	flagInParentheses = regexp.MustCompile(` \(--[a-z-]+\)`)
+	tryAgainIn        = regexp.MustCompile(`; try again in (\d+s)`)
+)
+
+// RetryAfter returns after how long a call that has returned [ErrBusy] can succeed, unless others come first.
+// Only a RateLimit knows that, and only if no other claim waits for it. The time is rounded up to whole seconds.
+//
+//	if after, ok := konductor.RetryAfter(err); ok {
+//		return ctrl.Result{RequeueAfter: after}, nil
+//	}
+func RetryAfter(err error) (after time.Duration, ok bool) {
+	var d denial
+	if !errors.As(err, &d) || d.class != ErrBusy {
+		return 0, false
+	}
+	match := tryAgainIn.FindStringSubmatch(d.why.Message)
+	if match == nil {
+		return 0, false
+	}
+	after, err = time.ParseDuration(match[1])
+	return after, err == nil
+}
+
+// exceedsLimit reports whether a claim asked for more than the primitive ever grants at once.
+func exceedsLimit(err error) bool {
+	var d denial
+	return errors.As(err, &d) && d.why.Reason == "ExceedsLimit"
+}

@@ -1,0 +1,59 @@
+package konductortest
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// A claim is an object that asks a primitive.
+type claim struct {
+	*object
+	asks  claimSpec
+	items []string // once it is granted
+}
+
+// A claimSpec has the fields that never change, of all kinds.
+type claimSpec struct {
+	Permits, Count, Priority, Round int
+	Key, Mode, Participant          string
+	Pause                           metav1.Duration
+	Wait                            bool
+}
+
+func newClaim(o *object) *claim {
+	c := &claim{object: o}
+	require(json.Unmarshal(encode(o.spec), &c.asks) == nil, "the claim %s has a field of a wrong type", o.at.name)
+	return c
+}
+
+func (c *claim) units() int { return cmp.Or(c.asks.Permits, c.asks.Count, 1) }
+
+// A verdict is the reason and the message of the condition Granted. The zero value is none.
+type verdict struct{ reason, message string }
+
+func (v verdict) status(phase string) fields {
+	return fields{"phase": phase, "conditions": []fields{{"type": "Granted", "reason": v.reason, "message": v.message}}}
+}
+
+func (c *claim) deny(v verdict) { c.setStatus(v.status("Denied")) }
+
+// keepWaiting denies a claim that does not wait.
+func (c *claim) keepWaiting(v verdict) {
+	if !c.asks.Wait {
+		c.deny(verdict{"Unavailable", v.message})
+	} else if c.status == nil {
+		c.setStatus(v.status("Pending"))
+	}
+}
+
+func (c *claim) grant(token int64, given string, now time.Time) {
+	c.setStatus(fields{"phase": "Granted", "token": token, "given": given, "ttl": "8760h", "grantedAt": now.UTC().Format(time.RFC3339Nano)})
+}
+
+func (c *claim) isHeld() bool { return !c.isDeleted && c.status["phase"] == "Granted" }
+func (c *claim) isWaiting() bool {
+	return !c.isDeleted && (c.status == nil || c.status["phase"] == "Pending")
+}

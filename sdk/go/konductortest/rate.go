@@ -1,0 +1,99 @@
+package konductortest
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+)
+
+// A bucket is a token bucket, which starts full.
+type bucket struct {
+	interval time.Duration // for one unit
+	burst    int
+	fullAt   time.Time
+}
+
+func newBucket(limit int, per time.Duration, burst int) *bucket {
+	return &bucket{interval: per / time.Duration(max(limit, 1)), burst: burst}
+}
+
+// timeOf returns when the bucket has so many units.
+func (b *bucket) timeOf(units int) time.Time {
+	return b.fullAt.Add(-time.Duration(b.burst-units) * b.interval)
+}
+
+func (b *bucket) take(units int, now time.Time) {
+	b.fullAt = later(b.fullAt, now).Add(time.Duration(units) * b.interval)
+}
+
+// pause leaves one unit for its end.
+func (b *bucket) pause(until time.Time) {
+	b.fullAt = later(b.fullAt, until.Add(time.Duration(b.burst-1)*b.interval))
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+type rateRules struct {
+	leaseRules
+	spec  RateLimitSpec
+	total *bucket
+	keys  map[string]*bucket
+}
+
+// buckets returns that of the claim's key, if it has one, and the total.
+func (r rateRules) buckets(c *claim) []*bucket {
+	key := c.asks.Key
+	if key == "" {
+		return []*bucket{r.total}
+	}
+	r.keys[key] = cmp.Or(r.keys[key], newBucket(r.spec.PerKey, r.spec.Per, r.spec.PerKeyBurst))
+	return []*bucket{r.keys[key], r.total}
+}
+
+func (r rateRules) refusal(c *claim) verdict {
+	switch pause := c.asks.Pause.Duration; {
+	case pause == 0:
+		return cmp.Or(wrongKey(c, r.spec.PerKey > 0), excess(c, min(r.buckets(c)[0].burst, r.total.burst)))
+	case r.spec.MaxPause == 0:
+		return verdict{"PauseNotAllowed", "no claim may pause the rate limit; to allow that, set MaxPause"}
+	case pause > r.spec.MaxPause:
+		return verdict{"PauseTooLong", fmt.Sprintf("a pause may last at most %v", r.spec.MaxPause)}
+	}
+	return wrongKey(c, r.spec.PerKey > 0 && c.asks.Key != "")
+}
+
+func (r rateRules) obstacle(c *claim, _ []*claim, now time.Time) *obstacle {
+	if c.asks.Pause.Duration > 0 {
+		return nil
+	}
+	if r.spec.Limit == 0 {
+		return &obstacle{verdict: verdict{"Paused", "paused: its limit is 0"}}
+	}
+	for _, b := range r.buckets(c) {
+		if left := b.timeOf(c.units()).Sub(now); left > 0 {
+			message := "the rate does not allow it yet"
+			if !c.asks.Wait {
+				message += fmt.Sprintf("; try again in %.0fs", math.Ceil(left.Seconds()))
+			}
+			return &obstacle{verdict{"Throttled", message}, b != r.total, left}
+		}
+	}
+	return nil
+}
+
+func (r rateRules) grant(c *claim, _ []*claim, now time.Time) bool {
+	if pause := c.asks.Pause.Duration; pause > 0 {
+		r.buckets(c)[0].pause(now.Add(pause))
+		return false
+	}
+	for _, b := range r.buckets(c) {
+		b.take(c.units(), now)
+	}
+	return false
+}

@@ -1,0 +1,79 @@
+package konductor
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"konductor.io/sdk/go/internal/clock"
+)
+
+func TestStockHandsOutOnlyUnitsOfTheLastSecond(t *testing.T) {
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		var s stock
+		var units []clock.Instant // the model: when each unit expires
+		for now := clock.Instant(0); now.Sub(0) < 20*time.Second; now = now.Add(time.Duration(random.IntN(300)) * time.Millisecond) {
+			for len(units) > 0 && units[0] <= now {
+				units = units[1:]
+			}
+			n := 1 + random.IntN(5)
+			expires, ok := s.take(n, now)
+			if ok != (len(units) >= n) || ok && expires != units[0] {
+				t.Fatalf("seed %d: take(%d) at %v returns %v, %v with %v", seed, n, now, expires, ok, units)
+			}
+			if ok {
+				units = units[n:]
+				continue
+			}
+			size := s.batchSize(n, now)
+			if size < n {
+				t.Fatalf("seed %d: a batch of %d for a call that needs %d", seed, size, n)
+			}
+			s.add(size, now, 0)
+			for range size {
+				units = append(units, now.Add(time.Second))
+			}
+		}
+	}
+}
+
+func TestBatchSizeFollowsTheDemand(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		stock      stock
+		need, want int
+		after      time.Duration
+	}{
+		"first call":           {stock{}, 3, 3, 0},
+		"after a quiet second": {stock{calls: 100, units: 100}, 1, 1, 1000 * ms},
+		"used up at once":      {stock{calls: 100, units: 100}, 1, 200, ms},
+		"lasted for a cycle":   {stock{calls: 100, units: 100}, 1, 110, 400 * ms},
+		"waited for the rate":  {stock{calls: 100, units: 100, throttled: 799 * ms}, 1, 60, ms},
+		"large calls":          {stock{calls: 2, units: 1000}, 7, 1507, ms},
+		"burst is known":       {stock{calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 1, 30, ms},
+		"need above the burst": {stock{calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 50, 50, ms},
+		"burst was known":      {stock{calls: 100, units: 100, ceiling: 30}, 1, 200, ms},
+		"largest count":        {stock{calls: 2, units: 1 << 31}, 1, 1<<31 - 1, ms},
+	} {
+		if got := c.stock.batchSize(c.need, clock.Instant(c.after)); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestAgeOfAGrantIsNeverTooLow(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 0))
+	some := func(most time.Duration) time.Duration { return time.Duration(random.Int64N(int64(most))) }
+	for range 1000 {
+		created := time.Unix(0, 0).Add(some(1000 * time.Hour)) // the API server's clock has any offset
+		sending, waited, age := some(time.Second), some(time.Minute), some(10*time.Second)
+		s := &state{Metadata: metadata{CreationTimestamp: metav1.NewTime(created.Truncate(time.Second))},
+			Status: status{GrantedAt: metav1.NewTime(created.Add(waited))}}
+		if got := ageOfGrant(s, sending+waited+age); got < age || got > age+sending+time.Second {
+			t.Fatalf("got %v for a grant of %v ago, after %v of sending and %v in line", got, age, sending, waited)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package konductor
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"time"
+)
+
+// A RateLimit limits how often work starts, in all processes together. Units are used up, and never come back.
+//
+// The client draws units in batches, and hands them out in the order of the calls. All values of one client with the
+// same name, key and options share their batches. In any span of time T, all processes together take at most
+// burst + limit × (T + 6s) / per.
+type RateLimit struct {
+	primitive
+	id      lineID
+	refusal error // why no claim can be made
+}
+
+// RateLimit returns the RateLimit with this name. It sends no request, and creates no object.
+func (c *Client) RateLimit(name string, options ...Option) RateLimit {
+	return newRateLimit(primitive{client: c, kind: rateLimitKind, name: name, options: options})
+}
+
+func newRateLimit(p primitive) RateLimit {
+	r := p.request(true)
+	key, _ := r.fields["key"].(string)
+	return RateLimit{p, lineID{p.name, key, fmt.Sprint(r.fields)}, r.invalid}
+}
+
+// Key returns the same RateLimit for one key, such as a customer. The RateLimit must have spec.perKey.
+// The rules for a key are those of [Semaphore.Key].
+func (l RateLimit) Key(key string) RateLimit {
+	l.key = &key
+	return newRateLimit(l.primitive)
+}
+
+// Wait is WaitN(ctx, 1).
+func (l RateLimit) Wait(ctx context.Context) error { return l.WaitN(ctx, 1) }
+
+// WaitN returns nil when the rate allows n units. Start the work at once. As in golang.org/x/time/rate, it fails if ctx
+// has ended, or if n is above the burst ([ErrRefused]), and it returns at once if n is 0.
+// Unlike there, it does not foresee that the deadline of ctx is too early, but waits until then.
+//
+// The last caller that gives up withdraws the waiting claim. The rules for that, for outages and for a RateLimit that
+// does not exist are those of [Semaphore.Acquire].
+func (l RateLimit) WaitN(ctx context.Context, n int) error { return l.take(ctx, n, true) }
+
+// TryN is like [RateLimit.WaitN], but returns [ErrBusy] if the rate does not allow n units now. [RetryAfter] may say
+// when it does. TryN waits ten seconds for the operator's answer, and then returns [ErrNoAnswer].
+func (l RateLimit) TryN(ctx context.Context, n int) error { return l.take(ctx, n, false) }
+
+func (l RateLimit) take(ctx context.Context, n int, wait bool) error {
+	switch {
+	case l.refusal != nil:
+		return l.named(l.refusal)
+	case ctx.Err() != nil:
+		return l.named(interrupted(ctx, nil))
+	case n == 0:
+		return nil
+	}
+	if err := checkUnits(n); err != nil {
+		return l.named(err)
+	}
+	line := l.client.rateLine(l.id, l.primitive)
+	if line.takeNow(n) {
+		return nil
+	}
+	ctx, cancel := l.request(wait).limit(ctx)
+	defer cancel()
+	return line.take(ctx, n, wait)
+}
+
+// Pause makes the RateLimit grant nothing for so long, as after a 429 with Retry-After. With [RateLimit.Key] it pauses
+// only that key. Pause returns when the pause has begun. A pause lasts at least a second, and never shortens another.
+//
+// This client drops the units that it has drawn. Other clients use theirs for a second at most.
+// Pause returns [ErrRefused] if d is not positive, or if spec.maxPause of the RateLimit is absent or shorter.
+func (l RateLimit) Pause(ctx context.Context, d time.Duration) error {
+	r := l.withField("pause", max(d.Round(time.Millisecond), time.Second).String()).request(false)
+	if d <= 0 {
+		r.refuse(because(ErrRefused, "Pause needs a positive duration, not %v", d))
+	}
+	err := r.ask(ctx, func(_ context.Context, g grant) error {
+		g.stopWatching()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	for id, line := range l.client.rateLines.Range {
+		// The name may be written with and without its namespace. To drop too much only wastes units.
+		if id := id.(lineID); path.Base(id.name) == path.Base(l.name) && (l.key == nil || id.key == l.id.key) {
+			line.(*rateLine).dropStock()
+		}
+	}
+	return nil
+}
