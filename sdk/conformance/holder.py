@@ -46,12 +46,15 @@ class Holder:
     def said(self) -> str:
         return (self.folder / "stderr").read_text(errors="replace").strip()
 
+    def printed(self) -> list[str]:
+        return (self.folder / "stdout").read_text(errors="replace").split("\n")[:-1]
+
     def lines(self) -> list[tuple[float, int]]:
         """The time and the token of each piece of work."""
         found = []
-        for line in (self.folder / "stdout").read_text(errors="replace").split("\n")[:-1]:
+        for line in self.printed():
             try:
-                at, token = line.split()
+                at, token = line.split()[:2]
                 found.append((float(at), int(token)))
             except ValueError:
                 raise AssertionError(f"{self} printed {line!r}, not a time and a token") from None
@@ -68,6 +71,10 @@ class Holder:
     @property
     def token(self) -> int:
         return self.lines()[0][1]
+
+    @property
+    def items(self) -> str:
+        return " ".join(self.printed()[0].split()[2:])
 
     def section(self) -> Section:
         asked, first, last = (int(seconds * 1e9) for seconds in (self.started, self.first, self.last))

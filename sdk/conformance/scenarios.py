@@ -8,12 +8,13 @@ from conformance import network
 from conformance.holder import PATIENCE, Holder
 from conformance.network import refusing, silent
 from conformance.stage import Stage
-from harness.kinds import phase
+from harness.kinds import ONCE, phase
 from harness.teams import ALL
 from harness.world import wait_for
 
 Scenario = Callable[[Stage], None]
-SCENARIOS: list[Scenario] = []
+SCENARIOS: list[Scenario] = []  # for a Semaphore
+OF_HELD_KINDS: list[Scenario] = []  # those that also suit each other kind whose grants are held
 SHORT_TTL = 6  # seconds, of a claim that is to be lost
 SLOW = 3  # seconds that a request takes on a busy API server
 USAGE, BUSY, NOT_FOUND, REFUSED, TIMEOUT, LOST, KILLED, CANCELLED = 2, 3, 4, 5, 124, 125, 137, 143
@@ -22,6 +23,11 @@ USAGE, BUSY, NOT_FOUND, REFUSED, TIMEOUT, LOST, KILLED, CANCELLED = 2, 3, 4, 5, 
 def scenario(function: Scenario) -> Scenario:
     SCENARIOS.append(function)
     return function
+
+
+def of_held_kinds(function: Scenario) -> Scenario:
+    OF_HELD_KINDS.append(function)
+    return scenario(function)
 
 
 def follows(later: Holder, earlier: Holder) -> None:
@@ -36,10 +42,10 @@ def stops_at_the_next_renewal(holder: Holder, ttl: int) -> None:
     assert holder.last < since + ttl / 2, f"{holder} worked for another {holder.last - since:.1f} s"
 
 
-@scenario
+@of_held_kinds
 def holds_and_releases(stage: Stage) -> None:
-    stage.semaphore(1)
-    holder = stage.start().works()
+    stage.for_one_holder()
+    holder = stage.start(*["--wait"] * (stage.kind == ONCE)).works()
     assert phase(stage.claim_of(holder)) == "Granted"
     holder.finish()
     assert not stage.claims(), f"{holder} has exited before it released its claim"
@@ -55,16 +61,16 @@ def takes_several_permits(stage: Stage) -> None:
     follows(second, first)
 
 
-@scenario
+@of_held_kinds
 def fails_if_busy(stage: Stage) -> None:
-    stage.semaphore(1)
+    stage.for_one_holder()
     stage.holds()
     stage.start().is_refused(BUSY)
     stage.has_claims(1)
 
 
-@scenario
-def fails_if_the_semaphore_is_missing(stage: Stage) -> None:
+@of_held_kinds
+def fails_if_the_object_is_missing(stage: Stage) -> None:
     for holder in (stage.start(), stage.start("--wait", "--timeout=2s")):
         holder.is_refused(NOT_FOUND)
 
@@ -87,13 +93,14 @@ def withdraws_at_the_timeout_although_the_server_is_slow(stage: Stage) -> None:
     assert not stage.claims(), f"{holder} leaves its claim behind"
 
 
-@scenario
+@of_held_kinds
 def withdraws_if_the_wait_is_cancelled(stage: Stage) -> None:
-    stage.semaphore(0)
+    stage.for_one_holder()
+    stage.holds()
     holder = stage.waits()
     holder.process.terminate()
     holder.is_refused(CANCELLED)
-    stage.has_claims(0)
+    stage.has_claims(1)
 
 
 @scenario
@@ -109,9 +116,9 @@ def withdraws_a_create_that_is_under_way(stage: Stage) -> None:
     stage.has_claims(0)
 
 
-@scenario
+@of_held_kinds
 def is_served_in_order(stage: Stage) -> None:
-    stage.semaphore(1)
+    stage.for_one_holder()
     line = [stage.holds(), *(stage.waits() for _ in range(3))]
     tokens = [holder.works().finish().token for holder in line]
     assert tokens == sorted(set(tokens)), f"the tokens do not grow: {tokens}"
@@ -140,10 +147,10 @@ def refuses_a_key_that_was_not_expanded(stage: Stage) -> None:
         assert stage.claim_of(holder.works())["spec"]["key"] == stored
 
 
-@scenario
+@of_held_kinds
 def renews_while_it_holds_and_while_it_waits(stage: Stage) -> None:
     ttl = 9
-    stage.semaphore(1)
+    stage.for_one_holder()
     first, second = stage.holds(ttl=ttl), stage.waits(ttl=ttl)
     claims = {claim["metadata"]["uid"] for claim in stage.claims()}
     first.works(after=time.time() + ttl + 1).finish()
@@ -151,11 +158,11 @@ def renews_while_it_holds_and_while_it_waits(stage: Stage) -> None:
     second.finish()
 
 
-@scenario
+@of_held_kinds
 def stops_if_its_claim_is_deleted(stage: Stage) -> None:
-    stage.semaphore(1)
+    stage.for_one_holder()
     holder = stage.holds(ttl=45)
-    stage.world.api.delete(stage.ns, "permits", stage.claim_of(holder)["metadata"]["name"])
+    stage.world.api.delete(stage.ns, stage.kind.claim_plural, stage.claim_of(holder)["metadata"]["name"])
     stops_at_the_next_renewal(holder, ttl=45)
     stage.has_claims(0)
 
@@ -170,14 +177,14 @@ def leaves_if_it_is_asked_to(stage: Stage) -> None:
     stage.has_claims(1)
 
 
-@scenario
+@of_held_kinds
 def stops_in_time_if_it_is_cut_off(stage: Stage) -> None:
-    """The Semaphore allows a shorter TTL than the holder asks for, and that one counts."""
-    stage.semaphore(1, ttl=f"{SHORT_TTL}s")
+    """The object allows a shorter TTL than the holder asks for, and that one counts."""
+    stage.for_one_holder(ttl=f"{SHORT_TTL}s")
     proxy = stage.proxy()
     holder = stage.holds(server=proxy.url)
     with silent(proxy):
-        stage.world.api.patch(stage.ns, "semaphores", "q", {"spec": {"ttl": None}})
+        stage.world.api.patch(stage.ns, stage.kind.plural, "q", {"spec": {"ttl": None}})
         follows(stage.holds(), holder)
     holder.exits(LOST)
 
@@ -283,9 +290,9 @@ def shares_no_claim_with_its_name_on_another_host(stage: Stage) -> None:
     assert second.token > first.token, f"{second} has no new token"
 
 
-@scenario
+@of_held_kinds
 def does_no_work_after_a_freeze(stage: Stage) -> None:
-    stage.semaphore(1)
+    stage.for_one_holder()
     holder = stage.holds(ttl=SHORT_TTL)
     with holder.frozen():
         rival = stage.holds()
@@ -293,22 +300,22 @@ def does_no_work_after_a_freeze(stage: Stage) -> None:
     holder.exits(LOST)
 
 
-@scenario
+@of_held_kinds
 def frees_its_place_if_it_is_killed(stage: Stage) -> None:
     """Only the first process is killed: nothing that it has started may go on to work or to renew."""
-    stage.semaphore(1)
+    stage.for_one_holder()
     holder = stage.holds(ttl=SHORT_TTL)
     holder.process.kill()
     follows(stage.holds(), holder.exits(KILLED))
 
 
-@scenario
-def uses_a_semaphore_of_another_namespace(stage: Stage) -> None:
+@of_held_kinds
+def uses_an_object_of_another_namespace(stage: Stage) -> None:
     """The holder has no right there."""
     home = stage.stack.enter_context(stage.world.namespace())
-    stage.semaphore(1, ns=home)
+    stage.for_one_holder(ns=home)
     stage.start(name=f"{home}/q").is_refused(NOT_FOUND)
-    stage.world.api.patch(home, "semaphores", "q", {"spec": {"allowedNamespaces": ALL}})
+    stage.world.api.patch(home, stage.kind.plural, "q", {"spec": {"allowedNamespaces": ALL}})
     holder = stage.holds(name=f"{home}/q")
     assert stage.claim_of(holder)["spec"]["namespace"] == home
     holder.finish()
@@ -329,3 +336,4 @@ def holds_as_a_pod_and_as_a_user_under_the_guards(stage: Stage) -> None:
 
 
 UNDER_THE_GUARDS = (holds_as_a_pod_and_as_a_user_under_the_guards,)  # they are the cluster's, so the caller applies them
+WITHOUT_WAIT = (fails_if_busy, fails_if_the_object_is_missing, uses_an_object_of_another_namespace)  # the holder of a Once always waits

@@ -1,4 +1,4 @@
-"""Where a scenario plays: a namespace with one Semaphore, a user with a workload's rights, and the holders."""
+"""Where a scenario plays: a namespace with one primitive, a user with a workload's rights, and the holders."""
 import contextlib
 import itertools
 import os
@@ -11,7 +11,7 @@ from conformance.holder import PATIENCE, Holder
 from conformance.network import HttpProxy, http_proxy
 from harness.credentials import Kubeconfig
 from harness.guards import Cast
-from harness.kinds import phase, semaphore
+from harness.kinds import ONCE, POOL, RATE_LIMIT, SEMAPHORE, Kind, phase
 from harness.tcp_proxy import TcpProxy, proxy_to
 from harness.world import World, wait_for
 
@@ -20,16 +20,25 @@ LONG_TTL = 300  # seconds: no claim expires within the patience of a scenario, s
 
 
 class Stage:
-    def __init__(self, world: World, clients: Clients, stack: contextlib.ExitStack) -> None:
-        self.world, self.clients, self.stack = world, clients, stack
+    def __init__(self, world: World, clients: Clients, stack: contextlib.ExitStack, kind: Kind = SEMAPHORE) -> None:
+        self.world, self.clients, self.stack, self.kind = world, clients, stack, kind
         self.ns = stack.enter_context(world.namespace())
         self.cast = Cast(world, self.ns)
         self.limit, self.numbers = 0, itertools.count(1)
         self.holders: list[Holder] = []
 
+    def create(self, units: int, ns: str = "", **spec: Any) -> None:
+        """Creates the primitive q, of which holders may have so many units at a time."""
+        self.limit = units
+        body = {"apiVersion": "sync.konductor.io/v1", "kind": self.kind.kind, "metadata": {"name": "q"}, "spec": spec}
+        self.world.api.create(ns or self.ns, self.kind.plural, body)
+
     def semaphore(self, permits: int, ns: str = "", **spec: Any) -> None:
-        self.limit = permits
-        self.world.api.create(ns or self.ns, "semaphores", semaphore("q", permits, **spec))
+        self.create(permits, ns, permits=permits, **spec)
+
+    def for_one_holder(self, ns: str = "", **spec: Any) -> None:
+        room: dict[str, Any] = {SEMAPHORE.word: {"permits": 1}, POOL.word: {"items": ["x"]}}
+        self.create(1, ns, **room.get(self.kind.word, {}), **spec)
 
     def kubeconfig(self, server: str = "", pod: str = "") -> pathlib.Path:
         config = Kubeconfig(self.world)
@@ -49,9 +58,17 @@ class Stage:
                "KONDUCTOR_PLUGIN_DIR": str(self.world.plugins)}
         if pod:
             env |= {"POD_NAME": pod, "POD_NAMESPACE": self.ns, "POD_UID": self.cast.uids[pod]}
-        weight = [f"--permits={permits}"] if permits != 1 else []
-        holder = Holder([*self.clients[client], f"--namespace={self.ns}", f"--ttl={ttl}s", *weight, *flags, name], env,
-                        self.world.dir / f"{client}-{next(self.numbers)}", permits)
+        number = next(self.numbers)
+        words = [f"--namespace={self.ns}"]
+        if self.kind != SEMAPHORE:  # a holder program that knows only Semaphores has no such flag
+            words.append(f"--kind={self.kind.word}")
+        if self.kind != RATE_LIMIT:
+            words.append(f"--ttl={ttl}s")
+        if permits != 1:
+            words.append(f"--{self.kind.units}={permits}")
+        if self.kind == ONCE and not any(flag.startswith("--key=") for flag in flags):
+            words.append(f"--key=work-{number}")  # so no holder finds its work done
+        holder = Holder([*self.clients[client], *words, *flags, name], env, self.world.dir / f"{client}-{number}", permits)
         self.stack.callback(holder.close)
         self.holders.append(holder)
         return holder
@@ -73,8 +90,8 @@ class Stage:
         return holder
 
     def claims(self) -> list[dict[str, Any]]:
-        """Without the denied ones: a client may leave those to the operator."""
-        return [claim for claim in self.world.api.list(self.ns, "permits") if phase(claim) != "Denied"]
+        """Without the denied and the finished ones: a client may leave those to the operator."""
+        return [claim for claim in self.world.api.list(self.ns, self.kind.claim_plural) if phase(claim) not in ("Denied", "Finished")]
 
     def claim_of(self, holder: Holder) -> dict[str, Any]:
         found = [claim for claim in self.claims() if claim.get("status", {}).get("token") == holder.token]
@@ -97,15 +114,17 @@ class Stage:
         return sorted((holder.section() for holder in self.holders if holder.lines()), key=lambda section: section.start)
 
     def judge(self) -> None:
-        """By the holders' own lines: the limit was never exceeded, and the tokens grew."""
+        """By the holders' own lines: the limit was never exceeded, and the tokens grew. Nobody holds a rate."""
+        if self.kind == RATE_LIMIT:
+            return
         sections = self.sections()
         found = judge.judge(sections, [judge.Limit(self.limit, since=0)], freed={}, base=sections[0].start if sections else 0)
         assert not found, "\n".join(found)
 
 
 @contextlib.contextmanager
-def stage_for(world: World, clients: Clients) -> Iterator[Stage]:
+def stage_for(world: World, clients: Clients, kind: Kind = SEMAPHORE) -> Iterator[Stage]:
     with contextlib.ExitStack() as stack:
-        stage = Stage(world, clients, stack)
+        stage = Stage(world, clients, stack, kind)
         yield stage
         stage.judge()

@@ -31,11 +31,13 @@ func (h *Held) runAndReport(work func(context.Context, *Held) error) error {
 		if err := work(ctx, h); err != nil {
 			return err
 		}
-		if errors.Is(h.Check(), ErrReleased) {
-			return fmt.Errorf("%s: %w by the work itself, so no success is recorded: leave out Release", h.claim.target, ErrReleased)
-		}
-		if ctx.Err() != nil { // work often returns nil when it is told to stop
-			return interrupted(ctx, nil)
+		switch ended := h.Check(); {
+		case errors.Is(ended, ErrReleased):
+			return fmt.Errorf("%w by the work itself, so no success is recorded: leave out Release", ended)
+		case ended != nil:
+			return ended
+		case ctx.Err() != nil: // work often returns nil when it is told to stop
+			return fmt.Errorf("%s: no success is recorded: %w", h.claim.target, interrupted(ctx, nil))
 		}
 		result = outcomeSucceeded
 		return nil

@@ -4,9 +4,10 @@ import contextlib
 import traceback
 
 import pytest
-from conformance import scenarios
+from conformance import kinds, scenarios
 from conformance.stage import stage_for
 from harness.guards import guarded
+from harness.kinds import LEASE, ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE
 
 # It takes a permit, and works for ever.
 CARELESS = ["bash", "-c", """
@@ -14,25 +15,44 @@ token=$(kondctl semaphore acquire -o json "$@" | jq .token)
 while sleep 0.05; do echo "$(date +%s.%N) $token"; done
 """, "careless"]
 # Without them, test_mixed.py still kills each client, and test_go.py holds under the guards.
-LONG = (scenarios.frees_its_place_if_it_is_killed, *scenarios.UNDER_THE_GUARDS)
-CASES = [pytest.param(one, id=one.__name__, marks=[pytest.mark.long] * (one in LONG)) for one in scenarios.SCENARIOS]
+LONG = (scenarios.frees_its_place_if_it_is_killed, *scenarios.UNDER_THE_GUARDS,
+        kinds.records_no_success_after_a_loss, kinds.stays_within_the_rate, kinds.uses_no_grant_that_has_become_void)
+ONLY_SEMAPHORES = ("perl",)
 
 
-def play(world, scenario, client, command):
-    with stage_for(world, {client: command}) as stage:
+def scenarios_of(kind):
+    """A scenario that a kind shares with the Semaphore is long: all clients have the same code for both."""
+    own = scenarios.SCENARIOS if kind == SEMAPHORE else [one for its_kind, one in kinds.OWN if its_kind == kind]
+    shared = [one for its_kind, one in kinds.SHARED if its_kind == kind]
+    marks = lambda one: [pytest.mark.waits] + [pytest.mark.long] * (one in LONG or one in shared)
+    return pytest.mark.parametrize("scenario", [pytest.param(one, id=one.__name__, marks=marks(one)) for one in own + shared])
+
+
+def play(world, scenario, client, command, kind=SEMAPHORE):
+    with stage_for(world, {client: command}, kind) as stage:
         scenario(stage)
 
 
-@pytest.mark.waits
-@pytest.mark.parametrize("scenario", CASES)
-def test_scenario(clients, world, operator, scenario):
+def play_with_all(clients, world, scenario, kind):
+    clients = {client: command for client, command in clients.items() if kind == SEMAPHORE or client not in ONLY_SEMAPHORES}
     guards = guarded(world) if scenario in scenarios.UNDER_THE_GUARDS else contextlib.nullcontext()
     with guards, concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
-        plays = {client: pool.submit(play, world, scenario, client, command) for client, command in clients.items()}
+        plays = {client: pool.submit(play, world, scenario, client, command, kind) for client, command in clients.items()}
     errors = {client: error for client, one in plays.items() if (error := one.exception())}
     failures = [f"{client}: {type(error).__name__}: {error}\n{''.join(traceback.format_tb(error.__traceback__, limit=-4))}" for client, error in errors.items()]
     if failures:
         pytest.fail("\n".join(failures), pytrace=False)
+
+
+def for_kind(kind):
+    @scenarios_of(kind)
+    def test(clients, world, operator, scenario):
+        play_with_all(clients, world, scenario, kind)
+    return test
+
+
+# sdk/conformance/run picks them by these names.
+test_semaphore, test_lease, test_pool, test_rwlock, test_once, test_ratelimit = map(for_kind, (SEMAPHORE, LEASE, POOL, RW_LOCK, ONCE, RATE_LIMIT))
 
 
 @pytest.mark.long

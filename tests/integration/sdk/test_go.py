@@ -5,8 +5,8 @@ import shlex
 import pytest
 from harness import go_sdk
 from harness.guards import guarded
-from harness.kinds import semaphore
-from harness.pages import BLOCK, commands_of
+from harness.kinds import RATE_LIMIT, semaphore
+from harness.pages import commands_of, first_block
 from harness.world import ROOT
 
 PAGE = ROOT / "docs/sdk/go.md"
@@ -41,20 +41,22 @@ def test_go_sdk_gives_up_without_an_operator(world):
 
 
 @pytest.mark.long
-def test_first_go_example_runs_from_another_directory(world, ns, operator):
-    """The page's commands are typed as they stand, but for the path of the clone."""
+@pytest.mark.parametrize(("name", "output"), [("go.md", r"working with token \d+\n"), ("go-rates.md", "one\ntwo\nthree\n")], ids=["go", "go-rates"])
+def test_first_go_example_runs_from_another_directory(world, ns, operator, name, output):
+    """The commands of go.md are typed as they stand, but for the path of the clone."""
     page = PAGE.read_text().partition("\n## ")[0]
-    (world.dir / "main.go").write_text(next(code for language, code in BLOCK.findall(page) if language == "go"))
+    (world.dir / "main.go").write_text(first_block(PAGE.with_name(name).read_text(), "go"))
     kubeconfig = world.dir / "kubeconfig"
     kubeconfig.write_text(world.kubectl("config", "view", "--raw").stdout)
     world.run("kubectl", "--kubeconfig", str(kubeconfig), "config", "set-context", "--current", f"--namespace={ns}")
     world.api.create(ns, "semaphores", semaphore("api-quota", 5))
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("llm"))
     go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
     script = [f"cd {shlex.quote(str(world.dir))}", f'PATH={shlex.quote(go.removesuffix("/go"))}:"$PATH"',
               *(line.replace("$HOME/konductor", shlex.quote(str(ROOT))) for line in commands_of(page))]
     env = {"KUBECONFIG": str(kubeconfig), "GOFLAGS": "-race", "CGO_ENABLED": "1"}  # so client-go is compiled already
     done = world.run("bash", "-ec", "\n".join(script), env=env, timeout=1800)
-    assert re.fullmatch(r"working with token \d+\n", done.stdout), done.stdout
+    assert re.fullmatch(output, done.stdout), done.stdout
     assert world.api.list(ns, "permits") == []
 
 

@@ -47,7 +47,9 @@ func TestSuccessOfAPodOutlastsLostAnswers(t *testing.T) {
 			return loseAnswer(r, server)
 		}
 		if verbOf(r) == "DELETE onceclaims" && runs.Load() == 1 {
-			if claim := w.claims("onceclaims")[0]; text(claim, "status", "phase") == "Granted" || claim.GetOwnerReferences() != nil && text(claim, "spec", "outcome") != "" {
+			claim := w.claims("onceclaims")[0]
+			isReported, isOwned := text(claim, "spec", "outcome") != "", claim.GetOwnerReferences() != nil
+			if text(claim, "status", "phase") == "Granted" || isReported && isOwned {
 				w.Errorf("it deletes %v", claim)
 			}
 		}
@@ -137,7 +139,7 @@ func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
 			semaphore := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
 				if r.Method == http.MethodPost {
 					defer creates.Add(-1)
-					if creates.Add(1) > 250 { // a slow request stops counting against the limit of 25
+					if creates.Add(1) > 300 { // 25, and as many for each second of the timeout of a slow request
 						isFlooded.Store(true)
 					}
 				}
