@@ -18,10 +18,11 @@ type lane struct {
 // lanes keeps the kinds of requests apart: a renewal or a release never waits behind new claims.
 type lanes struct{ creates, reads, releases, renewals lane }
 
-// newLanes lets at least 25 creates, 25 reads, 100 releases and 250 renewals begin each second.
+// newLanes lets new claims wait for a server that is slow: more requests would only make it slower.
+// Claims that are held cannot wait, so at least 100 releases and 250 renewals begin each second.
 func newLanes() lanes {
 	with := func(slow time.Duration) lane { return lane{make(chan struct{}, laneWidth), slow} }
-	return lanes{creates: with(time.Second), reads: with(time.Second), releases: with(time.Second / 4), renewals: with(time.Second / 10)}
+	return lanes{creates: with(requestTimeout), reads: with(requestTimeout), releases: with(time.Second / 4), renewals: with(time.Second / 10)}
 }
 
 // enter waits for the caller's turn. It also returns when ctx ends; the request then fails by itself.

@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"sync/atomic"
 	"testing"
@@ -127,43 +126,4 @@ func TestGrantOfARateThatIsSeenTooLateIsVoid(t *testing.T) {
 	w.untilPhase("ratelimitclaims", "Pending")
 	cancel()
 	w.wantError(result(), context.Canceled)
-}
-
-func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
-	for name, permits := range map[string]int32{"1000": 1000, "5": 5} {
-		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			w.create(home, "Semaphore", `"permits": `+name)
-			var creates, holders, granted atomic.Int32
-			var isFlooded atomic.Bool
-			semaphore := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
-				if r.Method == http.MethodPost {
-					defer creates.Add(-1)
-					if creates.Add(1) > 300 { // 25, and as many for each second of the timeout of a slow request
-						isFlooded.Store(true)
-					}
-				}
-				return server.RoundTrip(r)
-			}).Semaphore(w.name)
-			all := make(chan struct{})
-			w.must(inParallel(1000, func() error {
-				return semaphore.Do(w.ctx, 1, func(ctx context.Context, _ *konductor.Held) error {
-					defer holders.Add(-1)
-					if holders.Add(1) > permits {
-						return errors.New("the limit is exceeded")
-					}
-					if granted.Add(1) == permits {
-						close(all)
-					}
-					select {
-					case <-all:
-					case <-ctx.Done():
-					}
-					return ctx.Err()
-				})
-			}))
-			w.wantEqual(isFlooded.Load(), false)
-			w.wantClaims("permits", 0)
-		})
-	}
 }

@@ -1,0 +1,54 @@
+package clustertest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	konductor "konductor.io/sdk/go"
+)
+
+func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
+	w := newWorld(t)
+	w.ctx = t.Context() // on a busy machine this takes longer than a world allows
+	w.create(home, "Semaphore", `"permits": 0`)
+	var creates, tooMany atomic.Int32
+	semaphore := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
+		if r.Method == http.MethodPost {
+			defer creates.Add(-1)
+			if creates.Add(1) > 100 { // 25, and those that are sent again after a timeout
+				tooMany.Add(1)
+			}
+		}
+		return server.RoundTrip(r)
+	}).Semaphore(w.name)
+
+	for _, permits := range []int32{1000, 5} {
+		w.patch("semaphores", w.name, fmt.Sprint(`"permits": `, permits))
+		var holders, grants atomic.Int32
+		began, isFull := time.Now(), make(chan struct{})
+		w.must(inParallel(1000, func() error {
+			return semaphore.Do(w.ctx, 1, func(ctx context.Context, _ *konductor.Held) error {
+				defer holders.Add(-1)
+				if holders.Add(1) > permits {
+					return errors.New("the limit is exceeded")
+				}
+				if grants.Add(1) == permits {
+					close(isFull)
+				}
+				select {
+				case <-isFull:
+				case <-ctx.Done():
+				}
+				return ctx.Err()
+			})
+		}))
+		w.Logf("on %d permits: %v", permits, time.Since(began))
+		w.wantEqual(tooMany.Load(), int32(0))
+		w.wantClaims("permits", 0)
+	}
+}
