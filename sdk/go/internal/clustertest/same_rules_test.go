@@ -201,6 +201,24 @@ func TestRateSaysWhenToTryAgain(t *testing.T) {
 	})
 }
 
+func TestCallerOfARateThatGivesUpLeavesItsTurnToTheNext(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Limit: 1, Per: time.Hour, Burst: 3})
+		rate := client.RateLimit(w.name)
+		w.must(rate.WaitN(w.ctx, 1))
+		ctx, cancel := context.WithCancel(w.ctx)
+		large := start(func() error { return rate.WaitN(ctx, 3) })
+		w.until("it waits with just its units", func() bool { return w.untilWaiting(rate, 1).Waiting[0].Units == 3 })
+		tooLarge, small := start(func() error { return rate.WaitN(w.ctx, 4) }), start(func() error { return rate.WaitN(w.ctx, 2) })
+		impatient := client.RateLimit(w.name, konductor.WithWaitTimeout(100*time.Millisecond))
+		w.wantError(impatient.Wait(w.ctx), context.DeadlineExceeded) // a unit is left, but nobody overtakes
+		cancel()
+		w.wantError(large(), context.Canceled)
+		w.must(small())
+		w.wantError(tooLarge(), konductor.ErrRefused, "ExceedsLimit")
+	})
+}
+
 func TestPauseStopsOneKeyOrAll(t *testing.T) {
 	onBoth(t, func(w twin, client *konductor.Client) {
 		w.rateLimit(konductortest.RateLimitSpec{Limit: 1000, Per: time.Second, Burst: 100, PerKey: 1000, MaxPause: time.Hour})
