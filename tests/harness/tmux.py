@@ -21,6 +21,11 @@ class Terminal:
     def enter(self, line):
         self.tmux("send-keys", "-l", line, ";", "send-keys", "Enter")
 
+    def clear(self):
+        """Waits for the prompt. If the next command were typed earlier, that prompt would follow it on the screen."""
+        self.enter("clear; echo cleared")
+        self.shows(rf"\Acleared\n{PROMPT.strip()}$")
+
     def resize(self, columns, rows):
         self.tmux("resize-window", "-x", str(columns), "-y", str(rows))
 

@@ -135,14 +135,14 @@ def test_restores_the_terminal(scene, terminal):
 
     for end, code in ((lambda: terminal.press("q"), 0), (lambda: terminal.press("C-c"), "(0|130)"),
                       (lambda: os.kill(terminal.program(), signal.SIGTERM), 143), (lambda: os.kill(terminal.program(), signal.SIGHUP), 143)):
-        terminal.enter("clear")
+        terminal.clear()
         start(terminal, scene)
         during = terminal.state()
         assert (during["alternate_on"], during["cursor_flag"]) == ("1", "0") and during["modes"] != before["modes"]
         end()
         is_restored(f"^code={code}$")
 
-    terminal.enter("clear")
+    terminal.clear()
     start(terminal, scene)
     terminal.press("C-z")
     is_restored("Stopped")
