@@ -15,6 +15,7 @@ konductor_library(kondctl_claim
     acquire/place_in_line.cpp
     acquire/renewals.cpp
     acquire/run_machine.cpp
+    acquire/serve_lines.cpp
     acquire/standby.cpp
     acquire/stdio_lines.cpp
     acquire/stdio_machine.cpp
@@ -38,6 +39,7 @@ konductor_library(kondctl_claim
     dialogue/request_slot.cpp
     dialogue/retry_delay.cpp
     dialogue/role_binding.cpp
+    dialogue/shared_watch.cpp
     dialogue/watch_turn.cpp
     wait/awaited_primitive.cpp
     wait/evaluation_machine.cpp
@@ -60,6 +62,7 @@ konductor_library(kondctl_claim
     acquire/place_in_line.hpp
     acquire/renewals.hpp
     acquire/run_machine.hpp
+    acquire/serve_lines.hpp
     acquire/standby.hpp
     acquire/stdio_lines.hpp
     acquire/stdio_machine.hpp
@@ -87,6 +90,7 @@ konductor_library(kondctl_claim
     dialogue/request_slot.hpp
     dialogue/retry_delay.hpp
     dialogue/role_binding.hpp
+    dialogue/shared_watch.hpp
     dialogue/watch_turn.hpp
     wait/awaited_primitive.hpp
     wait/evaluation_machine.hpp
@@ -115,6 +119,7 @@ konductor_library(kondctl_terminal
     commands/man_page.cpp
     commands/missing_kinds.cpp
     commands/object_name.cpp
+    commands/served_commands.cpp
     commands/stdio_flags.cpp
     commands/suggestion.cpp
     commands/typed_names.cpp
@@ -146,6 +151,7 @@ konductor_library(kondctl_terminal
     commands/missing_kinds.hpp
     commands/object_name.hpp
     commands/options.hpp
+    commands/served_commands.hpp
     commands/stdio_flags.hpp
     commands/suggestion.hpp
     commands/typed_names.hpp
@@ -328,6 +334,7 @@ konductor_library(kondctl
     client/missing_role.cpp
     client/operator_logs.cpp
     client/session.cpp
+    client/watch_stream.cpp
     client/watches.cpp
     commands/explanation.cpp
     holding/circle_look.cpp
@@ -338,13 +345,22 @@ konductor_library(kondctl
     holding/reentry.cpp
     holding/stdio_run.cpp
     holding/tenure.cpp
+    serve/call.cpp
+    serve/claim_call.cpp
+    serve/parent_guard.cpp
+    serve/request_queue.cpp
+    serve/server.cpp
+    serve/wait_call.cpp
+    serve/watch_hub.cpp
     verbs/acquire.cpp
+    verbs/advise.cpp
     verbs/common.cpp
     verbs/completing.cpp
     verbs/dashboard.cpp
     verbs/deletion_warning.cpp
     verbs/edit.cpp
     verbs/evaluate.cpp
+    verbs/evaluation.cpp
     verbs/follow_lists.cpp
     verbs/follow_object.cpp
     verbs/following.cpp
@@ -381,6 +397,7 @@ konductor_library(kondctl
     client/plugin_warnings.hpp
     client/operator_logs.hpp
     client/session.hpp
+    client/watch_stream.hpp
     client/watches.hpp
     commands/explanation.hpp
     holding/circle_look.hpp
@@ -391,8 +408,14 @@ konductor_library(kondctl
     holding/reentry.hpp
     holding/stdio_run.hpp
     holding/tenure.hpp
+    serve/call.hpp
+    serve/parent_guard.hpp
+    serve/request_queue.hpp
+    serve/server.hpp
+    serve/watch_hub.hpp
     verbs/actions.hpp
     verbs/deletion_warning.hpp
+    verbs/evaluation.hpp
     verbs/follow.hpp
     verbs/following.hpp
     verbs/history.hpp

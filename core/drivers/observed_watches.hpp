@@ -32,6 +32,8 @@ class ObservedWatches {
   /// Call this whenever the ObservedView may want other targets or types, but not from the consumer's callbacks.
   void follow(const std::set<WatchTarget>& targets, bool seeks_types);
   void stop();
+  /// Returns whether it may be destroyed after stop(), although the executor goes on.
+  [[nodiscard]] bool is_idle() const { return !asking_; }
 
  private:
   void start(const WatchTarget& target);

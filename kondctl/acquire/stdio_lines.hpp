@@ -27,6 +27,7 @@ class StdioBacklog {
   void add(nlohmann::json members, MonoTime now);
   /// Removes the first line, and returns it with its line break. Empty if there is none.
   [[nodiscard]] std::string take();
+  [[nodiscard]] bool is_empty() const { return lines_.empty(); }
 
  private:
   struct Line {

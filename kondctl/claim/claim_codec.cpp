@@ -105,6 +105,7 @@ json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   if (goes_with_pod(wish)) own(object, "v1", "Pod", *wish.pod);
   if (!wish.container.empty()) object["metadata"]["annotations"][container_annotation] = wish.container;
   if (!wish.host.empty()) object["metadata"]["annotations"][host_annotation] = wish.host;
+  if (!wish.process.empty()) object["metadata"]["labels"][process_label] = wish.process;
   if (!wish.enclosing.empty()) object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(wish.enclosing);
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
   if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);

@@ -17,6 +17,9 @@
 
 namespace konductor::kondctl {
 
+/// One watch selects all claims of a `kondctl serve` by this label. Its value is random.
+inline constexpr const char* process_label = "sync.konductor.io/process";
+
 struct PodReference {
   std::string name;
   std::string uid;
@@ -32,6 +35,7 @@ struct ClaimWish {
   std::string holder;               // spec.holder, a text for people
   std::string user;                 // who asks outside of a Pod, as the API server knows them; empty: not known
   std::string host;                 // where it is asked outside of a Pod: see host_annotation
+  std::string process;              // the value of process_label; empty: the claim has no label
   bool is_exclusive = false;        // this process works under the claim, so it takes over none from another host
   bool own_only = false;            // claims of other Pods and users do not count
   // The claim takes this name if another's claim has the name `claim`. It ends with the UID of the Pod, so that an

@@ -13,19 +13,30 @@
 
 namespace konductor::kondctl {
 
-MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded) {
-  const auto groups = ask_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
+boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
+                                                              std::span<const core::KindDeclaration> loaded) {
+  auto asking = async_ask_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
+  const auto groups = co_await std::move(asking);
   if (!groups) {
     session.console.detail(groups.error().detail);
-    return {};
+    co_return MissingKinds();
   }
   MissingKinds missing(*groups, loaded);
-  if (missing.empty()) return missing;
+  if (missing.empty()) co_return missing;
   // Ordinary users may read the operator's Lease, but no CRD.
-  if (const auto lock = read_election(session, {operator_namespace(), core::lock_name}))
-    missing.name_plugins(core::parse_published(kube::leader_plugins(*lock)).value_or(core::PluginOrigins{}));
-  if (const auto crds = ask_once(session, core::list_our_crds(), "list customresourcedefinitions"))
-    missing.name_plugins(core::origins_in(*crds));
+  const kube::Request election = kube::get(kube::lease_resource(), {operator_namespace(), core::lock_name});
+  auto reading = async_ask_once(session, election, "get the operator's Lease");
+  const auto lock = co_await std::move(reading);
+  if (lock) missing.name_plugins(core::parse_published(kube::leader_plugins(*lock)).value_or(core::PluginOrigins{}));
+  auto listing = async_ask_once(session, core::list_our_crds(), "list customresourcedefinitions");
+  const auto crds = co_await std::move(listing);
+  if (crds) missing.name_plugins(core::origins_in(*crds));
+  co_return missing;
+}
+
+MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded) {
+  MissingKinds missing;
+  session.complete(keep(async_find_missing_kinds(session, loaded), missing));
   return missing;
 }
 

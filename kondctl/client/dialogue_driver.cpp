@@ -1,17 +1,13 @@
 #include "kondctl/client/dialogue_driver.hpp"
 
+#include "kondctl/client/watch_stream.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kube/os/clock.hpp"
-#include "kube/values/line_splitter.hpp"
-#include "kube/values/watch_event.hpp"
 
-#include <boost/asio/bind_cancellation_slot.hpp>
-#include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <nlohmann/json.hpp>
 
-#include <chrono>
 #include <csignal>
 #include <map>
 #include <memory>
@@ -19,22 +15,7 @@
 
 namespace konductor::kondctl {
 
-namespace {
-
 namespace asio = boost::asio;
-
-// Bookmarks come about every minute, so a stream that is silent for longer is dead.
-constexpr Duration silent_watch = std::chrono::seconds{90};
-
-// One watch stream. Its coroutine and the dialogue share it, because the dialogue may cancel it.
-struct WatchStream {
-  std::uint64_t id = 0;
-  kube::Request request;
-  kube::LineSplitter lines;
-  asio::cancellation_signal cancel;
-};
-
-}  // namespace
 
 class Dialogue::Impl {
  public:
@@ -79,41 +60,12 @@ class Dialogue::Impl {
 
   void watch(DialogueStep::Watching watching) {
     log(watching.request);
-    auto& stream = streams_[watching.lane];
-    if (stream) stream->cancel.emit(asio::cancellation_type::terminal);
-    stream = std::make_shared<WatchStream>();
-    stream->id = watching.id;
-    stream->request = std::move(watching.request);
-    asio::co_spawn(session_.io, read_watch(stream),
-                   asio::bind_cancellation_slot(stream->cancel.slot(), asio::detached));
-  }
-
-  asio::awaitable<void> read_watch(std::shared_ptr<WatchStream> stream) {
-    std::optional<Error> refused;
-    kube::StreamSink sink;
-    sink.on_response = [&refused](const kube::Response& response) {
-      if (response.status == 200) return;
-      if (const auto answer = kube::classify(response, "watch"); !answer) refused = answer.error();
+    const auto changed = [this, id = watching.id](const kube::WatchEvent& event) {
+      if (event.type == kube::WatchEventType::deleted) return tell(ObjectGone{id});
+      if (event.type != kube::WatchEventType::bookmark) tell(ObjectSeen{id, event.object});
     };
-    sink.on_bytes = [this, &stream](std::string_view bytes) { read_lines(*stream, bytes); };
-    const auto end = co_await session_.client->stream(stream->request, sink, silent_watch);
-    if (!refused && !end) refused = end.error();
-    tell(WatchEnded{stream->id, refused});
-  }
-
-  void read_lines(WatchStream& stream, std::string_view bytes) {
-    const auto lines = stream.lines.feed(bytes);
-    if (!lines) return tell(WatchEnded{stream.id, lines.error()});
-    for (const std::string& line : *lines) {
-      const auto event = kube::parse_watch_line(line);
-      if (!event) return tell(WatchEnded{stream.id, event.error()});
-      if (event->type == kube::WatchEventType::bookmark) continue;
-      if (event->type == kube::WatchEventType::deleted) {
-        tell(ObjectGone{stream.id});
-      } else {
-        tell(ObjectSeen{stream.id, event->object});
-      }
-    }
+    const auto ended = [this, id = watching.id](const std::optional<Error>& error) { tell(WatchEnded{id, error}); };
+    streams_[watching.lane].emplace(session_, std::move(watching.request), WatchStream::Hooks{changed, ended});
   }
 
   void wake_at(std::optional<MonoTime> time) {
@@ -132,7 +84,7 @@ class Dialogue::Impl {
   Session& session_;
   Resume resume_;
   kube::BootTimer timer_;
-  std::map<std::size_t, std::shared_ptr<WatchStream>> streams_;  // by lane
+  std::map<std::size_t, std::optional<WatchStream>> streams_;  // by lane
   bool over_ = false;
 };
 

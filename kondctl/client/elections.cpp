@@ -6,39 +6,28 @@
 #include "kube/os/environment.hpp"
 #include "kube/values/text.hpp"
 
-#include <boost/asio/co_spawn.hpp>
 #include <nlohmann/json.hpp>
 
 #include <chrono>
-#include <exception>
-#include <optional>
-#include <utility>
 
 namespace konductor::kondctl {
-namespace {
-
-boost::asio::awaitable<void> send_once(kube::KubeClient& client, const kube::Request& request,
-                                       std::optional<Result<kube::Response>>& out) {
-  constexpr kube::Duration patience = std::chrono::seconds{2};
-  auto answer = co_await client.send(request, patience);
-  out = std::move(answer);
-}
-
-}  // namespace
 
 std::string operator_namespace() {
   const std::string given(kube::trimmed(kube::system_environment().variable(operator_ns_variable).value_or("")));
   return given.empty() ? core::lock_namespace : given;
 }
 
+boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, kube::Request request,
+                                                              std::string doing) {
+  constexpr kube::Duration patience = std::chrono::seconds{2};
+  const auto answer = co_await session.client->send(request, patience);
+  co_return kube::read_answer(answer, doing);
+}
+
 Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing) {
-  std::optional<Result<kube::Response>> answer;
-  boost::asio::co_spawn(session.io, send_once(*session.client, request, answer),
-                        [&session](const std::exception_ptr&) { session.io.stop(); });
-  session.io.restart();
-  session.io.run();
-  if (!answer) return Error{Errc::cancelled, "interrupted", 0};
-  return kube::read_answer(*answer, doing);
+  Result<nlohmann::json> answer = Error{Errc::cancelled, "interrupted", 0};
+  session.complete(keep(async_ask_once(session, request, doing), answer));
+  return answer;
 }
 
 Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {

@@ -11,6 +11,8 @@ namespace konductor::kondctl {
 
 /// Makes one short attempt. Session::ask() would try again while the server is away.
 [[nodiscard]] Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing);
+boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, kube::Request request,
+                                                              std::string doing);
 
 /// Reads the Lease of an election by ask_once().
 [[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);

@@ -41,12 +41,11 @@ WaitOutcome EvaluationRun::run() {
   boost::asio::signal_set signals(session_.io);
   hear(signals, ending_signals);
   signals.async_wait([this](const boost::system::error_code& error, int number) {
-    if (!error) tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
+    if (!error) signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
   });
-  tell(Woken{});
+  start([this](const WaitOutcome&) { session_.io.stop(); });
   if (!outcome_) session_.io.run();
   signals.cancel();
-  timer_.cancel();
   watches_.stop();
   session_.client->close();
   session_.io.restart();
@@ -54,19 +53,24 @@ WaitOutcome EvaluationRun::run() {
   return outcome_.value_or(WaitOutcome{});
 }
 
+void EvaluationRun::start(std::function<void(const WaitOutcome& outcome)> finished) {
+  finished_ = std::move(finished);
+  tell(Woken{});
+}
+
 void EvaluationRun::tell(const EvaluationEvent& event) {
   if (outcome_) return;
   EvaluationStep step = machine_.resume(event, session_.client->now());
   for (const std::string& note : step.notes) session_.console.note(note);
-  if (step.finish) {
-    outcome_ = std::move(step.finish);
-    return session_.io.stop();
-  }
+  outcome_ = std::move(step.finish);
   // Post this, because a watch may have called us and must not change now.
   boost::asio::post(session_.io, [this] {
-    if (!outcome_) watches_.follow(machine_.watch_targets(), machine_.seeks_types());
+    if (!outcome_) return watches_.follow(machine_.watch_targets(), machine_.seeks_types());
+    watches_.stop();
+    has_stopped_ = true;
   });
-  wake_at(step.wake_at);
+  wake_at(outcome_ ? std::nullopt : step.wake_at);
+  if (outcome_) finished_(*outcome_);
 }
 
 void EvaluationRun::wake_at(std::optional<MonoTime> time) {

@@ -5,6 +5,7 @@
 #include "kondctl/wait/evaluation_machine.hpp"
 #include "kube/os/clock.hpp"
 
+#include <functional>
 #include <optional>
 
 namespace konductor::kondctl {
@@ -17,6 +18,11 @@ class EvaluationRun {
 
   /// Runs until the machine finishes. Call this once. The session cannot be used after that.
   WaitOutcome run();
+  /// Begins on an event loop that another runs. `finished` must not destroy this object.
+  void start(std::function<void(const WaitOutcome& outcome)> finished);
+  void signal(Signal signal) { tell(Signalled{signal}); }
+  /// Returns whether the machine has finished, and nothing on the event loop refers to this object any more.
+  [[nodiscard]] bool is_over() const { return has_stopped_ && watches_.is_idle(); }
 
  private:
   void tell(const EvaluationEvent& event);
@@ -26,7 +32,9 @@ class EvaluationRun {
   EvaluationMachine& machine_;
   kube::BootTimer timer_;
   core::ObservedWatches watches_;
+  std::function<void(const WaitOutcome& outcome)> finished_;
   std::optional<WaitOutcome> outcome_;
+  bool has_stopped_ = false;
 };
 
 }  // namespace konductor::kondctl

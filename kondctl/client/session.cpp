@@ -64,30 +64,22 @@ Surroundings look_around(const kube::ClusterAccess& access, const kube::Environm
   return found;
 }
 
-boost::asio::awaitable<void> send_patiently(Session& session, const kube::Request& request, const std::string& doing,
-                                            kube::MonoTime until, std::optional<Result<nlohmann::json>>& out) {
-  RetryDelay delay(retry_first, retry_most, random_number());
-  kube::BootTimer timer(co_await boost::asio::this_coro::executor);
-  while (true) {
-    const kube::Duration left = until - kube::mono_now();
-    const kube::Duration time = std::clamp(left, kube::Duration{1}, longest_request);
-    auto answer = co_await session.client->send(request, time);
-    session.learn_rights(request.method, answer);
-    if (answer) {
-      out = kube::classify(*answer, doing);
-    } else {
-      Error error = answer.error();
-      error.detail = doing + ": " + error.detail;
-      out = std::move(error);
-    }
-    if (*out || !is_retryable(out->error().code)) co_return;
-    timer.expires_at(std::min(kube::mono_now() + delay.next(out->error()), until));
-    co_await timer.async_wait(boost::asio::use_awaitable);
-    if (kube::mono_now() >= until) co_return;
-  }
-}
-
 }  // namespace
+
+Session::Session(std::shared_ptr<Cluster> cluster, const Invocation& command, Console& words, kube::MonoTime start)
+    : cluster_(std::move(cluster)),
+      invocation(command),
+      console(words),
+      started(start),
+      io(cluster_->io),
+      client(cluster_->client.get()),
+      ns_(command.global.ns) {
+  if (const std::string why = why_not_this_pod(cluster_->surroundings); !why.empty() && !command.claim.holder)
+    console.note(why);
+  if (!ns_.empty()) return;
+  const auto who = identity();
+  ns_ = who && !who->pod_namespace.empty() ? who->pod_namespace : cluster_->default_ns;
+}
 
 Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Console& console, kube::MonoTime started,
                                                Asks asks) {
@@ -97,36 +89,33 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   }
   const auto access = kube::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
   if (!access) return access.error();
-  const std::string& default_ns = access->ns;
-  std::unique_ptr<Session> session(new Session(invocation, console, started));
+  auto cluster = std::make_shared<Cluster>();
   kube::TransportSettings transport;
   // The part before the slash is also the manager of our writes in metadata.managedFields.
   transport.user_agent = "kondctl/" KONDCTL_VERSION;
   // The watch goes on with the connection that created the claim, which saves a TLS handshake. `run` and `hold` also
   // need one to release the claim at once.
   transport.streams_take_idle = invocation.action != core::Action::run && invocation.action != core::Action::hold;
-  auto client = kube::KubeClient::create(session->io.get_executor(), *access, environment, transport);
+  auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
   if (!client) return client.error();
-  session->client = std::move(*client);
-  session->client->on_warning([&console](const std::string& text) { console.warning(text); });
-  session->client->retry_transient_refusals();
-  session->surroundings_ = look_around(*access, environment);
-  if (access->exec) session->exec_plugin_ = kube::one_line(access->exec->command, 200);
-  session->withholds_credentials_ = access->withheld;
-  if (const std::string why = why_not_this_pod(session->surroundings_); !why.empty() && !invocation.claim.holder) {
-    console.note(why);
-  }
-  session->ns_ = invocation.global.ns;
-  if (session->ns_.empty()) {
-    const auto who = session->identity();
-    session->ns_ = who && !who->pod_namespace.empty() ? who->pod_namespace : default_ns;
-  }
+  cluster->client = std::move(*client);
+  cluster->client->on_warning([&console](const std::string& text) { console.warning(text); });
+  cluster->client->retry_transient_refusals();
+  cluster->surroundings = look_around(*access, environment);
+  cluster->default_ns = access->ns;
+  if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, 200);
+  cluster->withholds_credentials = access->withheld;
+  std::unique_ptr<Session> session(new Session(std::move(cluster), invocation, console, started));
   console.detail("API server " + session->client->origin() + ", namespace " + session->ns_);
   return session;
 }
 
+std::unique_ptr<Session> Session::sibling(const Invocation& command, Console& words, kube::MonoTime start) const {
+  return std::unique_ptr<Session>(new Session(cluster_, command, words, start));
+}
+
 void Session::log_in() {
-  if (exec_plugin_.empty()) return;
+  if (exec_plugin().empty()) return;
   const auto& timeout = invocation.claim.timeout;
   const kube::MonoTime until = timeout ? started + *timeout : kube::MonoTime::max();
   // Signals stay pending for the action that follows, which knows how to end.
@@ -142,10 +131,14 @@ kube::MonoTime Session::limit(kube::Duration usual) const {
   return timeout ? started + *timeout : ready() + usual;
 }
 
-Result<nlohmann::json> Session::ask(const kube::Request& request, const std::string& doing, kube::MonoTime until) {
-  std::optional<Result<nlohmann::json>> answer;
-  console.detail(std::string(to_string(request.method)) + " " + request.target);
+void Session::complete(boost::asio::awaitable<void> work) {
   io.restart();
+  // A child that still ends is not awaited.
+  boost::asio::co_spawn(io, std::move(work), [this](const std::exception_ptr&) { io.stop(); });
+  io.run();
+}
+
+void Session::complete_unless_signalled(boost::asio::awaitable<void> work) {
   int signalled = 0;
   boost::asio::signal_set signals(io);
   hear(signals, ending_signals);
@@ -155,13 +148,35 @@ Result<nlohmann::json> Session::ask(const kube::Request& request, const std::str
     client->close();  // also ends an exec plugin, with everything that it started
     io.stop();
   });
-  boost::asio::co_spawn(io, send_patiently(*this, request, doing, until, answer),
-                        [this](const std::exception_ptr&) { io.stop(); });  // a child that still ends is not awaited
-  io.run();
+  complete(std::move(work));
   signals.clear();
   if (signalled != 0) std::raise(signalled);
-  if (!answer) return Error{Errc::cancelled, doing + ": interrupted", 0};
-  return std::move(*answer);
+}
+
+Result<nlohmann::json> Session::ask(const kube::Request& request, const std::string& doing, kube::MonoTime until) {
+  Result<nlohmann::json> answer = Error{Errc::cancelled, doing + ": interrupted", 0};
+  complete_unless_signalled(keep(async_ask(request, doing, until), answer));
+  return answer;
+}
+
+boost::asio::awaitable<Result<nlohmann::json>> Session::async_ask(kube::Request request, std::string doing,
+                                                                  kube::MonoTime until) {
+  console.detail(std::string(to_string(request.method)) + " " + request.target);
+  RetryDelay delay(retry_first, retry_most, random_number());
+  kube::BootTimer timer(io.get_executor());
+  while (true) {
+    const kube::Duration left = until - kube::mono_now();
+    const kube::Duration time = std::clamp(left, kube::Duration{1}, longest_request);
+    const auto response = co_await client->send(request, time);
+    learn_rights(request.method, response);
+    Result<nlohmann::json> answer = kube::read_answer(response, doing);
+    if (!response)
+      answer = Error{response.error().code, doing + ": " + response.error().detail, response.error().retry_after_s};
+    if (answer || !is_retryable(answer.error().code)) co_return answer;
+    timer.expires_at(std::min(kube::mono_now() + delay.next(answer.error()), until));
+    co_await timer.async_wait(boost::asio::use_awaitable);
+    if (kube::mono_now() >= until) co_return answer;
+  }
 }
 
 Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource, const std::string& ns,
@@ -221,17 +236,18 @@ Result<std::string> Session::claim_ns(const Identity& holder) const {
 }
 
 std::string Session::advice_on_pod() const {
-  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(surroundings_, console.errors());
+  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.errors());
 }
 
 bool Session::is_misled_by_pod(const kube::MissingRight& right) const {
-  return !invocation.claim.holder && surroundings_.has_unproven_pod() && right.ns == surroundings_.pod_namespace &&
+  const Surroundings& found = cluster_->surroundings;
+  return !invocation.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
          right.user.starts_with(of_service_account) &&
          !right.user.starts_with(std::string(of_service_account) + right.ns + ":");
 }
 
 Result<Identity> Session::identity() const {
-  return identify(surroundings_, invocation.claim.holder, invocation.claim.slot);
+  return identify(cluster_->surroundings, invocation.claim.holder, invocation.claim.slot);
 }
 
 }  // namespace konductor::kondctl

@@ -16,18 +16,45 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace konductor::kondctl {
 
+/// Stores the result of a coroutine, for Session::complete().
+template <class Value, class Target>
+boost::asio::awaitable<void> keep(boost::asio::awaitable<Value> work, Target& target) {
+  Value value = co_await std::move(work);
+  target = std::move(value);
+}
+
 /// The context of an action: the command line, the API server, and the holder's identity.
 class Session {
+  /// Shared with the siblings.
+  struct Cluster {
+    boost::asio::io_context io{1};
+    std::unique_ptr<kube::KubeClient> client;
+    Surroundings surroundings;
+    std::string default_ns;  // of the kubeconfig
+    std::string exec_plugin;
+    bool withholds_credentials = false;
+  };
+  std::shared_ptr<Cluster> cluster_;
+
  public:
   enum class Asks { the_user, nothing };
   /// Finds the cluster and reads its credentials, but does not connect yet. All arguments must outlive the session.
   /// `asks` says whether a credential plugin may ask the user at the terminal.
   static Result<std::unique_ptr<Session>> open(const Invocation& invocation, Console& console, kube::MonoTime started,
                                                Asks asks = Asks::the_user);
+
+  /// Returns a session for another command, with the same event loop and connections. It must not run that loop.
+  [[nodiscard]] std::unique_ptr<Session> sibling(const Invocation& command, Console& words, kube::MonoTime start) const;
+
+  /// Runs the event loop until `work` has ended.
+  void complete(boost::asio::awaitable<void> work);
+  /// Like complete(). An ending signal closes the connections, and then ends the process.
+  void complete_unless_signalled(boost::asio::awaitable<void> work);
 
   /// Runs the kubeconfig's exec plugin, if it names one, for as long as that takes or --timeout allows. If the plugin
   /// fails, the first request reports it.
@@ -36,6 +63,9 @@ class Session {
   /// Sends a request, waits for the answer and classifies it. Errors start with `doing`. While the server cannot be
   /// reached, it tries again until `until`.
   Result<nlohmann::json> ask(const kube::Request& request, const std::string& doing, kube::MonoTime until);
+  /// Like ask(), in a coroutine on the event loop.
+  boost::asio::awaitable<Result<nlohmann::json>> async_ask(kube::Request request, std::string doing,
+                                                           kube::MonoTime until);
   /// Returns all objects of a list, which it reads page by page.
   Result<std::vector<nlohmann::json>> list(const kube::Resource& resource, const std::string& ns,
                                            const std::string& field_selector, kube::MonoTime until);
@@ -62,7 +92,7 @@ class Session {
   /// Returns the namespace of the holder's claim, or that of the claim which the command line names.
   [[nodiscard]] Result<std::string> claim_ns(const Identity& holder) const;
   /// The command that gives the credentials, for messages. Empty if there is none.
-  [[nodiscard]] const std::string& exec_plugin() const { return exec_plugin_; }
+  [[nodiscard]] const std::string& exec_plugin() const { return cluster_->exec_plugin; }
 
   /// Our own time limits start here, because the time for a login does not count.
   [[nodiscard]] kube::MonoTime ready() const { return ready_.value_or(started); }
@@ -72,23 +102,19 @@ class Session {
   static constexpr kube::Duration for_objects = std::chrono::seconds{10};  // to read or write one object, or to list
   static constexpr kube::Duration for_claims = std::chrono::seconds{30};   // to change a claim that others change
   /// Returns whether the kubeconfig's credentials are not sent, because the server is http://.
-  [[nodiscard]] bool withholds_credentials() const { return withholds_credentials_; }
+  [[nodiscard]] bool withholds_credentials() const { return cluster_->withholds_credentials; }
 
   const Invocation& invocation;
   Console& console;
   const kube::MonoTime started;
-  boost::asio::io_context io{1};
-  std::unique_ptr<kube::KubeClient> client;
+  boost::asio::io_context& io;
+  kube::KubeClient* const client;
   bool command_exited = false;  // the exit code is that of the user's command, which ended without a signal
 
  private:
-  Session(const Invocation& command, Console& words, kube::MonoTime start)
-      : invocation(command), console(words), started(start) {}
+  Session(std::shared_ptr<Cluster> cluster, const Invocation& command, Console& words, kube::MonoTime start);
 
-  Surroundings surroundings_;
   std::string ns_;
-  std::string exec_plugin_;
-  bool withholds_credentials_ = false;
   std::optional<kube::MonoTime> ready_;
   std::map<kube::Method, kube::MissingRight> missing_rights_;
   std::string allowing_;  // the last command that was shown to give a missing right

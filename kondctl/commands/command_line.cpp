@@ -285,6 +285,7 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   if (const auto ok = check_format(raw.format, invocation.global.output); !ok) return ok.error();
   if (const auto ok = check_namespace(raw.global.ns); !ok) return ok.error();
   if (const auto ok = take_view_flags(raw, invocation); !ok) return ok.error();
+  if (const auto ok = take_stdio_flags(raw, invocation.claim.holding); !ok) return ok.error();
   if (invocation.purpose != Invocation::Purpose::action) return invocation;
   if (invocation.action != Action::list && invocation.all_namespaces) {
     return Error{Errc::bad_config, "-A cannot be used with a name: use -n to select the object's namespace", 0};
@@ -292,7 +293,6 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   if (const auto ok = take_name(raw, invocation); !ok) return ok.error();
   if (const auto ok = check_evaluated(raw, invocation); !ok) return ok.error();
   if (const auto ok = take_claim_flags(raw, invocation.claim); !ok) return ok.error();
-  if (const auto ok = take_stdio_flags(raw, invocation.claim.holding); !ok) return ok.error();
   // A program can tell "busy" from "done", and so may ask without waiting.
   invocation.claim.wait = invocation.claim.wait || (invocation.kind->always_waits && !raw.stdio);
   if (const auto ok = take_declared_flags(raw, invocation); !ok) return ok.error();

@@ -127,6 +127,12 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
     add_history_flags(*history);
     leaves_.push_back({history, Invocation::Purpose::history});
   }
+  if (is_view_word("serve", kinds)) {
+    CLI::App* serve =
+        add_command(app_, "serve", "For SDKs: serve many claims and waits over standard input and output");
+    add_host_flag(*serve, "parent-pid", "PID", "Exit with 2 unless this process is the parent of kondctl");
+    leaves_.push_back({serve, Invocation::Purpose::serve});
+  }
   add_plugin_commands();
   leaves_.push_back({add_command(app_, "version", "Print the versions of kondctl and of the operator"),
                      Invocation::Purpose::version});

@@ -32,6 +32,7 @@ struct HoldingOptions {
   std::string probe_address;
   bool keep = false;          // do not release the claim at the end
   bool stdio = false;         // the parent process does the work
+  bool is_served = false;     // the command is one call of `kondctl serve`
   std::optional<int> parent;  // the process that must be the parent
   int parent_signal = 0;      // for the parent, if its work outlasts the claim; 0: none
 };
@@ -83,6 +84,7 @@ struct Invocation {
     top,
     dashboard,
     history,
+    serve,
     plugin_list,
     plugin_verify,
     completion,

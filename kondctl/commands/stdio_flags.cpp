@@ -60,8 +60,8 @@ std::vector<core::KindDeclaration> with_hold(std::vector<core::KindDeclaration> 
 
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options) {
   const auto mistake = [](const char* text) { return Error{Errc::bad_config, text, 0}; };
-  options.stdio = raw.stdio;
-  if (!raw.stdio) {
+  options.stdio = raw.stdio || raw.purpose == Invocation::Purpose::serve;
+  if (!options.stdio) {
     if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
     return mistake("--parent-pid and --signal-parent need --stdio");
   }

@@ -18,8 +18,6 @@ using core::Action;
 using core::CommandDeclaration;
 using core::KindDeclaration;
 
-constexpr std::size_t most_with = 32;
-
 /// Cuts the text up to the separator off `rest`, and returns it without blanks at its ends.
 std::string cut_off(std::string_view& rest, char separator) {
   const std::string_view first = rest.substr(0, rest.find(separator));
@@ -81,12 +79,16 @@ Result<Invocation> parse_one(std::string_view rest, std::span<const KindDeclarat
   words.insert(words.end(), {"--", "true"});
   CommandLine line = parse_command_line(words, {*kind, 1});
   if (auto* invocation = std::get_if<Invocation>(&line)) return std::move(*invocation);
-  std::string_view said = std::get<Farewell>(line).err;
-  cut_off(said, ':');  // the name of the program
-  return mistake(std::string(kube::trimmed(said)));
+  return mistake(why_refused(std::get<Farewell>(line)));
 }
 
 }  // namespace
+
+std::string why_refused(const Farewell& farewell) {
+  std::string_view said = farewell.err;
+  cut_off(said, ':');  // the name of the program
+  return std::string(kube::trimmed(said));
+}
 
 Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values, const Invocation& run,
                                                  std::span<const KindDeclaration> kinds) {

@@ -9,6 +9,11 @@
 
 namespace konductor::kondctl {
 
+inline constexpr std::size_t most_with = 32;
+
+/// Returns the error of a command line that is a part of another one.
+[[nodiscard]] std::string why_refused(const Farewell& farewell);
+
 /// Reads the values of --with: KIND/[NAMESPACE/]NAME[=UNITS][,FLAG[=VALUE]...]. Each becomes the command line that
 /// would run a command under that claim alone, with the host's flags of `run`.
 [[nodiscard]] Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kondctl/dialogue/request_slot.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/error.hpp"
 #include "kube/values/request.hpp"
@@ -66,11 +67,17 @@ struct DialogueStep {
     std::uint64_t id = 0;
     kube::Request request;
     Duration time{0};  // longest time for the request
+    Ask ask = Ask::look_up;
+    bool keeps_grant = false;  // it renews a claim that is held
   };
   struct Watching {
     std::uint64_t id = 0;
     kube::Request request;
     std::size_t lane = 0;  // each lane has one watch at a time
+    // The parts of `request`, for a driver that serves many watches by one stream.
+    kube::Resource resource = {};
+    kube::NamespacedName object = {};
+    std::string resource_version = {};
   };
   std::vector<Sending> send;        // send them all at once
   std::optional<Watching> watch;    // start this watch, and stop the earlier one of its lane

@@ -54,7 +54,7 @@ struct DialogueState {
                                      .label_selector = {},
                                      .resource_version = resource_version,
                                      .timeout_s = timeout_s};
-    step.watch = {last_id, kube::watch(resource, object.ns, options)};
+    step.watch = {last_id, kube::watch(resource, object.ns, options), 0, resource, object, resource_version};
   }
   /// Takes an event of a watch. Returns its news, if any.
   [[nodiscard]] std::optional<WatchTurn::News> follow(WatchTurn& turn, const DialogueEvent& event) {
@@ -67,7 +67,7 @@ struct DialogueState {
     const auto due = slot.due();
     if (!due || now.mono < *due) return;
     const Ask ask = slot.send(++last_id, now.mono);
-    step.send.push_back({last_id, compose(ask), most});
+    step.send.push_back({last_id, compose(ask), most, ask});
   }
 };
 

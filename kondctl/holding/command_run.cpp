@@ -1,5 +1,6 @@
 #include "kondctl/holding/command_run.hpp"
 
+#include "kondctl/holding/claim_lock.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kube/values/text.hpp"
 
@@ -25,6 +26,18 @@ constexpr Duration remains_patience = std::chrono::seconds{1};
 constexpr int not_executable = 126;
 constexpr int not_found = 127;
 
+std::vector<JointNeed> for_this_process(std::vector<JointNeed> needs, Console& console) {
+  for (JointNeed& need : needs) {
+    need.inspect = [&console, lock = std::make_shared<ClaimLock>(), claim = need.wish.claim](ClaimStep& step) {
+      lock->reserve(step, claim);
+      if (!step.finish || !step.finish->grant) return;
+      console.detail("granted claim " + claim.ns + "/" + step.claim_name + ", token " +
+                     std::to_string(step.finish->grant->token));
+    };
+  }
+  return needs;
+}
+
 }  // namespace
 
 CommandRun::CommandRun(Session& session, std::vector<JointNeed> parts, std::size_t main, RunSettings settings,
@@ -34,7 +47,8 @@ CommandRun::CommandRun(Session& session, std::vector<JointNeed> parts, std::size
       guard_(std::move(guard)),
       signals_(session.io),
       remains_timer_(session.io.get_executor()),
-      tenure_(session, std::move(parts), hooks()),
+      tenure_(session.console, for_this_process(std::move(parts), session.console), session.ready(), hooks()),
+      dialogue_(session, std::bind_front(&JointTenure::resume, &tenure_)),
       main_(main) {
   session_.console.never_wait();
   // Under nohup our parent makes us ignore signals, for us and for the command. These two are needed all the same.
@@ -46,7 +60,8 @@ CommandRun::CommandRun(Session& session, std::vector<JointNeed> parts, std::size
 
 int CommandRun::run() {
   await_signals(signals_, [this](int number) { on_signal(number); });
-  const int code = tenure_.run();
+  dialogue_.run();
+  const int code = tenure_.code();
   // Ctrl-C at a terminal reaches our whole process group. But the command had the terminal, so pass the signal on, for
   // example to the script that runs us.
   const bool interrupted = code == static_cast<int>(ExitCode::interrupted) && !session_.command_exited;
@@ -107,14 +122,14 @@ void CommandRun::on_signal(int number) {
   if (number == SIGCHLD) return look_at_children();
   if (number == SIGCONT) {
     command_.resume();
-    return tenure_.turn();
+    return dialogue_.tell(Woken{});
   }
   if (run_) {
     tell(SignalCame{number});
-    return tenure_.turn();
+    return dialogue_.tell(Woken{});
   }
   if (std::ranges::find(ending_signals, number) == ending_signals.end()) return;
-  tenure_.signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
+  dialogue_.tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
 }
 
 void CommandRun::look_at_children() {
@@ -156,7 +171,7 @@ void CommandRun::await_end(CommandEnd end, MonoTime until) {
       session_.console.note("the command has left process " + daemon +
                             " running, which goes on without the claim; if it needs one, start it with its own `run`");
     }
-    return tenure_.turn();
+    return dialogue_.tell(Woken{});
   }
   remains_timer_.expires_after(look_again);
   remains_timer_.async_wait([this, end, until](const boost::system::error_code& error) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/client/dialogue_driver.hpp"
 #include "kondctl/holding/joint_tenure.hpp"
 #include "kondctl/os/command_group.hpp"
 #include "kondctl/os/group_guard.hpp"
@@ -43,6 +44,7 @@ class CommandRun {
   boost::asio::signal_set signals_;
   kube::BootTimer remains_timer_;
   JointTenure tenure_;
+  Dialogue dialogue_;
   std::size_t main_;
   std::optional<RunMachine> run_;  // set once all claims are granted
   std::optional<MonoTime> wake_at_;

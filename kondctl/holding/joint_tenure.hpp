@@ -1,7 +1,7 @@
 #pragma once
 
 #include "kondctl/acquire/joint_machine.hpp"
-#include "kondctl/client/dialogue_driver.hpp"
+#include "kondctl/client/console.hpp"
 
 #include <functional>
 #include <optional>
@@ -10,7 +10,7 @@
 
 namespace konductor::kondctl {
 
-/// A Tenure of one or more claims. Drives a JointMachine.
+/// A Tenure of one or more claims, for a driver that calls resume().
 class JointTenure {
  public:
   /// As those of a Tenure. They are only called once all claims are granted.
@@ -22,12 +22,13 @@ class JointTenure {
     std::function<std::optional<MonoTime>()> look;
   };
 
-  JointTenure(Session& session, std::vector<JointNeed> needs, Hooks hooks);
+  JointTenure(Console& console, std::vector<JointNeed> needs, MonoTime started, Hooks hooks);
+
+  /// Returns false after end(), or when it is certain that there will be no grant.
+  bool resume(const DialogueEvent& event, Now now, DialogueStep& step);
+  [[nodiscard]] int code() const { return code_.value_or(static_cast<int>(ExitCode::failed)); }
 
   // These are those of a Tenure, for all claims.
-  int run();
-  void turn() { dialogue_.tell(Woken{}); }
-  void signal(Signal signal) { dialogue_.tell(Signalled{signal}); }
   void release(MonoTime until, bool has_begun, bool succeeded);
   void end(int code) { code_ = code; }
   [[nodiscard]] std::string because(const std::string& sentence) const;
@@ -37,12 +38,9 @@ class JointTenure {
   [[nodiscard]] const ClaimWish* awaited() const { return machine_.awaited(); }
 
  private:
-  bool resume(const DialogueEvent& event, Now now, DialogueStep& step);
-
-  Session& session_;
+  Console& console_;
   JointMachine machine_;
   Hooks hooks_;
-  Dialogue dialogue_;
   bool must_turn_ = false;  // a hook has given the machine something to do
   std::optional<int> code_;
 };

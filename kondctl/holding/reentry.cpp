@@ -8,21 +8,28 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <functional>
 
 namespace konductor::kondctl {
 namespace {
 
-std::vector<core::Claim> claims_of_callers(Session& session, const ClaimWish& wish, MonoTime until) {
+bool may_be_of(const ClaimWish& wish, const std::string& claim) {
+  return !wish.kind->consumes() && claim.starts_with(claim_name_prefix(wish.primitive.name));
+}
+
+boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& session, const ClaimWish& wish,
+                                                                   MonoTime until) {
   std::vector<core::Claim> held;
   for (const std::string& name : wish.callers) {
-    if (wish.kind->consumes() || !name.starts_with(claim_name_prefix(wish.primitive.name))) continue;
-    const auto object =
-        session.ask(kube::get(wish.kind->claim_resource(), {wish.claim.ns, name}), "get " + name, until);
+    if (!may_be_of(wish, name)) continue;
+    auto asking =
+        session.async_ask(kube::get(wish.kind->claim_resource(), {wish.claim.ns, name}), "get " + name, until);
+    const auto object = co_await std::move(asking);
     auto claim = object ? core::parse_claim(*object, *wish.kind) : object.error();
     if (claim && claim->spec.primitive == wish.primitive && core::holds(claim->status.phase))
       held.push_back(std::move(*claim));
   }
-  return held;
+  co_return held;
 }
 
 /// Returns whether the plugin would leave the claim waiting if there were only these holders.
@@ -44,16 +51,11 @@ bool waits_behind(const std::vector<core::Claim>& holders, const ClaimWish& wish
          });
 }
 
-}  // namespace
-
-std::optional<ClaimOutcome> refusal_of_reentry(Session& session, const ClaimWish& wish) {
-  const MonoTime until = session.limit(Session::for_objects);
-  const auto held = claims_of_callers(session, wish, until);
-  if (held.empty()) return std::nullopt;
+/// `object` is the primitive, of which the callers hold `held`.
+std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimWish& wish, const std::vector<core::Claim>& held,
+                                          Result<nlohmann::json> object) {
   const std::string fact =
       fmt::format("its own caller holds {}, with the claim {}", subject_of(wish), held.back().metadata.name.name);
-  auto object =
-      session.ask(kube::get(wish.kind->primitive_resource(), wish.primitive), doing(Ask::look_up, wish), until);
   const auto primitive =
       object ? core::parse_primitive(std::make_shared<const nlohmann::json>(std::move(*object))) : object.error();
   if (!primitive) {
@@ -71,6 +73,25 @@ std::optional<ClaimOutcome> refusal_of_reentry(Session& session, const ClaimWish
                                   "work needs in the outer one",
                                   fact),
                       std::nullopt};
+}
+
+}  // namespace
+
+boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Session& session, const ClaimWish& wish) {
+  const MonoTime until = session.limit(Session::for_objects);
+  const auto held = co_await claims_of_callers(session, wish, until);
+  if (held.empty()) co_return std::nullopt;
+  auto asking =
+      session.async_ask(kube::get(wish.kind->primitive_resource(), wish.primitive), doing(Ask::look_up, wish), until);
+  auto object = co_await std::move(asking);
+  co_return judge_reentry(session, wish, held, std::move(object));
+}
+
+std::optional<ClaimOutcome> refusal_of_reentry(Session& session, const ClaimWish& wish) {
+  std::optional<ClaimOutcome> refusal;
+  if (std::ranges::any_of(wish.callers, std::bind_front(may_be_of, std::cref(wish))))
+    session.complete_unless_signalled(keep(async_refusal_of_reentry(session, wish), refusal));
+  return refusal;
 }
 
 }  // namespace konductor::kondctl

@@ -64,6 +64,9 @@ ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Consol
 /// Prints an error, and returns its exit code.
 ExitCode report(Console& console, const Error& error);
 
+/// If the command failed because a right was missing, prints the role that gives this right.
+void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds);
+
 /// Returns --timeout, another jitter for each process, and how often people are told that they wait.
 DialogueSettings dialogue_settings(const Session& session);
 /// Returns dialogue_settings(), and the settings of the wait for a grant.
@@ -94,6 +97,11 @@ void print_claim(Session& session, const ClaimPlace& place, const nlohmann::json
 /// Returns a grant as -o json shows it.
 [[nodiscard]] nlohmann::json facts_of_grant(const core::KindDeclaration& kind, const ClaimPlace& place,
                                             const ClaimOutcome::Grant& grant);
+/// Returns a grant as the line `granted` of docs/stdio.md shows it.
+[[nodiscard]] nlohmann::json members_of_grant(const core::KindDeclaration& kind, ClaimPlace place,
+                                              const ClaimOutcome::Grant& grant);
+/// Fails if --parent-pid is not our parent, or if --signal-parent cannot reach it.
+Result<void> check_parent(const HoldingOptions& asked);
 /// Prints a grant as the result.
 void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant);
 

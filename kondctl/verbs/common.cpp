@@ -62,11 +62,13 @@ Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocat
     // A consumed grant is for one process, and so is one for a parent. So each gets a claim of its own, also in one
     // Pod.
     const ClaimOptions& asked = invocation.claim;
-    if (invocation.kind->consumes() || (asked.holding.stdio && asked.slot.empty() && !asked.holder)) {
+    const bool has_own_claim = asked.holding.stdio && asked.slot.empty() && (!asked.holder || asked.holding.is_served);
+    if (invocation.kind->consumes() || has_own_claim) {
       std::random_device random;
       place.identity.slot += "/" + random_slot(std::uint64_t{random()} << 32U | random());
     }
     name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
+    if (has_own_claim) place.reserved_name.clear();  // nobody can guess the name, so no request need look for it
   }
   return place;
 }

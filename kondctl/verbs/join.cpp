@@ -15,22 +15,6 @@ namespace {
 
 constexpr std::size_t longest_participant = 60;  // characters that are shown
 
-WaitWish wish_to_join(const Session& session, const ClaimPlace& place) {
-  WaitWish wish = wish_to_wait(session);
-  wish.wait = session.invocation.claim.wait;
-  ClaimWish claim;
-  claim.kind = wish.kind;
-  claim.primitive = wish.primitive;
-  claim.claim = place.claim;
-  claim.own_only = place.own_only;
-  claim.reserved_name = place.reserved_name;
-  claim.pod = place.identity.pod;
-  claim.holder = place.identity.holder;
-  claim.fields = session.invocation.fields;
-  wish.join = std::move(claim);
-  return wish;
-}
-
 nlohmann::json describe(const Session& session, const WaitWish& wish, const WaitOutcome& outcome) {
   nlohmann::json facts = ending_as_json(wish, outcome);
   facts["holder"] = wish.join->holder;
@@ -74,7 +58,6 @@ void print_joined(Session& session, const WaitWish& wish, const WaitOutcome& out
 ExitCode join(Session& session) {
   auto place = place_claim(session, session.invocation);
   if (!place) return report(session.console, place.error());
-  place_joining(session, *place);
   const WaitWish wish = wish_to_join(session, *place);
   const WaitOutcome outcome = wish.join->is_elsewhere()
                                   ? drive(session, RemoteJoinMachine(wish, dialogue_settings(session), session.ready()))

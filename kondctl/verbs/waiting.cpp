@@ -53,6 +53,23 @@ void place_joining(const Session& session, ClaimPlace& place) {
                  claim_name({identity.key, place.primitive, (identity.lasting ? "" : identity.slot + "/") + round}));
 }
 
+WaitWish wish_to_join(const Session& session, ClaimPlace place) {
+  place_joining(session, place);
+  WaitWish wish = wish_to_wait(session);
+  wish.wait = session.invocation.claim.wait;
+  ClaimWish claim;
+  claim.kind = wish.kind;
+  claim.primitive = wish.primitive;
+  claim.claim = place.claim;
+  claim.own_only = place.own_only;
+  claim.reserved_name = place.reserved_name;
+  claim.pod = place.identity.pod;
+  claim.holder = place.identity.holder;
+  claim.fields = session.invocation.fields;
+  wish.join = std::move(claim);
+  return wish;
+}
+
 std::string ending(const WaitWish& wish, const WaitOutcome& outcome) {
   const std::string subject = subject_of(wish);
   if (wish.round) return subject + " has served round " + std::to_string(*wish.round);

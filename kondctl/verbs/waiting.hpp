@@ -17,6 +17,8 @@ namespace konductor::kondctl {
 /// Names the claim by which the participant of `place` joins. The same participant always has the same name, wherever
 /// it runs. If it is not named, it is the Pod or the holder, and the claims of others do not count.
 void place_joining(const Session& session, ClaimPlace& place);
+/// Returns a wait that first joins as the participant of `place`.
+[[nodiscard]] WaitWish wish_to_join(const Session& session, ClaimPlace place);
 
 /// Returns how the wait ended: "widget team/q is Open: 3 of 3 have come", or "widget team/q has served round 4".
 [[nodiscard]] std::string ending(const WaitWish& wish, const WaitOutcome& outcome);

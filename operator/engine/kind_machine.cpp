@@ -280,8 +280,9 @@ KindMachine::Counters KindMachine::Impl::counters() const {
   for (const auto& [name, known] : primitives_.entries()) {
     if (known.primitive) ++result.primitives;
     if (!leading_) continue;
-    result.holding += decider_.counts(known).holding;
-    result.waiting += decider_.counts(known).waiting;
+    const auto& counts = decider_.counts(known);
+    result.holding += counts.holding;
+    result.waiting += counts.waiting;
     result.unattended += count_unattended(claims_.index(name));
     if (!missing_right_for(known).empty()) unwritable.insert(name.ns);
   }

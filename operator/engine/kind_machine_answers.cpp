@@ -89,6 +89,7 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
   auto* known = claims.known(about.claim_key, about.claim_uid);
   if (known != nullptr) {
     note_outcome(known->notes, outcome, object ? std::string{} : object.error().detail);
+    of.had_write_in_vain = of.had_write_in_vain || known->notes.last_write.in_vain();
     of.due.add(*known, now.mono);
   }
   switch (outcome) {
@@ -113,7 +114,8 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
 /// Returns why the operator may not write the status of this primitive, or of its claims. Empty if it may.
 std::string KindMachine::Impl::missing_right_for(const Entry& entry) const {
   if (entry.primitive && !status_.missing_right(entry).empty()) return status_.missing_right(entry);
-  return claims_.of(entry.name).empty() ? std::string{} : outbox_.writes_refused().words(entry.name.ns);
+  std::string refusal = outbox_.writes_refused().words(entry.name.ns);
+  return refusal.empty() || claims_.of(entry.name).empty() ? std::string{} : std::move(refusal);
 }
 
 std::string KindMachine::Impl::missing_right() const {
@@ -132,7 +134,7 @@ std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now)
   };
   for (const auto& [name, known] : primitives_.entries()) {
     if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) ||
-        std::ranges::any_of(claims_.index(name).open_claims(), is_refused))
+        (known.had_write_in_vain && std::ranges::any_of(claims_.index(name).open_claims(), is_refused)))
       names.insert(name);
   }
   return names;

@@ -65,6 +65,7 @@ class Entry {
   std::string gone_uid;                      // UID of the last primitive of this name that was deleted
   kube::MonoTime last_claim{};               // when one of the primitive's claims last changed
   DueQueue due;                              // deadlines of the primitive's claims
+  bool had_write_in_vain = false;            // of a claim; until then a scrape need not look at each claim
 
  private:
   bool asked_ = true;

@@ -1,5 +1,5 @@
-// block KUBECONFIG NAMESPACE: for each line of its input, enters and leaves a block of the Go SDK, and prints the
-// milliseconds.
+// block KUBECONFIG NAMESPACE GOROUTINES: for each line of its input, so many goroutines enter and leave a block of the
+// Go SDK at once, and it prints the milliseconds.
 package main
 
 import (
@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
+	"sync"
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
@@ -24,12 +26,24 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	goroutines, err := strconv.Atoi(os.Args[3])
+	if err != nil {
+		log.Fatal(err)
+	}
 	nothing := func(context.Context, *konductor.Held) error { return nil }
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		began := time.Now()
-		if err := client.Semaphore("q").Do(context.Background(), 1, nothing); err != nil {
-			log.Fatal(err)
+		var all sync.WaitGroup
+		all.Add(goroutines)
+		for range goroutines {
+			go func() {
+				defer all.Done()
+				if err := client.Semaphore("q").Do(context.Background(), 1, nothing); err != nil {
+					log.Fatal(err)
+				}
+			}()
 		}
+		all.Wait()
 		fmt.Println(time.Since(began).Seconds() * 1000)
 	}
 }

@@ -1,9 +1,11 @@
-"""Entering and leaving a block that holds a free permit: in Python beside `kondctl run`, in Go beside the floor."""
+"""Entering and leaving a block that holds a permit: one after the other beside the floor, and a thousand at once."""
 from __future__ import annotations
 
 import contextlib
 import itertools
 import os
+import select
+import statistics
 import subprocess
 import sys
 import time
@@ -11,12 +13,13 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from base import Failure, last_lines
-from figures import latency, ratio
+from figures import Figure, latency, ratio
 from harness.world import BUILD, ROOT, Client, World
 from latency import free_semaphore
 from programs import find_go, go_environment
 from rig import Rig, scenario
 from spawned import APART_SECONDS, WARM, kondctl, run
+from usage import family, peak_rss_mb
 
 HERE = Path(__file__).parent
 
@@ -31,7 +34,7 @@ def sdks(rig: Rig, blocks: int = 4, rounds: int = 20) -> None:
         rig.clear()
         with rig.operator():
             ns = free_semaphore(rig)
-            with (blocks_of([program, world.kubeconfig, ns], {}) as in_go,
+            with (blocks_of([program, world.kubeconfig, ns, 1], {}) as in_go,
                   blocks_of([sys.executable, HERE / "block.py", ns], python_environment(world)) as in_python):
                 measured = in_turns(rounds, in_go, lambda ns=ns: kondctl_run(world, ns), in_python)
             for samples, block in zip((go, command, python), measured):
@@ -39,7 +42,54 @@ def sdks(rig: Rig, blocks: int = 4, rounds: int = 20) -> None:
         rig.clear()
     for name, samples in (("block: floor", floor), ("block: Go", go), ("block: kondctl run", command), ("block: Python", python)):
         rig.add(*latency("sdks", name, [*itertools.chain(*rig.keep(name, samples))]))
-    rig.add(ratio("sdks", "block: Go / floor", go, floor, 1.25), ratio("sdks", "block: Python / kondctl run", python, command, 1.2))
+    rig.add(ratio("sdks", "block: Go / floor", go, floor, 1.25), ratio("sdks", "block: Python / floor", python, floor, 1.25))
+
+
+@scenario()
+def crowd(rig: Rig, tasks: int = 1000, blocks: int = 2) -> None:
+    """Both programs start cold, on a Semaphore of their own. They take turns in going first."""
+    world, program, peaks = rig.world, go_block(), []
+
+    def in_go(ns: str) -> float:
+        with blocks_of([program, world.kubeconfig, ns, tasks], {}) as once:
+            return once()
+
+    def in_python(ns: str) -> float:
+        took, peak = python_crowd(world, ns, tasks)
+        peaks.append(peak)
+        return took
+
+    for permits in (tasks, 5):
+        times: dict[Callable[[str], float], list[list[float]]] = {in_go: [], in_python: []}
+        for block in range(blocks):
+            for way in (in_python, in_go) if block % 2 else (in_go, in_python):
+                with rig.operator():
+                    times[way].append([way(free_semaphore(rig, permits))])
+                rig.clear()
+        what = f"{tasks:,} blocks at once on {permits:,} permits"
+        for name, way in (("Go", in_go), ("Python", in_python)):
+            rig.add(Figure("crowd", f"{what}: {name}", statistics.median(sum(times[way], [])) / 1000, "s", 1))
+        rig.add(ratio("crowd", f"{what}: Python / Go", times[in_python], times[in_go], 1.25))
+    children, memory, files = map(max, zip(*peaks))
+    rig.add(Figure("crowd", "Python: child processes", children, "", 0, 1),
+            Figure("crowd", "Python: more memory, with its children", memory, "MB", 0, 64),
+            Figure("crowd", "Python: more open files", files, "", 0, 31))
+
+
+def python_crowd(world: World, ns: str, tasks: int) -> tuple[float, tuple[float, ...]]:
+    """The milliseconds, and by how much its children, memory and files have grown at most."""
+    with Client([sys.executable, HERE / "crowd.py", ns, tasks], env={**os.environ, **python_environment(world)},
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        def used() -> tuple[float, ...]:
+            return len(family(process.pid)), peak_rss_mb(process.pid), len(os.listdir(f"/proc/{process.pid}/fd"))
+
+        process.stdout.readline()
+        samples = [used()]
+        print(file=process.stdin, flush=True)
+        while not select.select([process.stdout], [], [], 0.25)[0]:
+            samples.append(used())
+        samples.append(used())
+        return float(process.stdout.readline()), tuple(max(values) - values[0] for values in zip(*samples))
 
 
 def python_environment(world: World) -> dict[str, str]:

@@ -34,6 +34,7 @@ SCENARIOS = {
     "acquire": latency.acquire,
     "command": command.command,
     "sdks": sdks.sdks,
+    "crowd": sdks.crowd,
     "handoff": latency.handoff,
     "lease": latency.lease,
     "queue": latency.queue,

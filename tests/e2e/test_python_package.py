@@ -68,7 +68,9 @@ def the_example_runs(world, ns, root, image):
 def test_the_wheel_runs_the_first_example_with_its_own_kondctl(world, ns, debian):
     debian.run(PYTHON, "-m", "pip", "install", "--no-index", f"/packages/{next(PACKAGES.glob('*.whl')).name}")
     bundle = next(debian.path.glob(BUNDLE))
-    assert debian.run(f"/{bundle.relative_to(debian.path)}/bin/kondctl", "plugin", "list", "-o", "name").split() == KINDS
+    assert debian.run("/opt/venv/bin/kondctl", "plugin", "list", "-o", "name").split() == KINDS
+    assert debian.run("/opt/venv/bin/kondctl", "__complete", "--", "semap").split() == ["semaphore"]
+    assert "api-quota" in debian.run("/opt/venv/bin/kondctl", "semaphore", "list")
     assert {file.name for file in bundle.parents[1].glob("kondctl-*.dist-info/licenses/*")} == {"LICENSE", "copyright"}
     the_example_runs(world, ns, debian, "example.com/python-wheel:1")
 
@@ -78,7 +80,7 @@ def test_the_package_from_a_git_url_runs_the_first_example_with_the_kondctl_in_p
     output_of(sys.executable, "-m", "pip", "download", "--dest", debian.path / "packages", *backend)
     commit_sdk(debian.path / "packages/konductor.git")
     debian.run(PYTHON, "-m", "pip", "install", "--no-index", "--find-links=/packages", "git+file:///packages/konductor.git#subdirectory=sdk/python")
-    assert not any(debian.path.glob(BUNDLE))
+    assert not any(debian.path.glob(BUNDLE)) and not (debian.path / "opt/venv/bin/kondctl").exists()
     without = debian.process(PYTHON, EXAMPLE)
     assert without.returncode == 1 and "PATH" in without.stdout.splitlines()[-1], without.stdout
 

@@ -56,7 +56,8 @@ USES = {
     "kondctl/holding": ["kondctl/why"],
     "kondctl/verify": ["kondctl/commands"],
     "kondctl/verbs": ["kondctl/holding", "kondctl/verify", "kondctl/history"],
-    "kondctl": ["kondctl/verbs"],
+    "kondctl/serve": ["kondctl/verbs"],
+    "kondctl": ["kondctl/serve"],
 }
 NAMESPACES = {"kube": "kube", "core": "core", "operator": "engine", "jobs": "jobs", "kondctl": "kondctl"}  # by the top folder
 HOST = tuple(f"{top}/" for top in NAMESPACES)
@@ -70,7 +71,7 @@ PLUGINS = {path.name for path in (ROOT / "plugins").iterdir() if path.is_dir()}
 MAY_INCLUDE = {folder: reach(folder) for folder in USES} | {"plugins": PLUGINS}
 IO = ("kube/os/", "kube/http/", "kondctl/os/")
 IMPURE = ("kube/os", "kube/http", "core/loader", "core/drivers", "jobs/program", "operator/program",
-          "kondctl", "kondctl/os", "kondctl/client", "kondctl/why", "kondctl/holding", "kondctl/verbs")
+          "kondctl", "kondctl/os", "kondctl/client", "kondctl/why", "kondctl/holding", "kondctl/verbs", "kondctl/serve")
 PURE = tuple(f"{folder}/" for folder in MAY_INCLUDE if folder not in IMPURE)
 IMPURE_HEADERS = re.compile(r"<(boost/asio|boost/beast|boost/dll|openssl/|spdlog/|fstream|thread|mutex|filesystem|unistd\.h|sys/)")
 CLOCK = re.compile(r"_clock::now\(|clock_gettime\(|\btime\(nullptr\)|gettimeofday\(")

@@ -339,3 +339,108 @@ def rate_limit_grants_its_burst_and_then_is_busy(stage):
     kondctl.rate_limit("r").take(2)
     with pytest.raises(kondctl.Busy):
         kondctl.rate_limit("r").take(blocking=False)
+    with pytest.raises(kondctl.Busy) as busy:
+        kondctl.rate_limit("r").take(2, blocking=False)
+    assert 7100 < busy.value.retry_after <= 7200
+
+
+@case
+def acquire_holds_until_release(stage):
+    queue, lock = stage.lease("l"), kondctl.lease("l")
+    held = lock.acquire()
+    with pytest.raises(kondctl.Busy) as busy:
+        lock.acquire(blocking=False)
+    assert busy.value.retry_after is None and "--" not in str(busy.value)
+    held.release()
+    with pytest.raises(kondctl.UsageError, match="released already"):
+        held.release()
+    with lock.acquire(timeout=PATIENCE):
+        assert queue.holders == 1
+
+    async def lose_one():
+        lost = await lock.acquire_async()
+        queue.lose()
+        with pytest.raises(kondctl.Lost):
+            await asyncio.to_thread(lost.sleep, PATIENCE)
+        with pytest.raises(kondctl.Lost):
+            await lost.release_async()
+
+    asyncio.run(lose_one())
+    assert queue.holders == 0
+
+
+@case
+def release_records_a_success_only_if_it_is_told(stage):
+    stage.once("o")
+    kondctl.once("o").acquire().release()
+    assert "without `succeeded`" in stage.caplog.text
+    kondctl.once("o").acquire().release(succeeded=True)
+    with pytest.raises(kondctl.AlreadyDone):
+        kondctl.once("o").acquire()
+
+
+@case
+def lead_stops_the_work_at_a_loss_and_asks_again(stage):
+    queue, tokens = stage.lease("l"), []
+
+    def is_first_term(held):
+        tokens.append(held.token)
+        if len(tokens) % 2:
+            queue.lose()
+        return len(tokens) % 2
+
+    def work(held):
+        held.sleep(PATIENCE if is_first_term(held) else 0)
+        return "done"
+
+    async def work_async():
+        await asyncio.sleep(PATIENCE if is_first_term(kondctl.current()) else 0)
+        return "done"
+
+    assert kondctl.lease("l").lead(work) == asyncio.run(kondctl.lease("l").lead(work_async)) == "done"
+    assert (len(tokens), queue.holders) == (4, 0) and tokens == sorted(set(tokens))
+
+
+@case
+def status_has_the_holders_and_the_line(stage):
+    queue, pool = stage.pool("p", items=["a"]), kondctl.pool("p", holder="ann")
+    with line_behind(pool, queue, [kondctl.pool("p", holder="bob"), kondctl.pool("p", holder="cyd", priority=5)]):
+        status = pool.status()
+    assert [(one.holder, one.items, one.units, one.reason) for one in status.holders] == [("ann", ["a"], 1, "")]
+    assert [(one.holder, one.priority or 0, one.token) for one in status.waiting] == [("cyd", 5, None), ("bob", 0, None)]
+    assert status.is_complete and all(one.reason and one.since.tzinfo for one in status.waiting)
+    assert asyncio.run(pool.status_async()) == kondctl.Status([], [], is_complete=True)
+    with pytest.raises(kondctl.NotFound):
+        kondctl.pool("missing").status()
+
+
+@case
+def all_of_holds_all_or_none_in_any_order(stage):
+    lease, pool = stage.lease("l"), stage.pool("p", items=["a"])
+    stage.rate_limit("r", limit=1, per="1h", burst=2)
+    a, b = kondctl.lease("l"), kondctl.pool("p")
+    with kondctl.all_of(kondctl.rate_limit("r", count=2), b, a) as held:
+        assert ([one.units for one in held.parts], held.item, lease.holders, pool.holders) == ([2, 1, 1], "a", 1, 1)
+        with pytest.raises(kondctl.UsageError, match="own caller"):
+            enter(b)
+    with pytest.raises(kondctl.Busy):
+        enter(kondctl.all_of(a, b, kondctl.rate_limit("r"), blocking=False))
+    assert (lease.holders, pool.holders) == (0, 0)
+    with ThreadPoolExecutor(4) as threads:
+        assert len(list(threads.map(enter, [kondctl.all_of(a, b), kondctl.all_of(b, a)] * 2))) == 4
+    with pytest.raises(kondctl.Lost), kondctl.all_of(a, b) as held:
+        pool.lose()
+        held.sleep(PATIENCE)
+    assert lease.holders == 0
+
+
+@case
+def all_of_with_a_once_skips_work_that_is_done(stage):
+    stage.once("o")
+    stage.semaphore("q", permits=2, per_key=1)
+
+    @kondctl.all_of(kondctl.semaphore("q", key=lambda tenant: tenant), kondctl.once("o", key=lambda tenant: tenant))
+    def migrate(tenant):
+        return [one.key for one in kondctl.semaphore("q").status().holders]
+
+    assert [migrate("a"), migrate("a"), migrate("b")] == [["a"], None, ["b"]]

@@ -1,5 +1,6 @@
 """A kondctl that is missing or behaves as no current one does. A shell script plays it."""
 
+import asyncio
 import os
 import subprocess
 import sys
@@ -11,13 +12,14 @@ import kondctl
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="starts processes")
 
+FORMER = """case $1 in serve) echo 'kondctl: there is no kind "serve"; the kinds are: lease' >&2; exit 2; esac"""
 GRANT = """echo '{"version":1,"event":"granted","token":7,"units":1,"claim":"c","stopAt":%s,"news":1}'"""
 
 
 @pytest.fixture
 def play(tmp_path, monkeypatch):
-    def write(script, shell="/bin/sh"):
-        (tmp_path / "kondctl").write_text(f"#!{shell}\n{script}\n")
+    def write(script, shell="/bin/sh", is_former=True):
+        (tmp_path / "kondctl").write_text(f"#!{shell}\n{FORMER if is_former else ''}\n{script}\n")
         (tmp_path / "kondctl").chmod(0o755)
 
     monkeypatch.setenv("PATH", str(tmp_path))
@@ -74,7 +76,7 @@ def test_check_waits_for_the_renewal_that_found_the_pipe_full(play, monkeypatch)
     play(f"{GRANT % 1e12}; read line; {renewed % 1}; /bin/sleep 0.1; {renewed % 1e12}; read line")
     monkeypatch.setattr("kondctl._call._FULL_PIPE_PATIENCE", 60)
     with kondctl.lease("l") as held:
-        held._call._child._stdin.write(b"go on\n")
+        held._call._child._pipes.stdin.write(b"go on\n")
         held._call._child.wait(60)
         held.check()
 
@@ -90,7 +92,7 @@ def test_kondctl_that_does_not_end_is_killed(play, monkeypatch, caplog):
     monkeypatch.setattr("kondctl._call._PATIENCE", 0.01)
     held = enter(kondctl.lease("l"))
     assert "did not end" in caplog.text
-    assert held._call._child._popen.wait(60) == -9
+    assert held._call._child._pipes.popen.wait(60) == -9
 
 
 def test_warnings_of_kondctl_are_logged_and_lasting_ones_only_once(play, caplog):
@@ -138,3 +140,50 @@ def test_block_that_nothing_refers_to_is_held_until_the_process_ends_quietly(pla
     flags = ["-W", "error", "-W", "ignore:unclosed file <_io.TextIOWrapper"]
     done = subprocess.run([sys.executable, *flags, "-c", program], env=env, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr, (tmp_path / "log").read_text()) == (0, "", "flushed at the exit")
+
+
+def test_former_kondctl_is_asked_once_whether_it_serves(play, tmp_path):
+    play(f"""echo $1 >>{tmp_path}/verbs; {FORMER}
+        {GRANT % 1e12}; read line; echo '{{"version":1,"event":"ended","exitCode":0}}'""", is_former=False)
+
+    async def both():
+        await asyncio.gather(*(kondctl.lease("l")(asyncio.sleep)(0) for _ in range(2)))
+
+    asyncio.run(both())
+    enter(kondctl.lease("l"))
+    assert (tmp_path / "verbs").read_text().split() == ["serve", "lease", "lease", "lease"]
+    with pytest.raises(kondctl.NotInstalled, match="too old for all_of"):
+        enter(kondctl.all_of(kondctl.lease("a"), kondctl.lease("b")))
+
+
+def test_kondctl_that_cannot_begin_to_serve_fails_all_calls_at_once(play, tmp_path):
+    play(f"echo >>{tmp_path}/starts; read line; echo 'kondctl: no kubeconfig' >&2; exit 2", is_former=False)
+
+    async def many():
+        return await asyncio.gather(*(kondctl.lease("l").acquire_async() for _ in range(3)), return_exceptions=True)
+
+    assert [repr(error) for error in asyncio.run(many())] == ["UsageError('no kubeconfig')"] * 3
+    with pytest.raises(kondctl.NotInstalled, match="printed 'hello'"):
+        play("echo hello", is_former=False)
+        enter(kondctl.lease("l"))
+
+
+def test_calls_that_overflow_the_pipe_do_not_block_the_loop(play, tmp_path):
+    os.mkfifo(tmp_path / "go")
+    play(f"""read line <{tmp_path}/go; n=0
+        while [ $((n += 1)) -le 50 ] && read line; do echo '{{"version":1,"event":"ended","exitCode":3,"id":'$n'}}'; done""", is_former=False)
+
+    async def many():
+        calls = [asyncio.ensure_future(kondctl.lease("l" * 4000).acquire_async()) for _ in range(50)]
+        await asyncio.sleep(0)
+        (tmp_path / "go").write_text("\n")
+        return await asyncio.gather(*calls, return_exceptions=True)
+
+    assert {type(error) for error in asyncio.run(many())} == {kondctl.Busy}
+
+
+def test_arguments_that_no_line_can_carry_are_refused(play):
+    play("read line", is_former=False)
+    for key, words in (("\udc80", "no valid text"), ("k" * 70000, "the limit is 65536")):
+        with pytest.raises(kondctl.UsageError, match=words):
+            enter(kondctl.semaphore("q", key=key))

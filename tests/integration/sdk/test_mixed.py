@@ -2,15 +2,20 @@
 import collections
 import concurrent.futures
 import functools
+import os
+import pathlib
 import random
+import signal
+import sys
 import time
 
 import pytest
-from conformance.holder import PATIENCE
+from conformance.holder import PATIENCE, Holder
 from conformance.network import refusing, silent
 from conformance.scenarios import KILLED, LOST
 from conformance.stage import stage_for
 from harness.kinds import phase
+from harness.python_sdk import SOURCE, kondctls_of
 from harness.world import wait_for
 
 LIMIT, TTL = 4, 4
@@ -93,3 +98,52 @@ def test_python_go_and_kondctl_never_exceed_the_limit(clients, world, operator):
 def test_all_clients_never_exceed_the_limit_for_minutes(clients, world, operator):
     fates = (finishes, finishes, is_killed, is_frozen, gets_no_answer, is_refused) * 3
     assert contend(world, clients, fates, weights=(1, 1, 2), latest=TTL / 2) == LIMIT
+
+
+Span = collections.namedtuple("Span", "start end units")
+
+
+def spans_of(holder):
+    times = collections.defaultdict(list)
+    for at, token in holder.lines():
+        times[token].append(at)
+    return [Span(min(one), max(one) + 1e-6, 1) for one in times.values()]
+
+
+@pytest.mark.long
+def test_a_hundred_holders_in_one_process_never_exceed_the_limit(clients, world, operator):
+    """During each fault of the first process a second one, and holders of the other clients, take all its permits."""
+    limit, ttl = 12, 10
+    with stage_for(world, clients) as stage:
+        stage.semaphore(limit)
+        proxy = stage.proxy()
+
+        def crowd(name, server=""):
+            env = {**os.environ, "KUBECONFIG": str(stage.kubeconfig(server)), "KONDUCTOR_PLUGIN_DIR": str(world.plugins), "PYTHONPATH": str(SOURCE)}
+            program = pathlib.Path(__file__).with_name("crowd.py")
+            holder = Holder([sys.executable, "-u", str(program), stage.ns, "q", str(ttl)], env, world.dir / name, 1)
+            stage.stack.callback(holder.close)
+            return holder
+
+        def is_served(holder):
+            before = len(spans_of(holder))
+            wait_for(lambda: f"{holder} gets more grants", lambda: len(spans_of(holder)) > before + 2 * limit, 3 * PATIENCE, every=0.5)
+
+        def others_work():
+            time.sleep(ttl + 2)  # all claims of the first process expire
+            for client in ("go", "run"):
+                stage.holds(client=client, ttl=ttl).finish(LOST)
+            is_served(second)
+
+        first, second = crowd("first", proxy.url), crowd("second")
+        for fault in (first.frozen, lambda: silent(proxy), lambda: refusing(proxy)):
+            is_served(first)
+            with fault():
+                others_work()
+        for victim in (lambda: kondctls_of(first.process.pid)[0], lambda: first.process.pid):
+            is_served(first)
+            os.kill(victim(), signal.SIGKILL)
+            others_work()
+    spans = [*spans_of(first), *spans_of(second), *stage.sections()]
+    print(f"{len(spans)} grants; at most {most_at_once(spans)} of {limit} permits were at work")
+    assert limit // 2 <= most_at_once(spans) <= limit

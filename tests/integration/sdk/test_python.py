@@ -135,6 +135,7 @@ def test_barrier_logs_why_it_waits(stage, caplog):
 def test_blocks_leave_no_file_open(stage):
     stage.lease("l")
     with Program("""
+        kondctl.lease("l").acquire().release()
         before = os.listdir("/proc/self/fd")
         kept = [kondctl.lease("l", on_lost=how)(kondctl.current)() for how in ("raise", "kill")]
         print(os.listdir("/proc/self/fd") == before)

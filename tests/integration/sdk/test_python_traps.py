@@ -125,7 +125,7 @@ def test_ctrl_c_withdraws_a_wait_and_keeps_a_claim_until_the_cleanup_has_ended(s
     assert lease.claims() == []
 
 
-def test_cancelled_waits_of_a_pod_leave_no_claim_and_no_process(stage):
+def test_cancelled_waits_of_a_pod_leave_no_claim(stage):
     stage.be_a_pod()
     paused = stage.semaphore("q", permits=0)
     stage.barrier("b", expected=2)
@@ -142,10 +142,10 @@ def test_cancelled_waits_of_a_pod_leave_no_claim_and_no_process(stage):
             input()
         asyncio.run(main())
     """) as program:
-        wait_for("all wait", lambda: paused.waiting == 1 and len(children_of(program.pid)) == 4)
+        wait_for("all wait", lambda: paused.waiting == 1 and stage.api.list(stage.ns, "arrivals"))
         program.go_on()
         program.says("True")
-        assert (paused.claims(), children_of(program.pid)) == ([], [])
+        assert (paused.claims(), children_of(program.pid)) == ([], [program.kondctl()])
 
 
 CHECKING = """
@@ -262,7 +262,7 @@ def test_on_lost_kill_spares_a_program_that_leaves_in_time(lease):
         lease.ask("next")
         lease.kondctl("step-down")
         program.says("left")
-        assert children_of(program.pid) == []
+        assert children_of(program.kondctl()) == []  # no guard
         program.go_on()
         program.end()
 

@@ -19,6 +19,7 @@ konductor_test(NAME unit_kondctl_claim
     remote_join_test.cpp
     run_machine_test.cpp
     same_holder_test.cpp
+    shared_watch_test.cpp
     stdio_machine_test.cpp
     succession_test.cpp
     wait_faults_test.cpp
@@ -41,6 +42,7 @@ konductor_test(NAME unit_kondctl
     identity_test.cpp
     object_name_test.cpp
     reserved_name_test.cpp
+    serve_lines_test.cpp
     showing_test.cpp
     status_lists_test.cpp
     table_test.cpp

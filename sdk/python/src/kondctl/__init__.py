@@ -8,8 +8,10 @@
 The manual is docs/sdk/python.md in Konductor's repository.
 """
 
-from ._claim import Claim, Once, current
-from ._command import Connection, Duration
+from ._block import Acquired
+from ._calling import current
+from ._claim import Claim, Once
+from ._command import Connection, Duration, Key, KeyFunction
 from ._errors import (
     AlreadyDone,
     Busy,
@@ -26,15 +28,19 @@ from ._errors import (
     UsageError,
 )
 from ._held import Held
+from ._joint import all_of
 from ._kinds import Options, claim, lease, once, pool, rwlock, semaphore
 from ._rate import RateLimit, rate_limit
+from ._status import ClaimStatus, Status
 from ._waits import Barrier, Gate, barrier, gate
 
 __all__ = [
+    "Acquired",
     "AlreadyDone",
     "Barrier",
     "Busy",
     "Claim",
+    "ClaimStatus",
     "Connection",
     "Duration",
     "Error",
@@ -42,6 +48,8 @@ __all__ = [
     "GateFailed",
     "Held",
     "Interrupted",
+    "Key",
+    "KeyFunction",
     "Lost",
     "NotFound",
     "NotInstalled",
@@ -49,10 +57,12 @@ __all__ = [
     "Options",
     "RateLimit",
     "Refused",
+    "Status",
     "Terminated",
     "Timeout",
     "Unreachable",
     "UsageError",
+    "all_of",
     "barrier",
     "claim",
     "current",

@@ -1,68 +1,142 @@
-"""One claim, from entering a block to leaving it."""
+"""One claim, from asking for it to its release."""
 
 from __future__ import annotations
 
+import threading
+from types import FrameType
 from typing import TYPE_CHECKING
 
 from . import _nesting
 from ._call import Call
+from ._child import Event, log
 from ._command import Command
-from ._errors import Lost
+from ._errors import Lost, UsageError
 from ._held import Held
 
 if TYPE_CHECKING:
+    from typing_extensions import Self
+
     from ._canceller import Canceller
 
 
 class Block:
-    """Is entered once, by `with` or by `async with`."""
+    """Is entered once: by `with`, by `async with`, or by one of the `acquire`s."""
 
     _call: Call
-    _canceller: Canceller
 
     def __init__(self, command: Command) -> None:
+        self.has_begun = False
         self._command = command
+        self._canceller: Canceller | None = None
 
-    def __enter__(self) -> Held:
+    @property
+    def is_lost(self) -> bool:
+        return self.has_begun and not self._call.is_inherited and self._call.loss() is not None
+
+    def acquire(self, frame: FrameType | None = None) -> Event:
+        """Returns the grant. `frame` is that of `_nesting.remember`."""
         self._call = Call(_nesting.with_callers(self._command))
         grant = self._call.answer()
         try:
-            held = Held(self._call, grant)
-            held.check()  # this process may have been frozen since the grant
+            self._begin(grant, frame)
         except BaseException:
             self._call.end()
             raise
-        _nesting.remember(self, self._command, held.claim)
-        return held
+        return grant
 
-    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
-        _nesting.forget(self)
-        if self._call.is_inherited:
-            return
-        self._call.end(succeeded=error is None)
-        if error is None and (loss := self._call.loss()):
-            raise Lost(loss)
-
-    async def __aenter__(self) -> Held:
-        from ._canceller import Canceller  # imports asyncio
-
+    async def acquire_async(self, frame: FrameType | None = None) -> Event:
         self._call = Call(_nesting.with_callers(self._command))
         grant = await self._call.answer_async()
         try:
-            held = Held(self._call, grant)
-            held.check()
-            self._canceller = Canceller(self._call)
+            self._begin(grant, frame)
         except BaseException:
             await self._call.end_async()
             raise
-        _nesting.remember(self, self._command, held.claim)
-        return held
+        return grant
 
-    async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+    def cancel_task_at_loss(self) -> None:
+        from ._canceller import Canceller  # imports asyncio
+
+        self._canceller = Canceller(self._call)
+
+    def release(self, error: BaseException | None, succeeded: bool) -> None:
+        """Raises Lost if the claim was lost, unless the work ends with `error`."""
         _nesting.forget(self)
         if self._call.is_inherited:
             return
-        is_cancelled_by_loss = self._canceller.stop(error)
-        await self._call.end_async(succeeded=error is None)
+        if self._canceller:
+            self._canceller.stop(error)
+        self._call.end(succeeded)
+        if error is None and (loss := self._call.loss()):
+            raise Lost(loss)
+
+    async def release_async(self, error: BaseException | None, succeeded: bool) -> None:
+        _nesting.forget(self)
+        if self._call.is_inherited:
+            return
+        is_cancelled_by_loss = self._canceller and self._canceller.stop(error)
+        await self._call.end_async(succeeded)
         if (error is None or is_cancelled_by_loss) and (loss := self._call.loss()):
             raise Lost(loss) from error
+
+    def __enter__(self) -> Held:
+        grant = self.acquire(_nesting.frame_of_block())
+        return Held(self._call, grant)
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        self.release(error, succeeded=error is None)
+
+    async def __aenter__(self) -> Held:
+        grant = await self.acquire_async(_nesting.frame_of_block())
+        self.cancel_task_at_loss()
+        return Held(self._call, grant)
+
+    async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        await self.release_async(error, succeeded=error is None)
+
+    def _begin(self, grant: Event, frame: FrameType | None) -> None:
+        held = Held(self._call, grant)
+        held.check()  # this process may have been frozen since the grant
+        _nesting.remember(self, self._command, [one.claim for one in held.parts], frame)
+        self.has_begun = True
+
+
+class Acquired(Held):
+    """A claim that is held until `release`, or until the process ends. Only `check` and `sleep` report its loss."""
+
+    def __init__(self, block: Block, grant: Event) -> None:
+        super().__init__(block._call, grant)
+        self._block = block
+        self._is_released = threading.Lock()  # the first release takes it for ever
+
+    def release(self, *, succeeded: bool | None = None) -> None:
+        """Raises Lost if the claim was lost before. A Once records a success only with `succeeded=True`."""
+        self._block.release(None, self._claim_release(succeeded))
+
+    async def release_async(self, *, succeeded: bool | None = None) -> None:
+        await self._block.release_async(None, self._claim_release(succeeded))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        if self._is_released.acquire(blocking=False):
+            self._block.release(error, succeeded=error is None)
+
+    async def __aenter__(self) -> Self:
+        self._block.cancel_task_at_loss()
+        return self
+
+    async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        if self._is_released.acquire(blocking=False):
+            await self._block.release_async(error, succeeded=error is None)
+
+    def _claim_release(self, succeeded: bool | None) -> bool:
+        command = self._call.command
+        if self._call.is_inherited:
+            raise UsageError(f"{command} is held by the process that forked this one: call release() there")
+        if not self._is_released.acquire(blocking=False):
+            raise UsageError(f"{command}: the claim {self.claim} is released already: call release() only once")
+        if succeeded is None and any(one.kind == "once" for one in command.parts):
+            log.warning("%s: release() without `succeeded` counts as a failure, so the work will run again", command)
+        return bool(succeeded)

@@ -1,4 +1,4 @@
-"""One run of kondctl, and what follows from its events."""
+"""One command of kondctl, and what follows from its events."""
 
 from __future__ import annotations
 
@@ -7,21 +7,25 @@ import os
 import threading
 from collections.abc import Callable
 
+from . import _channel
 from ._child import Child, Event, log, now
 from ._command import Command
-from ._errors import AlreadyDone, Error, Lost, error_for
+from ._errors import AlreadyDone, Error, Lost, Terminated, error_for
 from ._process import Process
+from ._remarks import ended
 
-start: Callable[[Command], Child] = Process  # `testing` replaces it
+start: Callable[[Command], Child] = _channel.start  # `testing` replaces it
 
 _PATIENCE = 15.0  # seconds for kondctl to end; it gives up a release after 10
 _FULL_PIPE_PATIENCE = 0.2  # seconds for the renewal that kondctl could not write
+_LONGEST_SLEEP = 1.0  # seconds; another thread may take the event that would have ended the sleep
 
 
 class Call:
-    """Starts kondctl. Any thread may call `loss` and `finish`; only one at a time may wait."""
+    """Begins the command. Any thread may call `loss`, `sleep` and `finish`; only one at a time may wait for more."""
 
     def __init__(self, command: Command, on_event: Callable[[Event], object] = lambda _: None) -> None:
+        command.refuse_key_function()
         self.command = command
         self.on_loss: Callable[[], object] = lambda: None  # called by the thread that finds it out
         self._on_event = on_event
@@ -68,8 +72,10 @@ class Call:
         with self._lock:
             if self._loss is None and not self._is_finishing:
                 moment = now()  # before the read: a pause after it must not make a renewal look late
-                if self._read() and self._loss is None and moment >= self._stop_at:
-                    self._child.wait(_FULL_PIPE_PATIENCE)
+                self._read()
+                # A kondctl that runs says either `renewed` or `lost`, when the lines before that are read.
+                while self._loss is None and moment >= self._stop_at and now() < self._silent_at():
+                    self._child.wait(self._silent_at() - now())
                     self._read()
                 if moment >= self._stop_at:
                     self._lose("kondctl has reported no renewal in time")
@@ -78,6 +84,10 @@ class Call:
     def seconds_left(self) -> float:
         """Until the work must stop, unless a renewal comes."""
         return self._stop_at - now()
+
+    def sleep(self, seconds: float) -> None:
+        """May return earlier. It does if `loss` may have something new."""
+        self._child.wait(min(seconds, self.seconds_left(), _LONGEST_SLEEP))
 
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
         return self._child.watch(callback)
@@ -119,6 +129,9 @@ class Call:
         if cancelled:
             raise cancelled
 
+    def _silent_at(self) -> float:
+        return self._child.heard_at + _FULL_PIPE_PATIENCE
+
     def _is_answered(self) -> bool:
         return self._has_ended() or bool(self._grant or self._refusal)
 
@@ -133,7 +146,7 @@ class Call:
             raise self._refusal
         assert self._ended
         if code := self._ended["exitCode"]:
-            raise error_for(code, self._ended.get("message") or f"{self.command}: kondctl exited with {code}")
+            raise error_for(code, self._ended.get("message") or f"{self.command}: kondctl exited with {code}", self.command.kind)
         if self.command.verb == "hold":
             raise Error(f"{self.command}: kondctl ended without a grant")
         return self._ended
@@ -151,13 +164,11 @@ class Call:
             if timer:
                 timer.cancel()
 
-    def _read(self) -> bool:
+    def _read(self) -> None:
         with self._lock:
-            events = self._child.read()
-            for event in events:
+            for event in self._child.read():
                 self._apply(event)
                 self._on_event(event)
-            return bool(events)
 
     def _apply(self, event: Event) -> None:
         match event["event"]:
@@ -171,9 +182,18 @@ class Call:
                 self._lose(event["message"])
             case "done":
                 self._refusal = AlreadyDone(event["message"])
+            case "unserved":
+                self._start_own_process()
             case "ended":
                 self._ended = event
                 self._apply_end(event)
+
+    def _start_own_process(self) -> None:
+        self._child.close()
+        self._ended = ended(Terminated.exit_code, f"{self.command}: the wait was ended")
+        if not self._is_finishing:
+            self._child = Process(self.command)
+            self._ended = None
 
     def _apply_end(self, event: Event) -> None:
         if "warning" in event:
@@ -194,10 +214,25 @@ class Call:
 
     def _kill_if_stuck(self) -> None:
         if self._ended is None:
-            log.warning("%s: kondctl did not end, and is killed; a claim may stay until its TTL is over", self.command)
+            log.warning("%s: kondctl did not end in time; a claim may stay until its TTL is over", self.command)
             self._child.kill()
 
     def _close(self) -> None:
         with self._lock:
             self._is_finishing = True
             self._child.close()
+
+
+def run(command: Command) -> Event:
+    """For a verb that holds nothing."""
+    call = Call(command)
+    answer = call.answer()
+    call.end()
+    return answer
+
+
+async def run_async(command: Command) -> Event:
+    call = Call(command)
+    answer = await call.answer_async()
+    await call.end_async()
+    return answer

@@ -1,4 +1,4 @@
-"""What the package needs of a running kondctl. `_process` starts the program, and `testing` plays it."""
+"""What the package needs of kondctl for one command. `_channel` and `_process` ask the program, and `testing` plays it."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from collections.abc import Callable
 from typing import Any, Protocol, TypeAlias
 
 Event: TypeAlias = dict[str, Any]
-"""A line of `hold --stdio` (docs/stdio.md). Other verbs have only `waiting` and `ended`."""
+"""A line of docs/stdio.md. Verbs that hold nothing have only `waiting` and `ended`, which may have a `result`.
+
+`unserved` is the only event of a kondctl that is too old to be shared.
+"""
 
 log = logging.getLogger("kondctl")
 
@@ -23,6 +26,10 @@ def now() -> float:
 
 
 class Child(Protocol):
+    @property
+    def heard_at(self) -> float:
+        """When the last line of this kondctl was read, also one for another command."""
+
     def read(self) -> list[Event]:
         """The events since the last call. It never waits. The last event of all is `ended`."""
 
@@ -36,7 +43,7 @@ class Child(Protocol):
         """Says that the work, or the wait, has ended. `ended` follows."""
 
     def kill(self) -> None:
-        """Ends a kondctl that does not answer."""
+        """Gives up on a kondctl that does not answer."""
 
     def close(self) -> None:
         """Frees all that belongs to it. Nothing is called afterwards."""

@@ -3,33 +3,24 @@
 from __future__ import annotations
 
 import contextlib
-import contextvars
 import dataclasses
 import functools
 import inspect
-import os
 import sys
-from collections.abc import Callable, Coroutine, Iterator
-from typing import Any, ParamSpec, TypeVar, overload
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, ParamSpec, TypeVar, cast, overload
 
-from ._block import Block
-from ._command import Command
-from ._errors import AlreadyDone, UsageError
+from . import _leading, _status
+from ._block import Acquired, Block
+from ._calling import as_current, refuse_generator, refuse_lazy
+from ._command import Command, Duration, duration
+from ._errors import AlreadyDone
 from ._held import Held
+from ._keys import with_keys
 from ._open_blocks import OpenBlocks, is_cleanup
 
 P = ParamSpec("P")
 R = TypeVar("R")
-
-_current: contextvars.ContextVar[Held] = contextvars.ContextVar("kondctl.current")
-
-
-def current() -> Held:
-    """The claim of the innermost decorated function that is running."""
-    try:
-        return _current.get()
-    except LookupError:
-        raise UsageError("current() is only for decorated functions; in a block write `with ... as held`") from None
 
 
 class _Reusable:
@@ -39,8 +30,24 @@ class _Reusable:
         self._command = command
         self._open = OpenBlocks(command)
 
+    def acquire(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
+        """Returns a claim that is held until its `release`. For None the argument of the kind's function applies."""
+        block = Block(waiting_as(self._command, blocking, timeout))
+        return Acquired(block, block.acquire())
+
+    async def acquire_async(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
+        block = Block(waiting_as(self._command, blocking, timeout))
+        return Acquired(block, await block.acquire_async())
+
+    def status(self) -> _status.Status:
+        """The holders and the waiting claims, of all keys."""
+        return _status.status(self._command)
+
+    async def status_async(self) -> _status.Status:
+        return await _status.status_async(self._command)
+
     def __enter__(self) -> Held:
-        block = self._new_block()
+        block = Block(self._command)
         held = block.__enter__()
         self._open.add(block, sys._getframe(1))
         return held
@@ -50,7 +57,7 @@ class _Reusable:
             self._open.take(sys._getframe(1)).__exit__(kind, error, traceback)
 
     async def __aenter__(self) -> Held:
-        block = self._new_block()
+        block = Block(self._command)
         held = await block.__aenter__()
         self._open.add(block, sys._getframe(1))
         return held
@@ -64,35 +71,28 @@ class _Reusable:
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {self._command}>"
 
-    def _new_block(self) -> Block:
-        if self._command.flags.get("holder") is None:
-            return Block(self._command)
-        # All who use one holder's name would otherwise share one claim. Older kondctls have --as, and no --slot.
-        return Block(dataclasses.replace(self._command, flags={**self._command.flags, "as": os.urandom(8).hex()}))
-
     def _decorate(self, function: Callable[..., Any], skips_if_done: bool) -> Callable[..., Any]:
-        if _is_generator(function):
-            raise _would_run_later(function)
+        refuse_generator(function)
         skipped = (AlreadyDone,) if skips_if_done else ()
 
         @functools.wraps(function)
         def call(*args: Any, **kwargs: Any) -> Any:
             with contextlib.ExitStack() as stack:
                 try:
-                    held = stack.enter_context(self._new_block())
+                    held = stack.enter_context(Block(with_keys(self._command, function, args, kwargs)))
                 except skipped:
                     return None
-                with _as_current(held):
-                    return _refuse_lazy(function, function(*args, **kwargs))
+                with as_current(held):
+                    return refuse_lazy(function, function(*args, **kwargs))
 
         @functools.wraps(function)
         async def call_async(*args: Any, **kwargs: Any) -> Any:
             async with contextlib.AsyncExitStack() as stack:
                 try:
-                    held = await stack.enter_async_context(self._new_block())
+                    held = await stack.enter_async_context(Block(with_keys(self._command, function, args, kwargs)))
                 except skipped:
                     return None
-                with _as_current(held):
+                with as_current(held):
                     return await function(*args, **kwargs)
 
         return call_async if inspect.iscoroutinefunction(function) else call
@@ -103,6 +103,20 @@ class Claim(_Reusable):
 
     def __call__(self, function: Callable[P, R]) -> Callable[P, R]:
         return self._decorate(function, skips_if_done=False)
+
+    def lead(self, work: Callable[[Held], R] | Callable[[], R]) -> R:
+        """Waits for the claim, and calls `work`. After a loss it waits again. Otherwise it ends as `work` does.
+
+        The work stops by `Held.check` or `Held.sleep`. For an `async def`, await the result: see `lead_async`.
+        """
+        refuse_generator(work)
+        if inspect.iscoroutinefunction(work):
+            return cast(R, _leading.lead_async(self._command, work))
+        return _leading.lead(self._command, work)
+
+    async def lead_async(self, work: Callable[[Held], Awaitable[R]] | Callable[[], Awaitable[R]]) -> R:
+        """As `lead`. A loss cancels the work."""
+        return await _leading.lead_async(self._command, work)
 
 
 class Once(_Reusable):
@@ -116,31 +130,10 @@ class Once(_Reusable):
         return self._decorate(function, skips_if_done=True)
 
 
-@contextlib.contextmanager
-def _as_current(held: Held) -> Iterator[None]:
-    token = _current.set(held)
-    try:
-        yield
-    finally:
-        _current.reset(token)
-
-
-def _refuse_lazy(function: Callable[..., Any], result: R) -> R:
-    """Another decorator can hide that a function is async, or a generator."""
-    if inspect.iscoroutine(result):
-        result.close()
-    if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise _would_run_later(function)
-    is_context = isinstance(result, (contextlib.AbstractContextManager, contextlib.AbstractAsyncContextManager))
-    if is_context and _is_generator(inspect.unwrap(function)):  # as by contextlib.contextmanager
-        raise _would_run_later(function)
-    return result
-
-
-def _is_generator(function: Callable[..., Any]) -> bool:
-    return inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
-
-
-def _would_run_later(function: object) -> TypeError:
-    name = getattr(function, "__qualname__", function)
-    return TypeError(f"{name} would do its work after the claim is released: put a `with` block inside of it")
+def waiting_as(command: Command, blocking: bool | None, timeout: Duration | None) -> Command:
+    """For None, that of the command stays."""
+    flags = dict(command.flags)
+    if blocking is not None:
+        flags["wait"] = True if blocking else None
+    flags["timeout"] = duration("timeout", timeout) or flags.get("timeout")
+    return dataclasses.replace(command, flags=flags)

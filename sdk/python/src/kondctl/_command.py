@@ -7,7 +7,7 @@ import math
 import os
 import re
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, TypeAlias, TypedDict
@@ -16,6 +16,12 @@ from ._errors import UsageError
 
 Duration: TypeAlias = float | timedelta | str
 """Seconds, a timedelta, or a text such as "1h30m"."""
+
+Key: TypeAlias = str | int | uuid.UUID | os.PathLike[str] | enum.Enum
+"""An Enum needs such a value."""
+
+KeyFunction: TypeAlias = Callable[..., Key]
+"""Only for a decorator: returns the key for the arguments of a call."""
 
 _MILLISECOND = timedelta(milliseconds=1)
 _SECONDS_OF = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
@@ -42,22 +48,40 @@ class Command:
     name: str | None
     flags: Mapping[str, Any]
     kills_on_loss: bool = False
-    callers: tuple[str, ...] = ()  # the claims of this kind that cannot end before this command does
+    callers: tuple[str, ...] = ()  # the claims of these kinds that cannot end before this command does
+    others: tuple[Command, ...] = ()  # more claims, which are held together with this one
 
     def __post_init__(self) -> None:
-        self.words()  # a wrong argument is refused where it was written, and by the fake too
+        # A wrong argument is refused where it was written, and by the fake too.
+        self.words({**self.flags, "key": None} if self.has_key_function else self.flags)
 
     def __str__(self) -> str:
-        return f"{self.kind} {self.name}" if self.name else self.kind
+        return " and ".join(f"{one.kind} {one.name}" if one.name else one.kind for one in self.parts)
 
-    def words(self) -> list[str]:
+    @property
+    def parts(self) -> tuple[Command, ...]:
+        return (self, *self.others)
+
+    @property
+    def has_key_function(self) -> bool:
+        return callable(self.flags.get("key"))
+
+    def refuse_key_function(self) -> None:
+        if any(one.has_key_function for one in self.parts):
+            raise UsageError(f"{self}: only a decorator can have a function as its key; here give the key itself")
+
+    def words(self, flags: Mapping[str, Any] | None = None) -> list[str]:
+        """With these flags in place of its own."""
+        flags = self.flags if flags is None else flags
         words = [_operand("kind", self.kind), self.verb]
-        if self.name is not None or "for" not in self.flags:
+        if self.verb == "status":  # the host has this command for all kinds
+            words.reverse()
+        if self.name is not None or "for" not in flags:
             words.append(_operand("name", self.name))
-        for flag, given in self.flags.items():
-            values = given if flag == "for" else [given]
-            words += [_flag(flag, value) for value in values if value is not None]
-        return words
+        return words + _flag_words(flags.items())
+
+    def flag_words(self, names: Iterable[str]) -> list[str]:
+        return _flag_words((name, self.flags.get(name)) for name in names)
 
 
 def duration(what: str, value: Duration | None) -> timedelta | None:
@@ -88,8 +112,14 @@ def _without_enum(value: object) -> object:
     return value.value if isinstance(value, enum.Enum) else value
 
 
+def _flag_words(flags: Iterable[tuple[str, Any]]) -> list[str]:
+    return [_flag(flag, one) for flag, given in flags for one in (given if flag == "for" else [given]) if one is not None]
+
+
 def _flag(flag: str, value: object) -> str:
     value = _without_enum(value)
+    if flag == "key" and (isinstance(value, bool) or not isinstance(value, str | int | uuid.UUID | os.PathLike)):
+        raise UsageError(f"key must be a str, an int, a UUID, a path or an Enum, not {type(value).__name__}")
     if value is True:
         return f"--{flag}"
     if value is False:

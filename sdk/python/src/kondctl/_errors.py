@@ -1,6 +1,12 @@
 """One exception for each exit code of kondctl. Each has only a message, so it can be pickled."""
 
+import re
 from typing import ClassVar
+
+_RETRY_AFTER = re.compile(r"; try again in (\d+)s")
+_ARGUMENTS = "at-least|context|count|holder|key|kubeconfig|namespace|participant|permits|priority|round|selector|stop-grace|timeout|ttl"
+# Commands in backticks and the user's own text in quotes stay as they are.
+_FLAG = re.compile(rf'`[^`]*`|"(?:[^"\\]|\\.)*"|to allow this.*|(?<![\w-])--(wait|for|{_ARGUMENTS})(?![\w-])| \(see --help\)')
 
 
 class Error(Exception):
@@ -25,6 +31,12 @@ class Busy(Error):
     """Nothing is free now, and `blocking` is false."""
 
     exit_code = 3
+
+    @property
+    def retry_after(self) -> float | None:
+        """In how many seconds a RateLimit will have the units. None for other kinds, and if other claims come first."""
+        found = _RETRY_AFTER.search(str(self))
+        return float(found[1]) if found else None
 
 
 class NotFound(Error):
@@ -84,5 +96,13 @@ class Terminated(Error):
 _FAILURES = {error.exit_code: error for error in Error.__subclasses__() if error.exit_code}
 
 
-def error_for(exit_code: int, message: str) -> Error:
-    return _FAILURES.get(exit_code, Error)(message)
+def error_for(exit_code: int, message: str, kind: str = "") -> Error:
+    """The message names this package's arguments in place of kondctl's flags."""
+    special = {"wait": "blocking=True", "for": "conditions" if kind == "gate" else "seconds"}
+
+    def argument(found: re.Match[str]) -> str:
+        if flag := found[1]:
+            return f"`{special.get(flag, flag.replace('-', '_'))}`"
+        return "" if found[0] == " (see --help)" else found[0]
+
+    return _FAILURES.get(exit_code, Error)(_FLAG.sub(argument, message))

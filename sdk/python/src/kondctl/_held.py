@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import NoReturn
 
 from ._call import Call
-from ._child import Event
+from ._child import Event, now
+from ._command import Duration, duration
 from ._errors import Lost, UsageError
 
 
 class Held:
-    """A granted claim. Any thread of the process may use it."""
+    """A granted claim, or the first one of `all_of`. Any thread of the process may use it."""
 
     def __init__(self, call: Call, grant: Event) -> None:
         self._call = call
@@ -18,10 +19,16 @@ class Held:
         """The fencing token: pass it to what you protect, which refuses a smaller one."""
         self.units: int = grant["units"]
         """How many permits or items are held."""
-        self.given: str = grant.get("given", "")
-        """The value of the grant, if its kind has one."""
+        self.given: str = next((one["given"] for one in grant.get("parts", [grant]) if one.get("given")), "")
+        """The value of the grant, if its kind has one. For `all_of`, that of the first claim that has one."""
         self.claim: str = grant["claim"]
         """The name of the claim, as `kondctl KIND status` shows it."""
+        self._parts: list[Event] = grant.get("parts", [grant])
+
+    @property
+    def parts(self) -> list[Held]:
+        """One for each claim of `all_of`, in the order of its arguments."""
+        return [Held(self._call, one) for one in self._parts]
 
     @property
     def items(self) -> list[str]:
@@ -42,7 +49,16 @@ class Held:
         if loss := self._call.loss():
             raise Lost(loss)
         if self._call.is_finishing:
-            raise Lost(f"{self._call.command}: the claim is released, because its block has ended")
+            raise Lost(f"{self._call.command}: the claim is released, because its block has ended or by release()")
+
+    def sleep(self, seconds: Duration) -> None:
+        """As `time.sleep`, but raises Lost as soon as the work must stop."""
+        length = duration("seconds", seconds) if seconds else None
+        limit = now() + (length.total_seconds() if length else 0)
+        self.check()
+        while now() < limit:
+            self._call.sleep(limit - now())
+            self.check()
 
     def __reduce__(self) -> NoReturn:
         raise UsageError(f"{self._call.command} is held by this process: give another one `token`, and check() here")

@@ -7,7 +7,15 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from ._child import log
 from ._claim import Claim, Once
-from ._command import Command, Connection, Duration, duration, refuse_unknown
+from ._command import (
+    Command,
+    Connection,
+    Duration,
+    Key,
+    KeyFunction,
+    duration,
+    refuse_unknown,
+)
 from ._errors import UsageError
 
 if TYPE_CHECKING:
@@ -34,7 +42,9 @@ class Options(Connection, total=False):
     """With "kill" the process is also ended, if it has not left the block before another holder can start."""
 
 
-def semaphore(name: str, *, permits: int | None = None, key: str | None = None, **options: Unpack[Options]) -> Claim:
+def semaphore(
+    name: str, *, permits: int | None = None, key: Key | KeyFunction | None = None, **options: Unpack[Options]
+) -> Claim:
     """Permits of a Semaphore; by default one. `key` is for a Semaphore with `perKey`."""
     return Claim(_hold("semaphore", name, {"permits": permits, "key": key}, options))
 
@@ -56,7 +66,7 @@ def rwlock(name: str, *, mode: Literal["read", "write"] = "write", **options: Un
     return Claim(_hold("rwlock", name, {mode: True}, options))
 
 
-def once(name: str, *, key: str | None = _NO_KEY, **options: Unpack[Options]) -> Once:
+def once(name: str, *, key: Key | KeyFunction | None = _NO_KEY, **options: Unpack[Options]) -> Once:
     """The turn to try a piece of work. A success is recorded if the work ends without an exception."""
     if key is None:
         log.warning("once %s: key is None, so all such calls count as the same work; if you mean that, omit it", name)

@@ -9,6 +9,7 @@ import dataclasses
 import os
 import sys
 import threading
+import weakref
 from collections.abc import Iterator
 from types import FrameType
 
@@ -20,32 +21,43 @@ _ENTERS_BY_HAND = {"__enter__", "__aenter__", "enter_context", "enter_async_cont
 
 @dataclasses.dataclass(frozen=True)
 class _Holding:
-    who: object  # the thread or task
     command: Command
-    claim: str
+    claims: list[str]  # one for each part of the command
     frame: FrameType | None  # the block ends in this frame; None: it may end anywhere
 
 
-# By block. Changed only by single operations, which are atomic.
-_held: dict[object, _Holding] = {}
+# Changed only by single operations, which are atomic.
+_entered_by: dict[object, dict[object, _Holding]] = {}  # by block: all blocks of the thread or task that has entered it
+_held: weakref.WeakKeyDictionary[object, dict[object, _Holding]] = weakref.WeakKeyDictionary()  # by thread or task
 
 # The loop of a worker thread is one frame for all requests, but gives each a context of its own.
 _entered_here: contextvars.ContextVar[tuple[object, ...]] = contextvars.ContextVar("kondctl.nesting", default=())
 
-atexit.register(_held.clear)  # Python 3.13 does not flush the files of globals that a frame keeps alive
+
+@atexit.register  # Python 3.13 does not flush the files of globals that a frame keeps alive
+def _forget_all() -> None:
+    _held.clear()
+    _entered_by.clear()
+
+
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_held.clear)  # the claims stay the parent's
+    os.register_at_fork(after_in_child=_forget_all)  # the claims stay the parent's
 
 
 def with_callers(asked: Command) -> Command:
     """Adds the claims whose blocks enclose the caller. kondctl finds out whether they leave room on this object."""
-    me = _thread_or_task()
-    own = {block: one for block, one in _held.copy().items() if one.who is me and one.command.kind == asked.kind}
+    kinds = {one.kind for one in asked.parts}
+    own = [
+        (block, one.frame, part, claim)
+        for block, one in _held.get(_thread_or_task(), {}).copy().items()
+        for part, claim in zip(one.command.parts, one.claims, strict=True)
+        if part.kind in kinds
+    ]
     if not own:
         return asked
     stack = set(callers(sys._getframe()))
-    around = tuple(one.claim for block, one in own.items() if one.frame in stack and block in _entered_here.get())
-    if asked.flags.get("wait") and any(_excludes(one.command, asked) for one in own.values()):
+    around = tuple(claim for block, frame, _, claim in own if frame in stack and block in _entered_here.get())
+    if asked.flags.get("wait") and any(_excludes(part, one) for _, _, part, _ in own for one in asked.parts):
         log.warning(
             "%s: this thread or task waits for a claim while it holds one that excludes it; "
             "claims are not reentrant, so a block inside of that block fails or waits for ever",
@@ -54,13 +66,14 @@ def with_callers(asked: Command) -> Command:
     return dataclasses.replace(asked, callers=around)
 
 
-def remember(block: object, command: Command, claim: str) -> None:
-    _entered_here.set((*(one for one in _entered_here.get() if one in _held), block))
-    _held[block] = _Holding(_thread_or_task(), command, claim, _frame_of_block(sys._getframe(2)))
+def remember(block: object, command: Command, claims: list[str], frame: FrameType | None) -> None:
+    _entered_here.set((*(one for one in _entered_here.get() if one in _entered_by), block))
+    own = _entered_by[block] = _held.setdefault(_thread_or_task(), {})
+    own[block] = _Holding(command, claims, frame)
 
 
 def forget(block: object) -> None:
-    _held.pop(block, None)
+    _entered_by.pop(block, {}).pop(block, None)
 
 
 def callers(frame: FrameType | None) -> Iterator[FrameType]:
@@ -69,9 +82,9 @@ def callers(frame: FrameType | None) -> Iterator[FrameType]:
         frame = frame.f_back
 
 
-def _frame_of_block(entering: FrameType) -> FrameType | None:
+def frame_of_block() -> FrameType | None:
     """That of the `with` statement or of our decorator. A block that is entered by hand may end in another thread."""
-    for frame in callers(entering):
+    for frame in callers(sys._getframe(1)):
         is_generator_manager = frame.f_back is not None and frame.f_back.f_globals is vars(contextlib)
         if frame.f_code.co_name in _ENTERS_BY_HAND:
             continue
@@ -85,7 +98,7 @@ def _frame_of_block(entering: FrameType) -> FrameType | None:
 def _excludes(held: Command, asked: Command) -> bool:
     """Whether `asked` cannot be granted while `held` is held, whatever the object's spec says."""
     same = ("key", *Connection.__annotations__)
-    if held.name != asked.name or any(held.flags.get(flag) != asked.flags.get(flag) for flag in same):
+    if (held.kind, held.name) != (asked.kind, asked.name) or any(held.flags.get(flag) != asked.flags.get(flag) for flag in same):
         return False
     return held.kind in ("lease", "once") or (held.kind == "rwlock" and "write" in (*held.flags, *asked.flags))
 

@@ -53,31 +53,39 @@ class OpenBlocks:
 
     def __init__(self, command: Command) -> None:
         self._command = command
-        self._entries: list[_Entry] = []  # changed only by `append` and `remove`, which are atomic
+        # The oldest first. Changed only by single operations, which are atomic.
+        self._entries: dict[_Entry, None] = {}
+        self._by_frame: dict[FrameType, dict[_Entry, None]] = {}  # may lack an entry if two threads have raced
 
     def add(self, block: Block, caller: FrameType) -> None:
         """`caller` has called `__enter__`."""
         _marks.set((*(one for one in _marks.get() if one in _kept), block))
-        self._entries.append(_Entry(block, _user_of(caller), _stack_above(caller)))
+        entry = _Entry(block, _user_of(caller), _stack_above(caller))
+        self._entries[entry] = None
+        self._by_frame.setdefault(entry.frame, {})[entry] = None
         _kept[block] = [one for frame in callers(caller) if hasattr(one := _contextlib_object(frame), "gen")]
 
     def take(self, caller: FrameType) -> Block:
         """Returns the block that ends. `caller` has called `__exit__`."""
-        entries = self._entries.copy()
-        entry = _entered_at(_user_of(caller), entries) or _entered_elsewhere(caller, entries)
+        frame = _user_of(caller)
+        entry = _entered_at(frame, self._by_frame.get(frame, {})) or _entered_elsewhere(caller, list(self._entries))
         if entry is None:
             raise UsageError(
-                f"{self._command}: {len(entries)} blocks are open, and none was entered where this one ends, so no "
+                f"{self._command}: {len(self._entries)} blocks are open, and none was entered where this one ends, so no "
                 "claim is released; use `with` or ExitStack.enter_context, or make an object for each block"
             )
-        self._entries.remove(entry)
+        del self._entries[entry]
+        own = self._by_frame.get(entry.frame, {})
+        own.pop(entry, None)
+        if not own:
+            self._by_frame.pop(entry.frame, None)
         _kept.pop(entry.block, None)
         return entry.block
 
 
-def _entered_at(frame: FrameType, entries: list[_Entry]) -> _Entry | None:
+def _entered_at(frame: FrameType, entries: dict[_Entry, None]) -> _Entry | None:
     """A `with` statement leaves in the frame in which it has entered, also in a generator that changes its thread."""
-    own = [one for one in entries if one.frame is frame]
+    own = list(entries)
     if not frame.f_code.co_flags & _CAN_SUSPEND:
         # The loop of a worker thread is one frame for all requests, but gives each a context of its own.
         own = [one for one in own if one.block in _marks.get()]

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 import sys
 from pathlib import Path
 
@@ -26,8 +27,26 @@ def find_program() -> list[str]:
     if named := os.environ.get("KONDCTL"):
         return [named]
     if _BUNDLE.is_dir():
-        # A user who can write to these plugins can also write to this file, so their check would protect nothing.
-        return [str(_BUNDLE / "bin/kondctl"), f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]
+        return _bundled()
     if found := shutil.which("kondctl"):
         return [found]
     raise NotInstalled(f"there is no kondctl in PATH: {HOW_TO_INSTALL}")
+
+
+def run_bundled() -> None:
+    """The command `kondctl` that the wheel installs."""
+    for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
+        signal.signal(ignored_by_python, signal.SIG_DFL)
+    program, *flags = _bundled()
+    words = sys.argv[1:]
+    # The shell's completion needs its word first.
+    before = 0 if words[:1] != ["__complete"] else 2 if words[1:2] == ["--"] else 1
+    try:
+        os.execv(program, [program, *words[:before], *flags, *words[before:]])
+    except OSError as error:
+        sys.exit(f"kondctl: cannot start {program}: {error.strerror}; {WHAT_IT_NEEDS}")
+
+
+def _bundled() -> list[str]:
+    # A user who can write to these plugins can also write to this file, so their check would protect nothing.
+    return [str(_BUNDLE / "bin/kondctl"), f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]

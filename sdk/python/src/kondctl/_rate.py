@@ -8,16 +8,26 @@ import inspect
 import math
 import operator
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
 
+from . import _status
+from ._call import run, run_async
 from ._child import now
-from ._command import Command, Connection, Duration, duration, refuse_unknown
+from ._command import (
+    Command,
+    Connection,
+    Duration,
+    Key,
+    KeyFunction,
+    duration,
+    refuse_unknown,
+)
 from ._errors import Timeout, UsageError
+from ._keys import with_keys
 from ._rate_line import Ticket, drop_stocks, line_for
-from ._waits import run, run_async
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -84,6 +94,13 @@ class RateLimit:
         await run_async(self._pausing(seconds))
         drop_stocks(self._command)
 
+    def status(self) -> _status.Status:
+        """The waiting claims, of all keys. A process has one for all its callers."""
+        return _status.status(self._command)
+
+    async def status_async(self) -> _status.Status:
+        return await _status.status_async(self._command)
+
     def __enter__(self) -> None:
         self.take()
 
@@ -100,9 +117,13 @@ class RateLimit:
         if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
             raise _would_run_later(function)
 
+        def keyed(args: Sequence[Any], kwargs: Mapping[str, Any]) -> RateLimit:
+            command = with_keys(self._command, function, args, kwargs)
+            return self if command is self._command else replace(self, _command=command)
+
         @functools.wraps(function)
         def call(*args: P.args, **kwargs: P.kwargs) -> R:
-            self.take()
+            keyed(args, kwargs).take()
             result = function(*args, **kwargs)
             if inspect.iscoroutine(result):  # another decorator has hidden that the function is async
                 result.close()
@@ -111,13 +132,18 @@ class RateLimit:
 
         @functools.wraps(function)
         async def call_async(*args: P.args, **kwargs: P.kwargs) -> Any:
-            await self.take_async()
+            await keyed(args, kwargs).take_async()
             return await cast(Any, function(*args, **kwargs))
 
         return cast(Callable[P, R], call_async) if inspect.iscoroutinefunction(function) else call
 
     def __repr__(self) -> str:
         return f"<RateLimit {self._command}>"
+
+    def _as_claim(self) -> Command:
+        """A claim for the units of one call, without a batch."""
+        flags = {"count": self._count, "wait": self._blocking or None, "timeout": self._timeout}
+        return replace(self._command, flags={**self._command.flags, **flags})
 
     def _pausing(self, seconds: Duration) -> Command:
         if isinstance(seconds, str) and seconds.strip().isdecimal():
@@ -140,7 +166,7 @@ def rate_limit(
     name: str,
     *,
     count: int = 1,
-    key: str | None = None,
+    key: Key | KeyFunction | None = None,
     blocking: bool = True,
     timeout: Duration | None = None,
     priority: int | None = None,
@@ -162,6 +188,7 @@ class _Taking:
     _ticket: Ticket
 
     def __init__(self, command: Command, count: int, blocking: bool, timeout: timedelta | None) -> None:
+        command.refuse_key_function()
         self._command, self._count, self._blocking = command, count, blocking
         self._timeout = timeout.total_seconds() if timeout else math.inf
         self._deadline = now() + self._timeout

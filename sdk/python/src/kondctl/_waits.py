@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from ._call import Call
+from ._call import run, run_async
 from ._command import Command, Connection, Duration, duration, refuse_unknown
 from ._errors import UsageError
 
@@ -97,15 +97,3 @@ def gate(
 
 def _with(command: Command, timeout: Duration | None, **flags: object) -> Command:
     return replace(command, flags={**command.flags, "timeout": duration("timeout", timeout), **flags})
-
-
-def run(command: Command) -> None:
-    call = Call(command)
-    call.answer()
-    call.end()
-
-
-async def run_async(command: Command) -> None:
-    call = Call(command)
-    await call.answer_async()
-    await call.end_async()

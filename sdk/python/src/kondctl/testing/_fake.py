@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from .. import _call
 from .._command import Command, Duration, duration
 from .._errors import NotFound, UsageError
+from ._joint import Joint
 from ._player import Player
 from ._queues import FakeQueue, FakeRate
 from ._rules import (
@@ -113,17 +114,24 @@ class Fake:
     def _start(self, command: Command) -> Player:
         player = Player(command, self._lock)
         with self._lock:
-            if command.name is None:
-                wait_for_gates(player, [self.condition(text) for text in command.flags["for"]], self._waiters)
-                return player
-            name = self._full_name(command.name, command.flags.get("namespace"))
-            match self._objects.get((command.kind, name)):
-                case FakeQueue() as queue:
-                    queue._ask(player)
-                case FakeBarrier() as barrier:
-                    barrier._join(player)
-                case FakeGate() as gate:
-                    wait_for_gates(player, [gate], self._waiters)
-                case _:
-                    player.fail(NotFound, f"the Fake has no {command.kind} {name}: create it first")
+            if command.others:
+                Joint(player, self._serve, self._lock).ask_for_next()
+            else:
+                self._serve(player)
         return player
+
+    def _serve(self, player: Player) -> None:
+        command = player.command
+        if command.name is None:
+            return wait_for_gates(player, [self.condition(text) for text in command.flags["for"]], self._waiters)
+        name = self._full_name(command.name, command.flags.get("namespace"))
+        match self._objects.get((command.kind, name)):
+            case FakeQueue() as queue if command.verb == "status":
+                return queue._show(player, name.partition("/")[0])
+            case FakeQueue() as queue:
+                return queue._ask(player)
+            case FakeBarrier() as barrier:
+                return barrier._join(player)
+            case FakeGate() as gate:
+                return wait_for_gates(player, [gate], self._waiters)
+        return player.fail(NotFound, f"the Fake has no {command.kind} {name}: create it first")

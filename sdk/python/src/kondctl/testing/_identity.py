@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 import re
 
 from .._errors import UsageError
@@ -17,7 +18,7 @@ _UNEXPANDED = re.compile(
 
 def identity(what: str, given: object) -> str:
     """Returns the text that is stored, or raises UsageError."""
-    text = str(given).strip(_BLANKS)
+    text = str(given.value if isinstance(given, enum.Enum) else given).strip(_BLANKS)
     if text.startswith(_ESCAPE):
         text = text.removeprefix(_ESCAPE).strip(_BLANKS)
     elif found := _UNEXPANDED.search(text):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import threading
 from collections.abc import Callable
 
@@ -17,6 +18,8 @@ class Player:
     def __init__(self, command: Command, lock: threading.Condition) -> None:
         self.command = command
         self.has_ended = False
+        self.heard_at = -math.inf  # no pipe keeps an event back
+        self.on_say: Callable[[Event], object] = lambda _: None
         self.on_finish: Callable[[bool], object] = lambda _: self.fail(Terminated, "the wait was ended")
         self.on_end: Callable[[], object] = lambda: None
         self._lock = lock
@@ -25,13 +28,14 @@ class Player:
         self._timer: threading.Timer | None = None
 
     def say(self, event: str, **members: object) -> None:
-        self._events.append({"event": event, "now": now(), **members})
+        self._events.append({**members, "event": event, "now": now()})
         self._lock.notify_all()
         self._wake()
+        self.on_say(self._events[-1])
 
     def begin_waiting(self, why: str) -> None:
         self.say("waiting", message=f"waiting for {self.command}: {why}")
-        if timeout := self.command.flags.get("timeout"):
+        if not self._timer and (timeout := self.command.flags.get("timeout")):
             self._timer = later(timeout.total_seconds(), self._lock, self._time_out)
 
     def stop_waiting(self) -> None:
@@ -39,11 +43,11 @@ class Player:
             self._timer.cancel()
         self._timer = None
 
-    def end(self, exit_code: int = 0, message: str = "") -> None:
+    def end(self, exit_code: int = 0, message: str = "", result: str = "") -> None:
         if not self.has_ended:
             self.has_ended = True
             self.stop_waiting()
-            self.say("ended", exitCode=exit_code, message=message)
+            self.say("ended", exitCode=exit_code, message=message, result=result)
             self.on_end()
 
     def fail(self, error: type[Error], why: str) -> None:

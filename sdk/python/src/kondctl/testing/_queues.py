@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import itertools
+import json
+import math
 import threading
+from datetime import datetime, timezone
 
 from .._child import now
 from .._errors import Busy, Lost, Refused, Timeout, UsageError
@@ -13,10 +16,11 @@ from ._player import Player, later
 from ._rules import RateRules, Request, Rules, next_to_grant
 
 _tokens = itertools.count(1)
+_claims = itertools.count(1)
 
 
-def _claim_name(player: Player, token: int) -> str:
-    return f"{str(player.command.name).rpartition('/')[2]}-{token}"
+def _timestamp() -> str:
+    return datetime.now(timezone.utc).isoformat()
 
 
 class FakeQueue:
@@ -64,6 +68,7 @@ class FakeQueue:
             return player.fail(UsageError, f"a claim must ask for a whole number of at least 1, not {units!r}")
         key = None if flags.get("key") is None else identity("a key", flags["key"])
         request = Request(units, key, reads="read" in flags, priority=flags.get("priority") or 0)
+        request.name, request.since = f"{str(player.command.name).rpartition('/')[2]}-{next(_claims)}", _timestamp()
         if refusal := self._rules.refusal(request):
             return player.fail(Refused, refusal)
         player.on_end = lambda: self._forget(request)
@@ -72,12 +77,31 @@ class FakeQueue:
         if request not in self._waiting:
             return None
         if not flags.get("wait"):
-            return player.fail(Busy, "nothing is free now")
-        own = [one for one in self._holders if _claim_name(player, self._tokens[one]) in player.command.callers]
+            return player.fail(Busy, self._why_busy(request))
+        own = [one for one in self._holders if one.name in player.command.callers]
         if own and not next_to_grant(self._rules, [request], own):
             error = Timeout if flags.get("timeout") else UsageError
             return player.fail(error, "this can never be granted, because its own caller holds it")
         return player.begin_waiting("its turn has not come")
+
+    def _why_busy(self, request: Request) -> str:
+        return "nothing is free now"
+
+    def _show(self, player: Player, namespace: str) -> None:
+        """As `kondctl status KIND NAME -o json`, with the members that the package reads."""
+
+        def shown(request: Request, of: Player) -> object:
+            flags = of.command.flags
+            mode = {"mode": "read" if request.reads else "write"} if of.command.kind == "rwlock" else {}
+            spec = {"holder": flags.get("holder") or "fake", "key": request.key, "priority": flags.get("priority"), **mode}
+            status = {"units": request.units, "token": self._tokens.get(request), "given": ",".join(request.items)}
+            waits = [] if request in self._holders else [{"type": "Granted", "message": "its turn has not come"}]
+            metadata = {"name": request.name, "namespace": namespace, "creationTimestamp": request.since}
+            return {"metadata": metadata, "spec": spec, "status": {**status, "conditions": waits}}
+
+        waiting = sorted(self._waiting.items(), key=lambda one: -one[0].priority)
+        lists = {"holding": [shown(*one) for one in self._holders.items()], "waiting": [shown(*one) for one in waiting]}
+        player.end(result=json.dumps(lists))
 
     def _forget(self, request: Request) -> None:
         self._tokens.pop(request, None)
@@ -93,9 +117,8 @@ class FakeQueue:
             player = self._waiting.pop(request)
             player.stop_waiting()
             self._rules.grant(request, list(self._holders))
-            token = next(_tokens)
-            claim = _claim_name(player, token)
-            self._grant(request, player, token, claim=claim, units=request.units, given=",".join(request.items))
+            request.since = _timestamp()
+            self._grant(request, player, next(_tokens), claim=request.name, units=request.units, given=",".join(request.items))
 
     def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:
         def release(succeeded: bool) -> None:
@@ -122,6 +145,10 @@ class FakeRate(FakeQueue):
         if self._waiting and self._rules.total.rate:
             waits = [seconds for one in self._waiting if (seconds := self._rules.seconds_until(one)) > 0]
             self._timer = later(min(waits, default=0), self._lock, self._decide)
+
+    def _why_busy(self, request: Request) -> str:
+        seconds = self._rules.seconds_until(request) if self._rules.total.rate else 0
+        return f"the rate is used up; try again in {math.ceil(seconds)}s" if seconds > 0 else "other claims come first"
 
     def _ask(self, player: Player) -> None:
         if player.command.verb != "pause":

@@ -13,6 +13,8 @@ class Request:
     reads: bool = False
     priority: int = 0
     items: Sequence[str] = ()  # once it is granted
+    name: str = ""  # of its claim
+    since: str = ""  # the time of its grant, or else of the request
 
 
 class Rules:

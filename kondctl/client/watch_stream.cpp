@@ -1,0 +1,82 @@
+#include "kondctl/client/watch_stream.hpp"
+
+#include "kube/values/line_splitter.hpp"
+
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <utility>
+
+namespace konductor::kondctl {
+
+class WatchStream::Reader {
+ public:
+  Reader(kube::Request request, Hooks hooks) : request_(std::move(request)), hooks_(std::move(hooks)) {}
+
+  static void start(const std::shared_ptr<Reader>& self, Session& session) {
+    boost::asio::co_spawn(session.io, read(self, *session.client),
+                          boost::asio::bind_cancellation_slot(self->cancel_.slot(), boost::asio::detached));
+  }
+
+  void stop() {
+    if (std::exchange(is_over_, true)) return;
+    stop_.stop();
+    cancel_.emit(boost::asio::cancellation_type::terminal);
+  }
+
+ private:
+  static boost::asio::awaitable<void> read(std::shared_ptr<Reader> self, kube::KubeClient& client) {
+    // Bookmarks come about every minute, so a stream that is silent for longer is dead.
+    constexpr kube::Duration longest_silence = std::chrono::seconds{90};
+    std::optional<Error> refused;
+    kube::StreamSink sink;
+    sink.stop = &self->stop_;
+    sink.on_response = [&refused](const kube::Response& response) {
+      if (response.status == 200) return;
+      if (const auto answer = kube::classify(response, "watch"); !answer) refused = answer.error();
+    };
+    sink.on_bytes = [&self](std::string_view bytes) { self->take(bytes); };
+    const auto end = co_await client.stream(self->request_, sink, longest_silence);
+    if (!refused && !end) refused = end.error();
+    if (!std::exchange(self->is_over_, true)) self->hooks_.ended(refused);
+  }
+
+  void take(std::string_view bytes) {
+    const auto lines = lines_.feed(bytes);
+    if (!lines) return fail(lines.error());
+    for (const std::string& line : *lines) {
+      if (is_over_) return;
+      const auto event = kube::parse_watch_line(line);
+      if (!event) return fail(event.error());
+      hooks_.changed(*event);
+    }
+  }
+
+  void fail(const Error& error) {
+    if (is_over_) return;
+    stop();
+    hooks_.ended(error);
+  }
+
+  kube::Request request_;
+  Hooks hooks_;
+  kube::LineSplitter lines_;
+  kube::StreamStop stop_;                    // works inside of the sink too
+  boost::asio::cancellation_signal cancel_;  // works before the stream is open too
+  bool is_over_ = false;
+};
+
+WatchStream::WatchStream(Session& session, kube::Request request, Hooks hooks)
+    : reader_(std::make_shared<Reader>(std::move(request), std::move(hooks))) {
+  Reader::start(reader_, session);
+}
+
+WatchStream::~WatchStream() {
+  reader_->stop();
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,117 @@
+#include "kondctl/serve/request_queue.hpp"
+
+#include "kube/os/background.hpp"
+
+#include <boost/asio/post.hpp>
+
+#include <chrono>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr std::size_t most_in_flight = 16;
+constexpr std::size_t connections_for_renewals = 8;
+constexpr std::size_t most_kept = 256;
+// If the API server is silent for so long, all calls begin. Each can then fail in its usual time, with its own words.
+constexpr Duration longest_stall = std::chrono::seconds{5};
+
+}  // namespace
+
+RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
+    : session_(session),
+      drained_(std::move(drained)),
+      renewals_(session.client->sibling(session.io.get_executor(), connections_for_renewals)),
+      stall_timer_(session.io.get_executor()) {
+  renewals_->retry_transient_refusals();
+  boost::asio::co_spawn(session.io, session.client->log_in(MonoTime::max()), [this](const std::exception_ptr&) {
+    is_logged_in_ = true;
+    advance();
+  });
+}
+
+void RequestQueue::send(Entry entry) {
+  if (entry.sending.keeps_grant)
+    return kube::run_in_background(session_.io.get_executor(), send_renewal(std::move(entry)));
+  if (reuse(entry)) return;
+  waiting_.push_back(std::move(entry));
+  advance();
+}
+
+void RequestQueue::admit(std::function<void()> begin) {
+  new_calls_.push_back(std::move(begin));
+  advance();
+}
+
+void RequestQueue::advance() {
+  if (!is_logged_in_ || std::exchange(is_advancing_, true)) return;
+  if (in_flight_ == 0) answered_at_ = kube::mono_now();
+  const bool has_stalled = kube::mono_now() >= answered_at_ + longest_stall;
+  while (true) {
+    const bool has_room = in_flight_ < most_in_flight;
+    if (has_room && !waiting_.empty()) {
+      Entry entry = std::move(waiting_.front());
+      waiting_.pop_front();
+      if (entry.sender.expired() && entry.sending.request.method != kube::Method::delete_) continue;
+      ++in_flight_;
+      kube::run_in_background(session_.io.get_executor(), send_in_turn(std::move(entry)));
+    } else if ((has_room || has_stalled) && !new_calls_.empty()) {
+      const auto begin = std::move(new_calls_.front());
+      new_calls_.pop_front();
+      begin();
+    } else {
+      break;
+    }
+  }
+  is_advancing_ = false;
+  watch_for_stall();
+  if (is_empty()) drained_();
+}
+
+void RequestQueue::watch_for_stall() {
+  if (new_calls_.empty()) return;
+  stall_timer_.expires_at(answered_at_ + longest_stall);
+  stall_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) advance();
+  });
+}
+
+bool RequestQueue::reuse(const Entry& entry) {
+  const auto found = entry.reuse_for > Duration{0} ? kept_.find(entry.sending.request) : kept_.end();
+  if (found == kept_.end() || kube::mono_now() >= found->second.until) return false;
+  // It counts as in flight, or all new calls would begin before the first of them sends its next request.
+  ++in_flight_;
+  answer(entry, found->second.response);
+  return true;
+}
+
+void RequestQueue::remember(const Entry& entry, const kube::Response& response) {
+  if (entry.reuse_for == Duration{0} || response.status >= 300) return;
+  if (kept_.size() == most_kept) kept_.clear();
+  kept_[entry.sending.request] = {response, kube::mono_now() + entry.reuse_for};
+}
+
+boost::asio::awaitable<void> RequestQueue::send_renewal(Entry entry) {
+  const auto response = co_await renewals_->send(entry.sending.request, entry.sending.time);
+  boost::asio::post(session_.io, std::bind_front(std::move(entry.reply), response));
+}
+
+boost::asio::awaitable<void> RequestQueue::send_in_turn(Entry entry) {
+  auto response = co_await session_.client->send(entry.sending.request, entry.sending.time);
+  if (response) {
+    answered_at_ = kube::mono_now();
+    remember(entry, *response);
+  }
+  answer(entry, std::move(response));
+}
+
+/// The sender replies first, so that its next request comes before a new call.
+void RequestQueue::answer(const Entry& entry, Result<kube::Response> response) {
+  boost::asio::post(session_.io, [this, reply = entry.reply, response = std::move(response)] {
+    reply(response);
+    --in_flight_;
+    advance();
+  });
+}
+
+}  // namespace konductor::kondctl

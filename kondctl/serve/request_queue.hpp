@@ -1,0 +1,61 @@
+#pragma once
+
+#include "kondctl/client/session.hpp"
+#include "kondctl/dialogue/dialogue.hpp"
+#include "kube/os/clock.hpp"
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+
+namespace konductor::kondctl {
+
+/// Sends the requests of all calls, a few at a time. A new call begins only when no request waits. So a thousand calls
+/// wait here without a claim, and those that have begun are served at once.
+class RequestQueue {
+ public:
+  struct Entry {
+    DialogueStep::Sending sending;
+    std::weak_ptr<const void> sender;  // once it is gone, only a request to delete is still sent
+    std::function<void(const Result<kube::Response>& answer)> reply;  // never called inside of send()
+    Duration reuse_for{0};                                            // a success answers the same request for so long
+  };
+
+  /// Logs in. `drained` is called whenever is_empty() becomes true.
+  RequestQueue(Session& session, std::function<void()> drained);
+
+  void send(Entry entry);
+  /// Calls `begin` when it is the turn of a new call.
+  void admit(std::function<void()> begin);
+  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && waiting_.empty(); }
+  [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
+
+ private:
+  struct Kept {
+    kube::Response response;
+    MonoTime until;
+  };
+
+  void advance();
+  bool reuse(const Entry& entry);
+  void remember(const Entry& entry, const kube::Response& response);
+  void answer(const Entry& entry, Result<kube::Response> response);
+  void watch_for_stall();
+  boost::asio::awaitable<void> send_renewal(Entry entry);
+  boost::asio::awaitable<void> send_in_turn(Entry entry);
+
+  Session& session_;
+  std::function<void()> drained_;
+  std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
+  std::deque<Entry> waiting_;
+  std::deque<std::function<void()>> new_calls_;
+  std::map<kube::Request, Kept> kept_;
+  kube::BootTimer stall_timer_;
+  MonoTime answered_at_;  // the last answer of the API server, or when the queue was last empty
+  std::size_t in_flight_ = 0;
+  bool is_logged_in_ = false;
+  bool is_advancing_ = false;
+};
+
+}  // namespace konductor::kondctl

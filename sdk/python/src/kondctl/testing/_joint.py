@@ -1,0 +1,70 @@
+"""Plays the claims of `all_of`: one after the other, while it holds the earlier ones."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import threading
+from collections.abc import Callable
+
+from .._child import Event
+from .._command import Command
+from .._errors import Lost
+from ._player import Player
+
+
+def _rank(command: Command) -> tuple[object, ...]:
+    return command.kind != "once", command.kind == "ratelimit", command.kind, command.name
+
+
+class Joint:
+    def __init__(self, player: Player, serve: Callable[[Player], None], lock: threading.Condition) -> None:
+        flags = {"wait": player.command.flags["wait"], "timeout": None}
+        self._player, self._serve = player, serve
+        self._parts = [
+            Player(dataclasses.replace(one, flags={**one.flags, **flags}, callers=player.command.callers, others=()), lock)
+            for one in player.command.parts
+        ]
+        self._asked: list[Player] = []
+        self._grants: dict[Player, Event] = {}
+        self._loss: str | None = None
+        player.on_end = lambda: self._finish_parts(succeeded=False)
+
+    def ask_for_next(self) -> None:
+        if lacking := [one for one in self._parts if one not in self._grants]:
+            part = min(lacking, key=lambda one: _rank(one.command))
+            part.on_say = functools.partial(self._hear, part)
+            self._asked.append(part)
+            return self._serve(part)
+        grants = [self._grants[one] for one in self._parts]
+        self._player.stop_waiting()
+        self._player.on_finish = self._release
+        members = {name: value for name, value in grants[0].items() if name not in ("event", "usedUp")}
+        return self._player.say("granted", **members, parts=grants)
+
+    def _hear(self, part: Player, event: Event) -> None:
+        if self._player.has_ended:
+            return
+        match event["event"]:
+            case "granted":
+                self._grants[part] = event
+                self.ask_for_next()
+            case "waiting":
+                self._player.begin_waiting(f"{part.command} is not free")
+            case "lost" if len(self._grants) < len(self._parts):
+                self._player.fail(Lost, event["message"])
+            case "lost":
+                self._loss = event["message"]
+                self._player.say("lost", message=self._loss)
+            case "done":
+                self._player.say("done", message=event["message"])
+            case "ended" if part not in self._grants:
+                self._player.end(event["exitCode"], event["message"])
+
+    def _release(self, succeeded: bool) -> None:
+        self._finish_parts(succeeded and self._loss is None)
+        self._player.end(Lost.exit_code if self._loss else 0, self._loss or "")
+
+    def _finish_parts(self, succeeded: bool) -> None:
+        for part in reversed(self._asked):
+            part.finish(succeeded)

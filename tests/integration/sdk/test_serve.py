@@ -1,0 +1,108 @@
+"""`kondctl serve`, as docs/stdio.md promises it to other programs."""
+import collections
+import contextlib
+import json
+import signal
+import subprocess
+
+import pytest
+from conformance.network import http_proxy
+from harness.credentials import Kubeconfig, allow, user
+from harness.kinds import semaphore
+from harness.tcp_proxy import proxy_to
+from harness.world import BUILD, Client, wait_for
+
+pytestmark = pytest.mark.timeout(120)  # reading a line has no deadline of its own
+
+
+class Served(Client):
+    def write(self, line):
+        print(line if isinstance(line, str) else json.dumps(line), file=self.stdin, flush=True)
+
+    def begin(self, number, *args):
+        self.write({"id": number, "args": [*args, "-n", self.ns]})
+
+    def until(self, event, number=None):
+        """The next line of this event and call. Those of other calls are kept."""
+        while not self.seen[event, number]:
+            line = json.loads(self.stdout.readline())
+            self.seen[line["event"], line.get("id")].append(line)
+        return self.seen[event, number].pop(0)
+
+
+@contextlib.contextmanager
+def serving(world, ns, kubeconfig=None):
+    command = [BUILD / "bin/kondctl", "--plugin-dir", world.plugins, "--kubeconfig", kubeconfig or world.kubeconfig, "serve"]
+    with Served(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        process.ns, process.seen = ns, collections.defaultdict(list)
+        assert process.until("ready")["version"] == 1
+        yield process
+
+
+def test_wrong_lines_get_their_cause_and_disturb_no_call(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with serving(world, ns) as served:
+        served.begin(1, "semaphore", "hold", "q")
+        served.begin(2, "semaphore", "hold", "q", "--wait")
+        first = served.until("granted", 1)
+        for line, cause in (("release", "not JSON"), ("[" * 100_000, "more than 65536 bytes"), ({"id": 9, "end": "release"}, "no open call has the id 9"),
+                            ({"id": 1, "args": ["semaphore", "hold", "q"]}, "higher than 2"), ({"id": 1, "end": "please"}, "end must be")):
+            served.write(line)
+            assert cause in served.until("rejected")["message"]
+        for number, (args, cause) in enumerate([(("semaphore", "delete", "q"), "serve has only"), (("semafore", "hold", "q"), "there is no kind")], 3):
+            served.begin(number, *args)
+            last = served.until("ended", number)
+            assert last["exitCode"] == 2 and cause in last["message"], last
+        served.until("waiting", 2)
+        served.send_signal(signal.SIGTERM)
+        assert served.until("ended", 2)["exitCode"] == 143
+        assert [one["metadata"]["name"] for one in world.api.list(ns, "permits")] == [first["claim"]]
+        served.stdin.close()
+        assert served.until("ended", 1)["exitCode"] == served.wait(30) == 0
+    assert world.api.list(ns, "permits") == []
+
+
+@pytest.mark.waits
+def test_few_requests_are_in_flight_and_no_renewal_waits_for_them(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 100))
+    with http_proxy(world, world.kubeconfig) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
+        served.begin(1, "semaphore", "hold", "q", "--ttl=6s", "--stop-grace=0s")
+        served.until("granted", 1)
+        proxy.delays["POST"] = 9
+        for number in range(2, 40):
+            served.begin(number, "semaphore", "hold", "q", "--wait")
+        served.begin(40, "semaphore", "hold", "q", "--wait", "--timeout=1s")
+        assert "waiting for the earlier calls" in served.until("ended", 40)["message"]
+        for _ in range(3):
+            served.until("renewed", 1)
+        assert proxy.asked["POST"] == 1 + 16
+        proxy.delays.clear()
+        assert len({served.until("granted", number)["token"] for number in range(2, 40)}) == 38
+        assert not served.seen["lost", 1]
+
+
+def test_grants_come_after_the_watch_was_cut(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 0))
+    with proxy_to(world.api.host.port) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
+        for number in (1, 2, 3):
+            served.begin(number, "semaphore", "hold", "q", "--wait", f"--holder=h{number}")
+            served.until("waiting", number)
+        proxy.refuses = True
+        proxy.cut()
+        world.api.delete(ns, "permits", next(one["metadata"]["name"] for one in world.api.list(ns, "permits") if one["spec"]["holder"] == "h3"))
+        world.api.patch(ns, "semaphores", "q", {"spec": {"permits": 2}})
+        wait_for("kondctl has tried again", lambda: proxy.refused)
+        proxy.refuses = False
+        assert served.until("granted", 1)["token"] < served.until("granted", 2)["token"]
+        assert "somebody deleted" in served.until("ended", 3)["message"]
+
+
+def test_user_who_may_not_watch_polls_and_one_without_rights_gets_the_command(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with serving(world, ns, user(world, "poller")) as served:
+        served.begin(1, "semaphore", "hold", "q")
+        assert served.until("ended", 1)["exitCode"] == 5
+        assert any("to allow this: kubectl" in note["message"] for note in served.seen["note", 1])
+        allow(world, ns, "poller", {"verb": "get,create,patch,delete", "resource": "permits.sync.konductor.io,semaphores.sync.konductor.io"})
+        served.begin(2, "semaphore", "hold", "q", "--wait")
+        served.until("granted", 2)
