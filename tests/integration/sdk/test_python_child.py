@@ -6,7 +6,6 @@ import subprocess
 import sys
 
 import pytest
-from harness.credentials import closed_port
 from harness.pages import BLOCK
 from harness.python_sdk import Program, Stage, kondctls_of, until_gone
 from harness.requests_seen import requests_seen
@@ -19,7 +18,7 @@ def stage(world, ns, operator, monkeypatch):
 
 
 @pytest.mark.main
-def test_tasks_and_threads_share_one_child_and_one_watch(stage):
+def test_tasks_and_threads_share_one_child(stage):
     quota = stage.semaphore("q", permits=3)
     with requests_seen(stage.world) as (kubeconfig, seen), Program(f"""
         import concurrent.futures, resource
@@ -56,11 +55,16 @@ def test_tasks_and_threads_share_one_child_and_one_watch(stage):
         assert program.end() == ""
     until_gone(kondctl)
     assert quota.claims() == []
-    watches = [path for _, path in seen if "watch=true" in path]
-    assert 1 <= len(watches) <= 3 and all("labelSelector" in path for path in watches), watches
+    assert sum(method == "POST" and "/permits" in path for method, path in seen) == 60
 
 
-def test_no_wait_outlives_a_killed_program(stage):
+def watches_of_permits(world):
+    metrics = world.api.request("GET", "/metrics")["message"]
+    return sum(map(float, re.findall(r'^apiserver_longrunning_requests{.*resource="permits".*verb="WATCH".*} (\S+)$', metrics, re.MULTILINE)))
+
+
+def test_waits_share_one_watch_and_none_outlives_a_killed_program(stage):
+    before = watches_of_permits(stage.world)
     paused, rate = stage.semaphore("q", permits=0), stage.rate_limit("r", limit=0)
     stage.barrier("b", expected=2)
     with Program("""
@@ -71,6 +75,7 @@ def test_no_wait_outlives_a_killed_program(stage):
         asyncio.run(main())
     """) as program:
         wait_for("all wait", lambda: (paused.waiting, rate.waiting) == (20, 1))
+        assert 0 < watches_of_permits(stage.world) <= before + 3  # that of the operator may have begun meanwhile
         kondctl = program.kondctl()
         program.process.kill()
         until_gone(kondctl)
@@ -150,8 +155,8 @@ def test_on_lost_kill_outlasts_the_release_of_another_such_claim(stage):
 
 
 RECIPES = {
-    "FastAPI": ("main.py", "uvicorn main:app --workers 2 --port {port}", "async def run_due_jobs(held): print('leads', os.getpid(), flush=True)"),
-    "gunicorn": ("gunicorn.conf.py", "gunicorn wsgiref.simple_server:demo_app --workers 2 --bind 127.0.0.1:{port}",
+    "FastAPI": ("main.py", "uvicorn main:app --workers 2 --port 0", "async def run_due_jobs(held): print('leads', os.getpid(), flush=True)"),
+    "gunicorn": ("gunicorn.conf.py", "gunicorn wsgiref.simple_server:demo_app --workers 2 --bind 127.0.0.1:0",
                  "def run_due_jobs(held): print('leads', os.getpid(), flush=True)"),
 }
 
@@ -163,7 +168,7 @@ def test_one_worker_of_a_web_server_leads_and_the_other_takes_over(stage, server
     page = (ROOT / "docs/sdk/python-leader.md").read_text()
     (stage.world.dir / file).write_text(f"import os\n{work}\n" + BLOCK.search(page, page.index(f"## {server}"))[2])
     python = stage.world.run(str(ROOT / "packaging/setup"), "--python-servers", timeout=600).stdout.strip()
-    with Client([python, "-m", *command.format(port=closed_port().rpartition(":")[2]).split()], cwd=stage.world.dir, stdout=subprocess.PIPE, text=True) as master:
+    with Client([python, "-m", *command.split()], cwd=stage.world.dir, stdout=subprocess.PIPE, text=True) as master:
         def next_leader():
             return next(int(found[1]) for line in master.stdout if (found := re.match(r"leads (\d+)", line)))
 
