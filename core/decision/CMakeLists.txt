@@ -20,6 +20,7 @@ konductor_library(core_decision
     future_state.hpp
     holder_lines.hpp
     holder_reach.hpp
+    made_for_job.hpp
     problems.hpp
     reserving.hpp
     running_pods.hpp

@@ -1,6 +1,7 @@
 #include "kondctl/serve/call.hpp"
 
 #include "kondctl/verbs/actions.hpp"
+#include "kube/os/background.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
 
@@ -99,6 +100,12 @@ void Call::on_time() {
   console_.error(fmt::format("{} {}: timed out after {} waiting for {}", invocation_.kind->word(), invocation_.name,
                              kube::to_string(invocation_.claim.timeout.value_or(Duration{0})), awaited));
   end(ExitCode::timed_out);
+}
+
+void Call::spawn(boost::asio::awaitable<void> work) {
+  boost::asio::co_spawn(
+      session_->io, std::move(work),
+      [self = shared_from_this()](const std::exception_ptr& exception) { kube::end_loop_by(exception); });
 }
 
 void Call::say(nlohmann::json members) {

@@ -55,6 +55,8 @@ class Call : public std::enable_shared_from_this<Call> {
 
   /// Calls resume(), and carries out its step.
   void tell(const DialogueEvent& event);
+  /// The call lives until `work` has ended.
+  void spawn(boost::asio::awaitable<void> work);
   void say(nlohmann::json members);
   /// The call ends when the present step is carried out, or at once if there is none.
   void end(ExitCode code, const std::string& warning = {});

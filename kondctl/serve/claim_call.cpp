@@ -5,7 +5,6 @@
 #include "kondctl/holding/reentry.hpp"
 #include "kondctl/serve/call.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/os/background.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -39,7 +38,7 @@ class ClaimCall : public Call {
 
   Result<std::vector<JointNeed>> make_needs();
   JointNeed need_of(const Part& part);
-  boost::asio::awaitable<void> ask_unless_reentered(std::shared_ptr<Call> self, std::vector<JointNeed> needs);
+  boost::asio::awaitable<void> ask_unless_reentered(std::vector<JointNeed> needs);
   void ask(std::vector<JointNeed> needs);
   void on_grant(JointTerm term);
   void on_release(const std::string& problem);
@@ -57,7 +56,7 @@ void ClaimCall::on_turn() {
   auto needs = make_needs();
   if (!needs) return end(report(session().console, needs.error()));
   if (needs->front().wish.callers.empty()) return ask(std::move(*needs));
-  kube::run_in_background(session().io.get_executor(), ask_unless_reentered(shared_from_this(), std::move(*needs)));
+  spawn(ask_unless_reentered(std::move(*needs)));
 }
 
 Result<std::vector<JointNeed>> ClaimCall::make_needs() {
@@ -92,8 +91,7 @@ JointNeed ClaimCall::need_of(const Part& part) {
   return need;
 }
 
-boost::asio::awaitable<void> ClaimCall::ask_unless_reentered(std::shared_ptr<Call> /*self*/,
-                                                             std::vector<JointNeed> needs) {
+boost::asio::awaitable<void> ClaimCall::ask_unless_reentered(std::vector<JointNeed> needs) {
   for (const JointNeed& need : needs) {
     const auto refusal = co_await async_refusal_of_reentry(session(), need.wish);
     if (has_ended()) co_return;

@@ -4,7 +4,6 @@
 #include "kondctl/verbs/evaluation.hpp"
 #include "kondctl/verbs/waiting.hpp"
 #include "kondctl/wait/remote_join_machine.hpp"
-#include "kube/os/background.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 #include <nlohmann/json.hpp>
@@ -59,7 +58,7 @@ class EvaluationCall : public Call {
   using Call::Call;
 
  private:
-  void on_turn() override { kube::run_in_background(session().io.get_executor(), start(shared_from_this())); }
+  void on_turn() override { spawn(start()); }
   void resume(const DialogueEvent& /*event*/, DialogueStep& /*step*/) override {}
 
   void on_finish(WorkEnded /*end*/) override {
@@ -67,7 +66,7 @@ class EvaluationCall : public Call {
     run_->signal(Signal::interrupt);
   }
 
-  boost::asio::awaitable<void> start(std::shared_ptr<Call> /*self*/) {
+  boost::asio::awaitable<void> start() {
     Evaluation& evaluation = evaluation_.emplace(session(), services().kinds);
     if (evaluation.has_unknown_types()) {
       const MissingKinds missing = co_await async_find_missing_kinds(session(), services().kinds);
@@ -78,12 +77,12 @@ class EvaluationCall : public Call {
   }
 
   void on_outcome(const WaitOutcome& outcome) {
-    kube::run_in_background(session().io.get_executor(), outlive_run(shared_from_this()));
+    spawn(outlive_run());
     evaluation_->report(outcome);
     end(outcome.code);
   }
 
-  boost::asio::awaitable<void> outlive_run(std::shared_ptr<Call> /*self*/) {
+  boost::asio::awaitable<void> outlive_run() {
     constexpr Duration pause = std::chrono::milliseconds{100};
     kube::BootTimer timer(session().io.get_executor());
     while (!run_->is_over()) {

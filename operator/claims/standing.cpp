@@ -50,11 +50,4 @@ std::optional<kube::WallTime> closed_since(const core::KindDeclaration& kind, co
   return since;
 }
 
-bool is_made_for_job(const core::KindDeclaration& kind, const nlohmann::json& primitive) {
-  if (kind.for_job.word.empty()) return false;
-  const auto* annotations = kube::find_path(primitive, "metadata.annotations");
-  return annotations != nullptr &&
-         kube::member(*annotations, std::string(core::api_group) + "/" + kind.for_job.word) != nullptr;
-}
-
 }  // namespace konductor::engine

@@ -43,7 +43,4 @@ struct Blockage {
 [[nodiscard]] std::optional<kube::WallTime> closed_since(const core::KindDeclaration& kind,
                                                          const core::Primitive& primitive);
 
-/// Returns whether the primitive was made for one Job or Pod. It outlasts that wait, so only its maker can report it.
-[[nodiscard]] bool is_made_for_job(const core::KindDeclaration& kind, const nlohmann::json& primitive);
-
 }  // namespace konductor::engine

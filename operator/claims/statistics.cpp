@@ -1,6 +1,7 @@
 #include "operator/claims/statistics.hpp"
 
 #include "core/decision/description.hpp"
+#include "core/decision/made_for_job.hpp"
 #include "core/model/upkeep.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -45,7 +46,8 @@ void Statistics::lead(bool leading) {
 }
 
 void Statistics::put(const core::Primitive& primitive) {
-  if (is_made_for_job(kind_, *primitive.object)) return remove(primitive.name);
+  // It outlasts the wait of its Job, so only its maker can report it.
+  if (core::is_made_for_job(kind_, *primitive.object)) return remove(primitive.name);
   Object& object = objects_[primitive.name];
   object.stored = primitive.object;
   object.facts.reset();

@@ -1,6 +1,6 @@
 #include "kondctl/why/views/feed.hpp"
 
-#include "jobs/workloads/keys.hpp"
+#include "core/decision/made_for_job.hpp"
 #include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/views/why_answer.hpp"
 #include "kube/values/json_fields.hpp"
@@ -53,12 +53,7 @@ void add_traits(const Graph& graph, const Snapshot& cluster, LinkId id, json& sh
 bool is_private_list(const Snapshot& cluster, const Node& node) {
   if (node.ref.name.empty()) return true;
   const auto* stored = node.kind->for_job.word.empty() ? nullptr : cluster.primitive_at(node);
-  if (stored == nullptr) return false;
-  const json& object = *stored->primitive.object;
-  const json* annotations = kube::find_path(object, "metadata.annotations");
-  const std::string& owner = kube::text_at(object, "metadata.ownerReferences[0].name");
-  return annotations != nullptr && kube::member(*annotations, jobs::prefix + node.kind->for_job.word) != nullptr &&
-         !owner.empty() && kube::text_at(object, "spec." + node.kind->for_job.job_field).ends_with("/" + owner);
+  return stored != nullptr && core::is_made_for_job(*node.kind, *stored->primitive.object);
 }
 
 /// Names the holders that are in the way of a waiting claim, if its kind says that these are not all.

@@ -70,6 +70,7 @@ KindDeclaration opening_widgets(Mode mode) {
   kind.wait.open_phase = "Open";
   kind.wait.failed_phase = "Failed";
   kind.for_job.word = "behind";
+  kind.for_job.job_field = "job";
   kind.facts.describe = [](const FactsQuestion& question) -> Result<Facts> {
     Facts facts;
     if (question.primitive.name == "second")
@@ -313,6 +314,10 @@ TEST(Statistics, leave_out_the_object_of_a_single_job) {
   Bench bench(10, opening_widgets(Mode::observed));
   auto object = Widget{}.object();
   object["metadata"]["annotations"]["sync.konductor.io/behind"] = "job/a";
+  bench.statistics.put(*parse_primitive(std::make_shared<const json>(object)));
+  EXPECT_THAT(bench.shown(), testing::SizeIs(1)) << "a user's own object may have the annotation";
+  object["metadata"]["ownerReferences"] = json::array({{{"name", "b"}}});
+  object["spec"]["job"] = "job/b";
   bench.statistics.put(*parse_primitive(std::make_shared<const json>(object)));
   EXPECT_THAT(bench.shown(), testing::IsEmpty());
 }
