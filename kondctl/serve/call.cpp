@@ -62,10 +62,13 @@ void Call::tell(const DialogueEvent& event) {
 }
 
 void Call::send(DialogueStep::Sending sending) {
-  const auto reply = [weak = weak_from_this(), id = sending.id,
-                      method = sending.request.method](const Result<kube::Response>& answer) {
+  const std::string withdrawn = sending.ask == Ask::withdraw ? sending.request.target : "";
+  if (!withdrawn.empty()) leave_to_server(sending.request);
+  const auto reply = [weak = weak_from_this(), id = sending.id, method = sending.request.method,
+                      withdrawn](const Result<kube::Response>& answer) {
     const auto self = weak.lock();
     if (!self || self->has_ended()) return;
+    if (!withdrawn.empty() && !is_undecided(answer)) self->undecided_deletions_.erase(withdrawn);
     self->session_->learn_rights(method, answer);
     if (answer)
       for (const std::string& warning : answer->warnings) self->console_.warning(warning);
@@ -112,6 +115,11 @@ void Call::say(nlohmann::json members) {
   services_.say(id_, std::move(members));
 }
 
+void Call::leave_to_server(kube::Request deletion) {
+  const std::string target = deletion.target;
+  undecided_deletions_.emplace(target, std::move(deletion));
+}
+
 void Call::end(ExitCode code, const std::string& warning) {
   if (has_ended()) return;
   code_ = code;
@@ -121,6 +129,10 @@ void Call::end(ExitCode code, const std::string& warning) {
 
 void Call::say_last() {
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
+  for (const auto& [target, deletion] : undecided_deletions_) services_.requests.insist(deletion);
+  if (!undecided_deletions_.empty())
+    warning_ = (warning_.empty() ? "the claim could not be withdrawn in time" : warning_) +
+               "; kondctl keeps trying while this process runs";
   ExitCode code = code_of(*session_, code_.value_or(ExitCode::failed));
   advise(*session_, code, services_.kinds);
   std::string message;

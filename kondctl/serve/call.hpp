@@ -58,6 +58,8 @@ class Call : public std::enable_shared_from_this<Call> {
   /// The call lives until `work` has ended.
   void spawn(boost::asio::awaitable<void> work);
   void say(nlohmann::json members);
+  /// A claim that is left behind would be granted to nobody. So the server goes on to delete it after the call.
+  void leave_to_server(kube::Request deletion);
   /// The call ends when the present step is carried out, or at once if there is none.
   void end(ExitCode code, const std::string& warning = {});
 
@@ -93,7 +95,8 @@ class Call : public std::enable_shared_from_this<Call> {
   Console console_;
   std::unique_ptr<Session> session_;
   kube::BootTimer timer_;
-  std::map<std::size_t, SharedWatch::Key> watches_;  // by lane
+  std::map<std::size_t, SharedWatch::Key> watches_;           // by lane
+  std::map<std::string, kube::Request> undecided_deletions_;  // by target
   bool has_begun_ = false;
   bool is_in_step_ = false;
   std::string how_finished_;  // empty: finish() was not called

@@ -83,8 +83,11 @@ JointNeed ClaimCall::need_of(const Part& part) {
   if (watches_by_label()) need.wish.process = services().watches.process();
   // A lock takes a file, and no other process can find a claim whose name is random.
   const auto lock = watches_by_label() ? nullptr : std::make_shared<ClaimLock>();
-  need.inspect = [this, lock, claim = need.wish.claim](ClaimStep& step) {
+  need.inspect = [this, lock, claim = need.wish.claim, kind = invocation.kind](ClaimStep& step) {
     if (lock) lock->reserve(step, claim);
+    // Its UID may be unknown, but a random name is that of no other claim.
+    if (!lock && step.finish && step.finish->leaves_claim)
+      leave_to_server(kube::delete_object(kind->claim_resource(), claim, {}));
     if (!step.waiting.empty()) say({{"event", "waiting"}, {"message", step.waiting}});
     if (step.finish && step.finish->is_done_already) say({{"event", "done"}, {"message", step.finish->message}});
   };

@@ -3,6 +3,7 @@
 #include "kube/os/background.hpp"
 
 #include <boost/asio/post.hpp>
+#include <nlohmann/json.hpp>
 
 #include <chrono>
 #include <utility>
@@ -13,15 +14,22 @@ namespace {
 constexpr std::size_t most_in_flight = 16;
 constexpr std::size_t connections_for_renewals = 8;
 constexpr std::size_t most_kept = 256;
+constexpr Duration between_deletions = std::chrono::seconds{2};
 // If the API server is silent for so long, all calls begin. Each can then fail in its usual time, with its own words.
 constexpr Duration longest_stall = std::chrono::seconds{5};
 
 }  // namespace
 
+bool is_undecided(const Result<kube::Response>& answer) {
+  const auto read = kube::read_answer(answer, "");
+  return !read && is_retryable(read.error().code);
+}
+
 RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
     : session_(session),
       drained_(std::move(drained)),
       renewals_(session.client->sibling(session.io.get_executor(), connections_for_renewals)),
+      repeat_timer_(session.io.get_executor()),
       stall_timer_(session.io.get_executor()) {
   renewals_->retry_transient_refusals();
   boost::asio::co_spawn(session.io, session.client->log_in(MonoTime::max()), [this](const std::exception_ptr&) {
@@ -38,6 +46,23 @@ void RequestQueue::send(Entry entry) {
   advance();
 }
 
+void RequestQueue::insist(kube::Request deletion) {
+  const auto reply = [this, deletion](const Result<kube::Response>& response) {
+    if (is_undecided(response)) repeat_later(deletion);
+  };
+  send({{.id = 0, .request = std::move(deletion), .time = DialogueSettings{}.request_time}, lasting_sender_, reply});
+}
+
+void RequestQueue::repeat_later(kube::Request deletion) {
+  to_repeat_.push_back(std::move(deletion));
+  if (to_repeat_.size() > 1) return;
+  repeat_timer_.expires_after(between_deletions);
+  repeat_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (error) return;
+    for (kube::Request& one : std::exchange(to_repeat_, {})) insist(std::move(one));
+  });
+}
+
 void RequestQueue::admit(std::function<void()> begin) {
   new_calls_.push_back(std::move(begin));
   advance();
@@ -52,7 +77,7 @@ void RequestQueue::advance() {
     if (has_room && !waiting_.empty()) {
       Entry entry = std::move(waiting_.front());
       waiting_.pop_front();
-      if (entry.sender.expired() && entry.sending.request.method != kube::Method::delete_) continue;
+      if (entry.sender.expired()) continue;
       ++in_flight_;
       kube::run_in_background(session_.io.get_executor(), send_in_turn(std::move(entry)));
     } else if ((has_room || has_stalled) && !new_calls_.empty()) {

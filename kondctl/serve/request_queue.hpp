@@ -8,8 +8,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <vector>
 
 namespace konductor::kondctl {
+
+/// Returns whether another attempt may get another answer.
+[[nodiscard]] bool is_undecided(const Result<kube::Response>& answer);
 
 /// Sends the requests of all calls, a few at a time. A new call begins only when no request waits. So a thousand calls
 /// wait here without a claim, and those that have begun are served at once.
@@ -17,7 +21,7 @@ class RequestQueue {
  public:
   struct Entry {
     DialogueStep::Sending sending;
-    std::weak_ptr<const void> sender;  // once it is gone, only a request to delete is still sent
+    std::weak_ptr<const void> sender;                                 // once it is gone, the request is not sent
     std::function<void(const Result<kube::Response>& answer)> reply;  // never called inside of send()
     Duration reuse_for{0};                                            // a success answers the same request for so long
   };
@@ -26,9 +30,11 @@ class RequestQueue {
   RequestQueue(Session& session, std::function<void()> drained);
 
   void send(Entry entry);
+  /// Sends a request to delete a claim until the API server has decided on it, also long after its call has ended.
+  void insist(kube::Request deletion);
   /// Calls `begin` when it is the turn of a new call.
   void admit(std::function<void()> begin);
-  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && waiting_.empty(); }
+  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && waiting_.empty() && to_repeat_.empty(); }
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
  private:
@@ -42,6 +48,7 @@ class RequestQueue {
   void remember(const Entry& entry, const kube::Response& response);
   void answer(const Entry& entry, Result<kube::Response> response);
   void watch_for_stall();
+  void repeat_later(kube::Request deletion);
   boost::asio::awaitable<void> send_renewal(Entry entry);
   boost::asio::awaitable<void> send_in_turn(Entry entry);
 
@@ -50,6 +57,9 @@ class RequestQueue {
   std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
   std::deque<Entry> waiting_;
   std::deque<std::function<void()>> new_calls_;
+  std::vector<kube::Request> to_repeat_;  // of insist()
+  kube::BootTimer repeat_timer_;          // runs while there is one
+  std::shared_ptr<const void> lasting_sender_ = std::make_shared<bool>();
   std::map<kube::Request, Kept> kept_;
   kube::BootTimer stall_timer_;
   MonoTime answered_at_;  // the last answer of the API server, or when the queue was last empty

@@ -1,7 +1,9 @@
 """Key functions, `all_of` and `lead` with wrong input, and the words of errors."""
 
 import asyncio
+import contextlib
 import enum
+import sys
 
 import pytest
 from same_rules import enter
@@ -129,3 +131,66 @@ def test_lead_refuses_work_that_it_cannot_call_before_it_waits(fake):
 )
 def test_errors_name_arguments_in_place_of_flags(said, expected):
     assert str(error_for(2, said)) == expected
+
+
+def test_lead_stops_work_that_swallows_every_exception(fake):
+    leader, runs = fake.lease("leader"), []
+
+    def work(held):
+        while len(set(runs)) < 2 and len(runs) < 10:
+            with contextlib.suppress(Exception):
+                runs.append(held.token)
+                if len(runs) == 1:
+                    leader.lose()
+                held.sleep(0)
+
+    kondctl.lease("leader").lead(work)
+    assert runs[0] == runs[1] < runs[2]
+
+
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="has no TaskGroup")
+def test_loss_after_a_handled_failure_of_a_task_group_is_still_a_loss(fake):
+    leader = fake.lease("leader")
+
+    async def fail():
+        raise KeyError
+
+    async def work():
+        async with kondctl.lease("leader"):
+            with contextlib.suppress(Exception):
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(fail())
+            leader.lose()
+            await asyncio.sleep(60)
+
+    with pytest.raises(kondctl.Lost):
+        asyncio.run(work())
+
+
+@pytest.mark.skipif(sys.version_info < (3, 11), reason="a task does not count its cancellations")
+def test_task_that_cleans_up_after_a_cancellation_stays_cancelled_if_it_then_loses_the_claim(fake):
+    leader = fake.lease("leader")
+
+    async def work():
+        async with kondctl.lease("leader"):
+            try:
+                asyncio.current_task().cancel()
+                await asyncio.sleep(60)
+            finally:
+                leader.lose()
+                await asyncio.sleep(60)
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(work())
+
+
+def test_task_that_waits_for_the_lock_of_its_creator_gets_a_warning(fake, caplog):
+    fake.lease("l")
+
+    async def nest():
+        async with kondctl.lease("l"):
+            await asyncio.gather(kondctl.lease("l").acquire_async(timeout=0.01))
+
+    with pytest.raises(kondctl.Timeout):
+        asyncio.run(nest())
+    assert "the task that has started it" in caplog.text

@@ -6,7 +6,7 @@ import signal
 import subprocess
 
 import pytest
-from conformance.network import http_proxy
+from conformance.network import http_proxy, refusing
 from harness.credentials import Kubeconfig, allow, user
 from harness.kinds import semaphore
 from harness.tcp_proxy import proxy_to
@@ -106,3 +106,18 @@ def test_user_who_may_not_watch_polls_and_one_without_rights_gets_the_command(wo
         allow(world, ns, "poller", {"verb": "get,create,patch,delete", "resource": "permits.sync.konductor.io,semaphores.sync.konductor.io"})
         served.begin(2, "semaphore", "hold", "q", "--wait")
         served.until("granted", 2)
+
+
+@pytest.mark.waits
+def test_claims_that_were_given_up_during_an_outage_are_deleted_after_it(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with proxy_to(world.api.host.port) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
+        for number, event in ((1, "granted"), (2, "waiting")):
+            served.begin(number, "semaphore", "hold", "q", "--wait")
+            served.until(event, number)
+        with refusing(proxy):
+            for number in (1, 2):
+                served.write({"id": number, "end": "release"})
+            assert all("keeps trying" in served.until("ended", number)["warning"] for number in (1, 2))
+            assert len(world.api.list(ns, "permits")) == 2
+        wait_for("no claim is left", lambda: not world.api.list(ns, "permits"))

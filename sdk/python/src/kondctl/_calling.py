@@ -21,7 +21,10 @@ def current() -> Held:
     try:
         return _current.get()
     except LookupError:
-        raise UsageError("current() is only for decorated functions; in a block write `with ... as held`") from None
+        raise UsageError(
+            "current() is only for decorated functions, in their own thread; "
+            "in a block write `with ... as held`, and pass `held` to other threads"
+        ) from None
 
 
 @contextlib.contextmanager

@@ -19,8 +19,8 @@ class Canceller:
         self._call = call
         self._task = task
         self._loop = task.get_loop()
-        if sys.version_info >= (3, 11):  # before that, a task does not count its cancellations
-            self._cancels_before = task.cancelling()
+        self._cancels_at_entry = self._cancels_before_ours = _cancels_of(task)
+        self._loss: str | None = None
         self._has_cancelled = False
         self._is_watching = True
         self._unwatch = call.watch(self._look)
@@ -33,7 +33,10 @@ class Canceller:
         self._stop_watching()
         if not self._has_cancelled:
             return False
-        if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before:
+        if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before_ours:
+            return False
+        # Before Python 3.13, a TaskGroup whose child has failed leaves the count too high. So the error must tell.
+        if self._cancels_before_ours > self._cancels_at_entry and not _has_only_cancels_for(self._loss, error):
             return False
         # A block in a generator sees only that the cancelled task closes the generator.
         is_closed_by_task = isinstance(error, GeneratorExit) and asyncio.current_task() is self._task
@@ -42,9 +45,13 @@ class Canceller:
     def _look(self) -> None:
         if not self._is_watching:
             return
-        if loss := self._call.loss():
+        self._loss = self._call.loss()
+        if self._loss and _cancels_of(self._task) != self._cancels_before_ours:
+            self._cancels_before_ours = _cancels_of(self._task)
+            self._loop.call_soon(self._look)  # the task gets the other cancellation first, with its own message
+        elif self._loss:
             self._stop_watching()
-            self._has_cancelled = self._task.cancel(loss)
+            self._has_cancelled = self._task.cancel(self._loss)
         else:
             self._timer.cancel()
             self._timer = self._loop.call_later(min(self._call.seconds_left(), _LONGEST_TIMER), self._look)
@@ -54,3 +61,18 @@ class Canceller:
             self._is_watching = False
             self._timer.cancel()
             self._unwatch()
+
+
+def _cancels_of(task: asyncio.Task[object]) -> int:
+    if sys.version_info >= (3, 11):
+        return task.cancelling()
+    else:
+        return 0  # a task does not count them
+
+
+def _has_only_cancels_for(loss: str | None, error: BaseException | None) -> bool:
+    while error:
+        if isinstance(error, asyncio.CancelledError) and error.args != (loss,):
+            return False
+        error = error.__context__
+    return True

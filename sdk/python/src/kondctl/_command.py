@@ -96,7 +96,8 @@ def duration(what: str, value: Duration | None) -> timedelta | None:
     if isinstance(seconds, bool) or not isinstance(seconds, int | float):
         raise UsageError(f'{what} must be seconds, a timedelta, or a text such as "90s" or "1h30m", not {value!r}')
     if not 0 < seconds < timedelta.max.total_seconds():
-        raise UsageError(f"{what} must be more than 0 and finite, not {value!r}; None is the default")
+        cure = ", and blocking=False does not wait" if what == "timeout" else ""
+        raise UsageError(f"{what} must be more than 0 and finite, not {value!r}; None is the default{cure}")
     return timedelta(seconds=max(seconds, _MILLISECOND.total_seconds()))
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import threading
 import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
@@ -19,14 +20,34 @@ R = TypeVar("R")
 _FIRST_PAUSE, _LONGEST_PAUSE = 1.0, 30.0  # seconds after a failed request
 
 
+class _Deposed(BaseException):
+    """Passes the `except Exception` that has swallowed Lost."""
+
+
+class _Leading(Held):
+    def __init__(self, held: Held) -> None:
+        vars(self).update(vars(held))
+        self._thread, self._has_raised = threading.get_ident(), False
+
+    def check(self) -> None:
+        try:
+            super().check()
+        except Lost as loss:
+            if threading.get_ident() == self._thread:
+                if self._has_raised:
+                    raise _Deposed(f"the work has gone on after Lost: {loss}") from loss
+                self._has_raised = True
+            raise
+
+
 def lead(command: Command, work: Callable[..., R]) -> R:
     start, pause = _starter(work), 0.0
     while True:
         block = Block(command)
         try:
-            with block as held, as_current(held):
-                return refuse_lazy(work, start(held))
-        except Exception as error:
+            with block as held, as_current(leading := _Leading(held)):
+                return refuse_lazy(work, start(leading))
+        except (Exception, _Deposed) as error:
             if not _asks_again(command, block, error):
                 raise
         time.sleep(pause := _next_pause(block, pause))
@@ -61,7 +82,7 @@ def _starter(work: Callable[..., R]) -> Callable[[Held], R]:
     return work
 
 
-def _asks_again(command: Command, block: Block, error: Exception) -> bool:
+def _asks_again(command: Command, block: Block, error: BaseException) -> bool:
     """The Lost of another claim, which the work has held, is an error of the work."""
     again = block.is_lost if block.has_begun else type(error) in (Error, Lost, Unreachable)
     if again:

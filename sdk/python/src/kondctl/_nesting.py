@@ -46,23 +46,26 @@ if hasattr(os, "register_at_fork"):
 
 def with_callers(asked: Command) -> Command:
     """Adds the claims whose blocks enclose the caller. kondctl finds out whether they leave room on this object."""
-    kinds = {one.kind for one in asked.parts}
-    own = [
-        (block, one.frame, part, claim)
-        for block, one in _held.get(_thread_or_task(), {}).copy().items()
-        for part, claim in zip(one.command.parts, one.claims, strict=True)
-        if part.kind in kinds
-    ]
-    if not own:
+    own = _held.get(_thread_or_task(), {}).copy()
+    # A task has the context of its creator, which may wait for it, as in `asyncio.gather`.
+    inherited = [one for block in _entered_here.get() if (one := _entered_by.get(block, {}).get(block))]
+    if not own and not inherited:
         return asked
-    stack = set(callers(sys._getframe()))
-    around = tuple(claim for block, frame, _, claim in own if frame in stack and block in _entered_here.get())
-    if asked.flags.get("wait") and any(_excludes(part, one) for _, _, part, _ in own for one in asked.parts):
+    held = [part for one in (*own.values(), *inherited) for part in one.command.parts]
+    if asked.flags.get("wait") and any(_excludes(part, one) for part in held for one in asked.parts):
         log.warning(
-            "%s: this thread or task waits for a claim while it holds one that excludes it; "
-            "claims are not reentrant, so a block inside of that block fails or waits for ever",
+            "%s: this thread or task waits for a claim while it, or the task that has started it, holds one that "
+            "excludes it; claims are not reentrant, so a block inside of that block fails or waits for ever",
             asked,
         )
+    stack, kinds = set(callers(sys._getframe())), {one.kind for one in asked.parts}
+    around = tuple(
+        claim
+        for block, one in own.items()
+        if one.frame in stack and block in _entered_here.get()
+        for part, claim in zip(one.command.parts, one.claims, strict=True)
+        if part.kind in kinds
+    )
     return dataclasses.replace(asked, callers=around)
 
 
