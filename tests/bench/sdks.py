@@ -78,7 +78,7 @@ def crowd(rig: Rig, tasks: int = 1000, blocks: int = 2) -> None:
 
 def python_crowd(world: World, ns: str, tasks: int) -> tuple[float, tuple[float, ...]]:
     """The milliseconds, and by how much its children, memory and files have grown at most."""
-    with Client([sys.executable, HERE / "crowd.py", ns, tasks], env={**os.environ, **python_environment(world)},
+    with Client([sys.executable, HERE / "crowd.py", ns, str(tasks)], env={**os.environ, **python_environment(world)},
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         def used() -> tuple[float, ...]:
             return len(family(process.pid)), peak_rss_mb(process.pid), len(os.listdir(f"/proc/{process.pid}/fd"))
@@ -110,7 +110,7 @@ def go_block() -> Path:
 @contextlib.contextmanager
 def blocks_of(command: list[object], env: dict[str, str]) -> Iterator[Callable[[], float]]:
     """For each line that it reads, the program enters and leaves a block, and prints the milliseconds."""
-    with Client(command, env={**os.environ, **env}, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    with Client([*map(str, command)], env={**os.environ, **env}, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         def once() -> float:
             print(file=process.stdin, flush=True)
             return float(process.stdout.readline())
