@@ -25,7 +25,8 @@ class Rig:
     # -- clusters
 
     def up(self):
-        self.world = World().up()
+        self.world = World()  # down() must also end a cluster that has come up only in part
+        self.world.up()
         self.kubernetes = self.world.api.request("GET", "/version")["gitVersion"]
 
     def down(self):
