@@ -14,7 +14,7 @@
 
 namespace konductor::jobs {
 
-/// What keeps a Job waiting, if the operator's metrics may not show it. Jobs with one cause have equal obstacles.
+/// The cause of a Job's wait, if the operator's metrics may not show it. Jobs with one cause have equal obstacles.
 struct Obstacle {
   // Alerts select by these causes.
   static constexpr std::string_view not_found = "NotFound";

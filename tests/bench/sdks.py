@@ -68,7 +68,7 @@ def crowd(rig: Rig, tasks: int = 1000, blocks: int = 2) -> None:
                 rig.clear()
         what = f"{tasks:,} blocks at once on {permits:,} permits"
         for name, way in (("Go", in_go), ("Python", in_python)):
-            rig.add(Figure("crowd", f"{what}: {name}", statistics.median(sum(times[way], [])) / 1000, "s", 1))
+            rig.add(Figure("crowd", f"{what}: {name}", statistics.median(itertools.chain(*times[way])) / 1000, "s", 1))
         rig.add(ratio("crowd", f"{what}: Python / Go", times[in_python], times[in_go], 1.25))
     children, memory, files = map(max, zip(*peaks))
     rig.add(Figure("crowd", "Python: child processes", children, "", 0, 1),

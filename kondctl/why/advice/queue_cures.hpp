@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// What moves a claim up in a queue in which nothing is broken. The kind's plugin is asked whether each cure works.
+/// Cures for a claim in a queue in which nothing is broken. The kind's plugin is asked whether each cure works.
 namespace konductor::kondctl {
 
 struct QueueAdvice {

@@ -33,7 +33,7 @@ inline constexpr const char* holder_type = "holder";  // a process outside of Po
 /// Returns the id of the first node of this name.
 [[nodiscard]] std::string id_of(const ObjectRef& ref);
 
-/// What a question is about: a node, or only one claim of it.
+/// The subject of a question: a node, or only one claim of it.
 struct Subject {
   NodeId node = 0;
   std::optional<LinkId> claim = {};

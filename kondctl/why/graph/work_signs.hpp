@@ -2,7 +2,7 @@
 
 #include "kondctl/why/graph/snapshot.hpp"
 
-/// What the Pods of a worker show of its work. Call these after all workers are in the graph.
+/// Signs of work in the Pods of a worker. Call these after all workers are in the graph.
 namespace konductor::kondctl {
 
 /// Sets Node::is_seen_working and Node::doubt, and the cause of a worker that runs and can never end.
