@@ -123,7 +123,7 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
     const FieldDeclaration& field = kind.claim_fields[i];
     if (field.choices.empty() || claim.spec.fields[i].text.empty()) continue;
-    if (!line.options.empty()) line.options += ",";
+    if (!line.options.empty()) line.options += ',';
     line.options += field.path.substr(field.path.find('.') + 1) + "=" + claim.spec.fields[i].text;
   }
   return line;

@@ -142,7 +142,7 @@ PluginChild::~PluginChild() {
 std::size_t PluginChild::fingerprint() const {
   if (compare_ == Compare::content) return digest_of(library_);
   struct stat found{};
-  if (::fstat(library_, &found) != 0) return 0;
+  if (library_ < 0 || ::fstat(library_, &found) != 0) return 0;
   return static_cast<std::size_t>(found.st_mtim.tv_sec) * 1'000'000'000 +
          static_cast<std::size_t>(found.st_mtim.tv_nsec);
 }

@@ -72,6 +72,28 @@ kube::WallTime expected_activity(const PresentClaims& present) {
   return time;
 }
 
+/// Orders by time. The clocks of two leaders differ, so among grants that follow closely the tokens tell the order.
+void put_in_order(std::vector<HistoryRow>& rows) {
+  const auto time_of = [](const HistoryRow& row) { return row.line.granted_at ? row.line.granted_at : row.line.at; };
+  std::ranges::sort(rows, {},
+                    [&](const HistoryRow& row) { return std::pair(time_of(row), std::string_view(row.line.uid)); });
+  std::vector<std::size_t> close;  // the places of such grants
+  const auto order_close = [&] {
+    std::vector<HistoryRow> grants;
+    grants.reserve(close.size());
+    for (const std::size_t place : close) grants.push_back(std::move(rows[place]));
+    std::ranges::stable_sort(grants, {}, [](const HistoryRow& row) { return row.line.token; });
+    for (std::size_t i = 0; i < close.size(); ++i) rows[close[i]] = std::move(grants[i]);
+    close.clear();
+  };
+  for (std::size_t place = 0; place < rows.size(); ++place) {
+    if (rows[place].line.token == 0) continue;
+    if (!close.empty() && *time_of(rows[place]) - *time_of(rows[close.back()]) > clocks_differ) order_close();
+    close.push_back(place);
+  }
+  order_close();
+}
+
 }  // namespace
 
 HistoryCollector::HistoryCollector(HistoryQuery query)
@@ -206,9 +228,7 @@ HistoryAnswer HistoryCollector::answer(const PresentClaims& present, std::vector
       row = {HistoryRow::State::holds, std::move(row.line)};
     if (!row.ended_before || *row.ended_before >= query_.from) answer.rows.push_back(std::move(row));
   }
-  std::ranges::sort(answer.rows, {}, [](const HistoryRow& row) {
-    return std::tie(row.line.granted_at ? row.line.granted_at : row.line.at, row.line.token, row.line.uid);
-  });
+  put_in_order(answer.rows);
   if (change_before_) changes_.push_back(std::move(*change_before_));
   answer.changes = without_repetitions(std::move(changes_));
   if (answer.covered) std::erase_if(answer.covered->gaps, [this](const LogGap& gap) { return gap.to < query_.from; });

@@ -37,7 +37,7 @@ std::optional<kube::WallTime> parse_clock_time(std::string text, kube::WallTime 
   if (text.size() < minutes_end) return std::nullopt;
   if (text[date_size] == ' ') text[date_size] = 'T';
   if (text.size() == minutes_end || text[minutes_end] != ':') text.insert(minutes_end, ":00");
-  if (text.find_first_of("Z+-", minutes_end) == std::string::npos) text += "Z";
+  if (text.find_first_of("Z+-", minutes_end) == std::string::npos) text += 'Z';
   auto time = kube::parse_rfc3339(text);
   if (!time) return std::nullopt;
   if (has_date) return *time;

@@ -45,6 +45,16 @@ TEST(History, a_standby_closes_the_gap_of_a_killed_leader) {
   EXPECT_EQ(answer.covered->to, wall(9017));
 }
 
+TEST(History, orders_the_grants_of_two_leaders_by_their_tokens_unless_they_are_far_apart) {
+  const auto log_of = [](const char* holder, std::int64_t at, std::int64_t token) {
+    Replica leader(holder, true, 100);
+    leader.pass(at, {entry(core::HistoryEvent::granted, holder, at, at, token)});
+    return leader.text;
+  };
+  const auto answer = Reading{}.of(log_of("ann", 111, 7) + log_of("bob", 110, 8) + log_of("restored", 200, 2));
+  EXPECT_THAT(holders_in(answer), ElementsAre("ann", "bob", "restored"));
+}
+
 TEST(History, a_restart_is_a_gap_in_which_an_end_is_unknown) {
   Replica first("a", true, 100);
   first.grant("ann", 110);
