@@ -151,6 +151,12 @@ void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
   }
 }
 
+bool has_series(const IntegerMetric& metric, const Row& row) {
+  if (metric.name == limit_name) return row.kind->has_limit;
+  if (metric.name == capacity_name) return row.numbers->usage.has_limit();
+  return metric.name != used_name || row.numbers->usage.is_stated;
+}
+
 /// Returns about how many bytes the series have. Without this, a growing text of megabytes is copied several times.
 std::size_t size_of(std::span<const Row> rows) {
   constexpr std::size_t lines = std::size(integers) + 3 + (std::size(histograms) * (Histogram::bounds.size() + 3));
@@ -167,12 +173,8 @@ void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds)
   out.reserve(out.size() + size_of(rows));
   for (const auto& metric : integers) {
     core::append_head(out, metric.name, metric.type, metric.help);
-    for (const auto& row : rows) {
-      if (metric.name == limit_name && !row.kind->has_limit) continue;
-      if (metric.name == capacity_name && !row.numbers->usage.has_limit()) continue;
-      if (metric.name == used_name && !row.numbers->usage.is_stated) continue;
-      append_series(out, metric.name, row.labels, metric.value(*row.numbers));
-    }
+    for (const auto& row : rows)
+      if (has_series(metric, row)) append_series(out, metric.name, row.labels, metric.value(*row.numbers));
   }
   constexpr std::string_view utilization = "konductor_object_utilization";
   core::append_head(out, utilization, "gauge", "The used part of the capacity; without a capacity 1 while it is held");

@@ -161,6 +161,12 @@ void doubt_memory(const Spec& spec, const plugin::Input& input, Decision& decisi
   }
 }
 
+void shorten(Finding& finding) {
+  // A trouble comes with its cure, which people need whole.
+  finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
+  finding.since = plugin::one_line(std::move(finding.since), 32);
+}
+
 Decision judge_conditions(const Spec& spec, const State& before, const plugin::Input& input) {
   Decision decision;
   State& state = decision.state = before.generation == input.raw().generation ? before : renewed(spec, before, input);
@@ -180,9 +186,7 @@ Decision judge_conditions(const Spec& spec, const State& before, const plugin::I
         known == reached.end() ? judge_with_state(condition, id, input, spec.latch, state) : known->second;
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
     decision.deadline = earlier(decision.deadline, wait_for_successor(spec, condition, input, finding));
-    // A trouble comes with its cure, which people need whole.
-    finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
-    finding.since = plugin::one_line(std::move(finding.since), 32);
+    shorten(finding);
     if (known == reached.end() && condition.trouble.empty()) decision.needs.emplace(id, &condition);
     const bool is_kept = spec.latch && (!spec.forgets_failures || finding.standing == Standing::met);
     if (is_kept && !finding.uid.empty() && !is_read_elsewhere(condition, spec))

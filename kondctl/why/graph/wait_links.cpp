@@ -129,6 +129,13 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   }
 }
 
+bool is_need_met(const Graph& graph, const Snapshot& cluster, NodeId job, NodeId asked, const jobs::Need& need) {
+  // Most Jobs have a waiting claim, which spares them the search through all holders.
+  if (graph.link_between(job, asked)) return false;
+  return need.kind->mode == Mode::granted ? graph.link_between(asked, job).has_value()
+                                          : lets_pass(cluster, graph.nodes[asked], need.round);
+}
+
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
   const jobs::Job& job = facts.job;
   if (!job.is_waiting()) return add_passed(graph, cluster, facts);
@@ -143,10 +150,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     const NodeId asked = add_primitive(graph, cluster, *need.kind, {ref.ns, ref.name});
     needs.emplace_back(&need, asked);
     if (need.is_own()) graph.nodes[asked].made_for = id;
-    // Most Jobs have a waiting claim, which spares them the search through all holders.
-    met.push_back(!graph.link_between(id, asked) &&
-                  (need.kind->mode == Mode::granted ? graph.link_between(asked, id).has_value()
-                                                    : lets_pass(cluster, graph.nodes[asked], need.round)));
+    met.push_back(is_need_met(graph, cluster, id, asked, need));
   }
   const auto stages = jobs::stages_of(met, !graph.open_links(id, Link::Kind::waits).empty());
   for (std::size_t i = 0; i < needs.size(); ++i) {

@@ -107,6 +107,7 @@ def test_a_pause_an_outage_and_a_deletion_give_no_unit(world: World, ns: str) ->
         time.sleep(LIFETIME)
         assert python("take(blocking=False)").startswith("Busy: ")
         proxy.refuses = True
+        proxy.cut()
         rate.edit(limit=100_000)
         python.begin("take()")
         wait_for("it tries again", lambda: proxy.refused > 1)
@@ -133,11 +134,10 @@ def test_a_frozen_process_does_not_use_the_grant_that_came_meanwhile(world: Worl
     with taker(world, ns) as python:
         python.begin("take()")
         until_waiting(rate, 1)
-        (kondctl,) = [int(pid) for file in pathlib.Path(f"/proc/{python.pid}/task").glob("*/children") for pid in file.read_text().split()]
         python.send_signal(signal.SIGSTOP)
         rate.edit(limit=1)
-        wait_for("kondctl has ended", lambda: ") Z " in pathlib.Path(f"/proc/{kondctl}/stat").read_text())
-        time.sleep(LIFETIME)
+        until_waiting(rate, 0)
+        time.sleep(3 * LIFETIME)  # kondctl has two of them to see the grant
         python.send_signal(signal.SIGCONT)
         until_waiting(rate, 1)
         assert not python.has_answered()

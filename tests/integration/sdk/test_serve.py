@@ -25,6 +25,7 @@ class Served(Client):
     def until(self, event, number=None):
         """The next line of this event and call. Those of other calls are kept."""
         while not self.seen[event, number]:
+            assert not self.seen["ended", number], f"no {event} before {self.seen['ended', number]}"
             line = json.loads(self.stdout.readline())
             self.seen[line["event"], line.get("id")].append(line)
         return self.seen[event, number].pop(0)
@@ -43,8 +44,8 @@ def test_wrong_lines_get_their_cause_and_disturb_no_call(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     with serving(world, ns) as served:
         served.begin(1, "semaphore", "hold", "q")
-        served.begin(2, "semaphore", "hold", "q", "--wait")
         first = served.until("granted", 1)
+        served.begin(2, "semaphore", "hold", "q", "--wait")
         for line, cause in (("release", "not JSON"), ("[" * 100_000, "more than 65536 bytes"), ({"id": 9, "end": "release"}, "no open call has the id 9"),
                             ({"id": 1, "args": ["semaphore", "hold", "q"]}, "higher than 2"), ({"id": 1, "end": "please"}, "end must be")):
             served.write(line)
