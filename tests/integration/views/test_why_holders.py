@@ -100,7 +100,7 @@ def test_finds_the_trouble_of_a_shared_queue_in_other_namespaces(scene, world, s
         in_line(waiting, needing("next", shared))
         for asker, target in ((scene, "semaphore/db"), (scene, ""), (waiting, ""), (waiting, "job/next")):
             answer = asker.why(target, "PodNotRunning").says("ImagePullBackOff")
-        waiting.cure(answer, then=holding.confirm_deletions)
+        waiting.cure(answer, meanwhile=holding.confirm_deletions)
         waiting.create(needing("huge", f"{shared}=5"))
         scene.why("", "ExceedsLimit").says(f"job/{waiting.ns}/huge")
 
