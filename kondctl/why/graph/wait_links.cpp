@@ -158,7 +158,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     const bool grants = need->kind->mode == Mode::granted;
     if (graph.link_between(id, asked)) continue;
     if (const auto held = grants ? graph.link_between(asked, id) : std::nullopt) {
-      if (stages[i] == jobs::NeedStage::out_of_order) graph.links[*held].may_end = true;
+      graph.links[*held].may_end |= stages[i] == jobs::NeedStage::out_of_order;
     } else if (stages[i] == jobs::NeedStage::next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
     } else if (!grants || stages[i] == jobs::NeedStage::next ||
