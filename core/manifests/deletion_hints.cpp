@@ -53,12 +53,12 @@ std::string fate_of_waiters(const KindDeclaration& kind) {
 
 std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
-  json validations = json::array();
+  json checks = json::array();
   for (const auto& kind : kinds) {
     const auto test = waiter_test(kind);
     if (!test) continue;
     rules.push_back(resource_rule(kind.primitive_resource(), json::array({"DELETE"})));
-    validations.push_back(
+    checks.push_back(
         {{"expression", fmt::format("request.resource.resource != {} || {} || "
                                     "has(namespaceObject.metadata.deletionTimestamp)",
                                     cel_text(kind.names.plural), test->is_unawaited)},
@@ -75,7 +75,7 @@ std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
                       {{"failurePolicy", "Ignore"},
                        {"matchConstraints", {{"resourceRules", std::move(rules)}}},
                        {"matchConditions", json::array({by_name})},
-                       {"validations", std::move(validations)}},
+                       {"validations", std::move(checks)}},
                       "Warn");
 }
 

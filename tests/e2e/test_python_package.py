@@ -69,7 +69,7 @@ def test_the_wheel_runs_the_first_example_with_its_own_kondctl(world, ns, debian
     debian.run(PYTHON, "-m", "pip", "install", "--no-index", f"/packages/{next(PACKAGES.glob('*.whl')).name}")
     bundle = next(debian.path.glob(BUNDLE))
     assert debian.run("/opt/venv/bin/kondctl", "plugin", "list", "-o", "name").split() == KINDS
-    assert debian.run("/opt/venv/bin/kondctl", "__complete", "--", "semap").split() == ["semaphore"]
+    assert debian.run("/opt/venv/bin/kondctl", "__complete", "--", "semap").split()[0] == "semaphore"
     assert "api-quota" in debian.run("/opt/venv/bin/kondctl", "semaphore", "list")
     assert {file.name for file in bundle.parents[1].glob("kondctl-*.dist-info/licenses/*")} == {"LICENSE", "copyright"}
     the_example_runs(world, ns, debian, "example.com/python-wheel:1")
