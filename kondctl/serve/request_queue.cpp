@@ -42,7 +42,8 @@ void RequestQueue::send(Entry entry) {
   if (entry.sending.keeps_grant)
     return kube::run_in_background(session_.io.get_executor(), send_renewal(std::move(entry)));
   if (reuse(entry)) return;
-  waiting_.push_back(std::move(entry));
+  const bool is_urgent = entry.sending.ask == Ask::renew || entry.sending.ask == Ask::withdraw;
+  (is_urgent ? urgent_ : waiting_).push_back(std::move(entry));
   advance();
 }
 
@@ -74,9 +75,10 @@ void RequestQueue::advance() {
   const bool has_stalled = kube::mono_now() >= answered_at_ + longest_stall;
   while (true) {
     const bool has_room = in_flight_ < most_in_flight;
-    if (has_room && !waiting_.empty()) {
-      Entry entry = std::move(waiting_.front());
-      waiting_.pop_front();
+    std::deque<Entry>& next = urgent_.empty() ? waiting_ : urgent_;
+    if (has_room && !next.empty()) {
+      Entry entry = std::move(next.front());
+      next.pop_front();
       if (entry.sender.expired()) continue;
       ++in_flight_;
       kube::run_in_background(session_.io.get_executor(), send_in_turn(std::move(entry)));

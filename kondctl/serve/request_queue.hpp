@@ -34,7 +34,9 @@ class RequestQueue {
   void insist(kube::Request deletion);
   /// Calls `begin` when it is the turn of a new call.
   void admit(std::function<void()> begin);
-  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && waiting_.empty() && to_repeat_.empty(); }
+  [[nodiscard]] bool is_empty() const {
+    return in_flight_ == 0 && urgent_.empty() && waiting_.empty() && to_repeat_.empty();
+  }
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
  private:
@@ -55,6 +57,8 @@ class RequestQueue {
   Session& session_;
   std::function<void()> drained_;
   std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
+  // Renewals of waiting claims, and deletions. If they came last, a slow server would get ever more new claims.
+  std::deque<Entry> urgent_;
   std::deque<Entry> waiting_;
   std::deque<std::function<void()>> new_calls_;
   std::vector<kube::Request> to_repeat_;  // of insist()

@@ -9,7 +9,9 @@
 
 namespace konductor::kondctl {
 
+namespace {
 using Of = Source::Of;
+}  // namespace
 
 std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns) {
   std::vector<Source> sources = {{Of::primitives, kind.primitive_resource(), ns, {}, &kind}};
