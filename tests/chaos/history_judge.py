@@ -38,13 +38,12 @@ def is_named_gap(answer: Answer, start: float, end: float) -> bool:
 
 def differences(answer: Answer, witness: Witness, row: dict[str, Any]) -> list[str]:
     found = [f"{name} is {row.get(name)!r}, not {value!r}" for name, value in witness.facts.items() if row.get(name) != value]
-    if not witness.asked - CLOCKS_DIFFER <= seconds(row["grantedAt"]) <= witness.granted + CLOCKS_DIFFER:
-        found.append(f"granted at {row['grantedAt']}, when the holder did not wait")
+    granted = seconds(row["grantedAt"])
+    if not witness.asked - CLOCKS_DIFFER <= granted <= witness.granted + CLOCKS_DIFFER:
+        found.append(f"granted at {row['grantedAt']}, but the holder waited from {witness.asked - granted:+.1f} to {witness.granted - granted:+.1f} s")
     end = row.get("endedAt", row.get("endedBefore"))
     if end and seconds(end) < witness.end - CLOCKS_DIFFER:
         found.append(f"ended at {end}, when the holder still held")
-    if row["state"] == "Holds":
-        found.append("still holds, although all claims are over")
     # The last lines of an operator may be on their way, and the time after them is not covered.
     if row["state"] == "Unknown" and not answer["coverage"]["gaps"] and seconds(answer["coverage"]["to"]) > witness.end + 60:
         found.append("has no end, although the log has no gap")
@@ -53,14 +52,15 @@ def differences(answer: Answer, witness: Witness, row: dict[str, Any]) -> list[s
 
 def judge(answer: Answer, witnesses: list[Witness]) -> tuple[int, list[str]]:
     """Returns how many witnesses have their row, and the violations."""
-    agreed, found = 0, []
+    agreed, found = 0, [f"{row['uid']} still holds, although all claims are over" for row in answer["holds"] if row["state"] == "Holds"]
     for witness in witnesses:
         rows = [row for row in answer["holds"] if witness.identity.items() <= row.items()]
         agreed += bool(rows)
         if len({row["uid"] for row in rows}) < len(rows):
             found.append(f"{witness.identity} has {len(rows)} rows")
         elif rows:
-            found += [f"{witness.identity}: {text}" for text in differences(answer, witness, rows[-1])]
+            # A call asks again if its grant was too old to use. And the API server can execute a create after the call has ended.
+            found += [f"{witness.identity}: {text}" for text in min((differences(answer, witness, row) for row in rows), key=len)]
         elif not is_named_gap(answer, witness.asked, witness.granted):
             found.append(f"{witness.identity} has no row, and no gap is named for its grant")
     return agreed, [f"history of {answer['object']}: {text}" for text in found]

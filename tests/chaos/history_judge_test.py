@@ -17,9 +17,9 @@ def at(second):
 ROW = {"uid": "u", "token": 7, "state": "Ended", "grantedAt": at(109), "endedAt": at(131)}
 
 
-def violations(rows, *gaps):
+def violations(rows, *gaps, witness=WITNESS):
     coverage = {"from": at(0), "to": at(900), "gaps": [{"from": at(first), "to": at(last)} for first, last in gaps]}
-    return judge({"object": "ns/w", "holds": rows, "coverage": coverage}, [WITNESS])[1]
+    return judge({"object": "ns/w", "holds": rows, "coverage": coverage}, [witness])[1]
 
 
 class HistoryJudge(unittest.TestCase):
@@ -32,6 +32,13 @@ class HistoryJudge(unittest.TestCase):
     def test_finds_a_wrong_row(self):
         for wrong in ({"token": 8}, {"grantedAt": at(120)}, {"grantedAt": at(90)}, {"endedAt": at(120)}, {"state": "Holds"}, {"state": "Unknown"}):
             self.assertTrue(violations([{**ROW, **wrong}]), wrong)
+
+    def test_a_call_with_several_claims_needs_one_row_that_fits(self):
+        call = Witness({"holder": "h"}, {}, asked=100, granted=110)
+        used, late = {**ROW, "holder": "h"}, {**ROW, "holder": "h", "uid": "v", "grantedAt": at(120)}
+        self.assertEqual(violations([used, late], witness=call), [])
+        self.assertTrue(violations([late], witness=call))
+        self.assertTrue(violations([used, {**late, "state": "Holds"}], witness=call))
 
 
 if __name__ == "__main__":

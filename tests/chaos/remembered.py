@@ -33,7 +33,6 @@ def of_commands(log: list[dict[str, Any]], takes: bool) -> list[Witness]:
         facts = {member: question[name] for member, name in (("key", "key"), ("units", "count")) if name in question}
         if who in worked and worked[who]["items"]:
             facts["item"] = worked[who]["items"]
-        # A call asks again if its grant was too old to use, so it can have several rows.
         if who in worked or (takes and answer["code"] == 0):
             witnesses.append(Witness({"holder": who}, facts, wall(question["ns"]), wall(answer["ns"])))
     return witnesses
