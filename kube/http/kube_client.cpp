@@ -54,8 +54,8 @@ bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
 }
 
 /// Takes from an answer what is not for the caller alone: the server's time and its warnings.
-void KubeClient::learn(const Response& response) {
-  clock_.learn(response.date, mono_now());
+void KubeClient::learn(const Response& response, MonoTime sent) {
+  clock_.learn(response.date, sent, mono_now());
   if (!hear_warning_) return;
   for (const std::string& warning : response.warnings) hear_warning_(warning);
 }
@@ -82,8 +82,9 @@ asio::awaitable<Result<Response>> KubeClient::send(const Request& request, Durat
   for (bool again = false;; again = true) {
     const auto used = co_await pass(until);
     if (!used) co_return used.error();
-    auto response = co_await transport_->send(request, used->authorization, until - mono_now());
-    if (response) learn(*response);
+    const MonoTime sent = mono_now();
+    auto response = co_await transport_->send(request, used->authorization, until - sent);
+    if (response) learn(*response, sent);
     const bool accepted = response && response->status != unauthorized;
     const bool renewed =
         !accepted && !again &&
@@ -106,10 +107,11 @@ asio::awaitable<Result<void>> KubeClient::stream(const Request& request, const S
     bool try_again = false;
     int status = 0;  // 0: no answer came
     std::optional<Error> transient;
+    const MonoTime sent = mono_now();
     StreamSink inner = sink;
     inner.on_response = [&](const Response& response) {
       status = response.status;
-      learn(response);
+      learn(response, sent);
       try_again = response.status == unauthorized && !again && credentials_->renew(*used, Credentials::Refusal::of_us);
       if (!try_again) transient = transient_error(request, response);
       if (!try_again && !transient) sink.on_response(response);

@@ -75,7 +75,7 @@ class KubeClient {
              TransportSettings settings);
   boost::asio::awaitable<Result<Credentials::Pass>> pass(MonoTime until);
   bool renew(const Credentials::Pass& used, const Error& error);
-  void learn(const Response& response);
+  void learn(const Response& response, MonoTime sent);
   std::optional<Error> transient_error(const Request& request, const Response& response);
   void on_disconnect();
 

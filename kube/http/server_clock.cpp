@@ -7,22 +7,25 @@
 
 namespace konductor::kube {
 
-void ServerClock::learn(std::string_view date, MonoTime now) {
+void ServerClock::learn(std::string_view date, MonoTime sent, MonoTime now) {
   const auto seconds = parse_http_date(date);
   if (!seconds) return;
   // The header leaves out the fraction, which is half a second on average.
   const auto middle = seconds->time_since_epoch() + std::chrono::milliseconds{500};
   const Duration offset = middle - now.time_since_epoch();
-  // The header has whole seconds, so a smaller difference does not mean that the server's clock has changed.
-  if (!offset_ || std::chrono::abs(offset - *offset_) > std::chrono::seconds{1}) {
+  // The server wrote the header at some time between `sent` and `now`. So a late answer is no sign that its clock was
+  // set back. The header has whole seconds, so neither is a difference of up to a second.
+  constexpr auto coarseness = std::chrono::seconds{1};
+  if (!offset_ || *offset_ < offset - coarseness || *offset_ > offset + (now - sent) + coarseness) {
     offset_ = offset;
     learned_ = now;
     return;
   }
-  // After a large correction our time would stand still for as long, and with it all rates and timeouts. An answer that
-  // was read late looks like a correction too, so a later answer must confirm it.
+  // After a large correction our time would stand still for as long, and with it all rates and timeouts. One of several
+  // API servers can have a wrong clock, so a later answer must confirm the correction.
   const bool is_confirmed = now - learned_ >= std::chrono::seconds{2};
-  if (is_confirmed && last_ > WallTime{middle + std::chrono::seconds{10}}) last_ = WallTime::min();
+  if (is_confirmed && last_ > WallTime{now.time_since_epoch() + *offset_ + std::chrono::seconds{10}})
+    last_ = WallTime::min();
 }
 
 WallTime ServerClock::now(MonoTime now, WallTime own) {

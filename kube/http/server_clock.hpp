@@ -11,8 +11,9 @@ namespace konductor::kube {
 /// because the header has whole seconds. It goes back only if the server's clock was set back by more than ten seconds.
 class ServerClock {
  public:
-  /// `date` is the header's value. Anything else is ignored.
-  void learn(std::string_view date, MonoTime now);
+  /// `date` is the header of an answer that was read at `now`, to a request that began at `sent`.
+  /// A text that is no date is ignored.
+  void learn(std::string_view date, MonoTime sent, MonoTime now);
 
   /// Returns `own`, our wall clock, until the server has told its time. After that no two calls in a row
   /// return the same time.

@@ -21,8 +21,8 @@ class SimClock {
     return WallTime{Duration{1'700'000'000'350'000} + world_.elapsed() + wall_offset_};
   }
   void jump(Duration by) { wall_offset_ += by; }
-  void learn(const Result<kube::Response>& answer) {
-    if (answer) server_.learn(answer->date, mono());
+  void learn(const Result<kube::Response>& answer, MonoTime sent) {
+    if (answer) server_.learn(answer->date, sent, mono());
   }
 
  private:

@@ -57,12 +57,13 @@ void SimDialogue::tell(const DialogueEvent& event) {
 }
 
 void SimDialogue::send(const DialogueStep::Sending& sending) {
-  world_.send(actor_, {.request = sending.request, .patience = sending.time},
-              [this, alive = std::weak_ptr(life_), sending](const Result<kube::Response>& answer) {
-                if (alive.expired()) return;
-                clock_.learn(answer);
-                tell(kondctl::Answered{sending.id, judged(sending.request, answer)});
-              });
+  world_.send(
+      actor_, {.request = sending.request, .patience = sending.time},
+      [this, alive = std::weak_ptr(life_), sending, sent = clock_.mono()](const Result<kube::Response>& answer) {
+        if (alive.expired()) return;
+        clock_.learn(answer, sent);
+        tell(kondctl::Answered{sending.id, judged(sending.request, answer)});
+      });
 }
 
 Result<kube::Response> SimDialogue::judged(const kube::Request& request, const Result<kube::Response>& answer) {

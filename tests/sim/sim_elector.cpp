@@ -50,9 +50,9 @@ void SimElector::tell(const Elector::Event& event) {
   if (const auto* send = std::get_if<Elector::Send>(&action)) {
     const Duration patience = std::max<Duration>(send->until - now, milliseconds{1});
     world_.send(process_.actor, {.request = send->request, .patience = patience},
-                [this, alive = std::weak_ptr(life_), ticket](const Result<kube::Response>& answer) {
+                [this, alive = std::weak_ptr(life_), ticket, now](const Result<kube::Response>& answer) {
                   if (alive.expired()) return;
-                  process_.run([clock = process_.clock, answer] { clock->learn(answer); });
+                  process_.run([clock = process_.clock, answer, now] { clock->learn(answer, now); });
                   tell_in_turn(ticket, Elector::Answered{answer});
                 });
   } else if (const auto* wait = std::get_if<Elector::Wait>(&action)) {

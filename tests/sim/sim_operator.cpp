@@ -156,11 +156,12 @@ void SimOperator::send(const engine::Outgoing& outgoing) {
   unanswered_[id] = outgoing.request.target;
   Sending sending{.request = outgoing.request};
   sending.before_commit = [this, knowledge = std::move(knowledge)] { on_execute_(knowledge); };
-  world_.send(name_, std::move(sending), [this, id, life = life_](const Result<kube::Response>& answer) {
+  const MonoTime sent = clock_->mono();
+  world_.send(name_, std::move(sending), [this, id, sent, life = life_](const Result<kube::Response>& answer) {
     if (life != life_) return;
-    deliver([this, id, answer] {
+    deliver([this, id, sent, answer] {
       if (machine_ == nullptr) return;
-      clock_->learn(answer);
+      clock_->learn(answer, sent);
       unanswered_.erase(id);
       machine_->on_answer(id, answer, clock_->now());
     });

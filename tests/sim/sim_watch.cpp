@@ -64,10 +64,11 @@ void SimWatch::act(const Machine::Action& action) {
 }
 
 void SimWatch::send_list(const kube::Request& request) {
+  const MonoTime sent = process_.clock->mono();
   world_.send(process_.actor, {.request = request, .patience = list_deadline},
-              [this, alive = std::weak_ptr(life_), ticket = ticket_](const Result<kube::Response>& answer) {
+              [this, alive = std::weak_ptr(life_), ticket = ticket_, sent](const Result<kube::Response>& answer) {
                 if (alive.expired() || ticket != ticket_) return;
-                process_.run([clock = process_.clock, answer] { clock->learn(answer); });
+                process_.run([clock = process_.clock, answer, sent] { clock->learn(answer, sent); });
                 tell_later(Duration{0}, Machine::ListAnswered{answer});
               });
 }

@@ -46,13 +46,14 @@ void SimJobs::pump() {
   for (auto& outgoing : machine_.work(clock_.now())) {
     // The model knows no strategic merge. These Jobs have no conditions that it would keep.
     if (outgoing.request.method == kube::Method::patch) outgoing.request.content_type = "application/merge-patch+json";
-    world_.send(process_.actor, {std::move(outgoing.request)},
-                [this, run = process_.run, id = outgoing.id](const Result<kube::Response>& answer) {
-                  run([&] {
-                    clock_.learn(answer);
-                    machine_.on_answer(id, answer, clock_.now());
-                  });
-                });
+    world_.send(
+        process_.actor, {std::move(outgoing.request)},
+        [this, run = process_.run, id = outgoing.id, sent = clock_.mono()](const Result<kube::Response>& answer) {
+          run([&] {
+            clock_.learn(answer, sent);
+            machine_.on_answer(id, answer, clock_.now());
+          });
+        });
   }
   const auto at = machine_.wake_at();
   if (!at || (waking_ && *waking_ <= *at)) return;
