@@ -199,7 +199,7 @@ func (r *request) confirm(ctx context.Context, c *claim, s *state, since clock.I
 // judgeClaim says what a state means for a claim that is not held yet. Only a grant has no error.
 func judgeClaim(s *state, uid types.UID, wait bool) verdict {
 	if !s.is(uid) {
-		return over(errDeleted)
+		return over(fmt.Errorf("%w: %w", ErrRefused, errDeleted))
 	}
 	why := s.condition("Granted")
 	isMissing := strings.HasSuffix(why.Reason, "NotFound") || why.Reason == "NotAvailable"

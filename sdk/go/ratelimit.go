@@ -77,6 +77,7 @@ func (l RateLimit) take(ctx context.Context, n int, wait bool) error {
 //
 // This client drops the units that it has drawn. Other clients use theirs for a second at most.
 // Pause returns [ErrRefused] if d is not positive, or if spec.maxPause of the RateLimit is absent or shorter.
+// It waits ten seconds for the operator's answer, and then returns [ErrNoAnswer].
 func (l RateLimit) Pause(ctx context.Context, d time.Duration) error {
 	r := l.withField("pause", max(d.Round(time.Millisecond), time.Second).String()).request(false)
 	if d <= 0 {
