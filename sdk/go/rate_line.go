@@ -98,6 +98,9 @@ func (l *rateLine) join(t *ticket, isAgain bool) {
 		l.tickets = slices.Insert(l.tickets, 0, t)
 		l.stock.forgetDemand()
 	} else {
+		if len(l.tickets) == 0 {
+			l.stock.noteFirstCaller(clock.Now())
+		}
 		l.tickets = append(l.tickets, t)
 	}
 	if l.draw == nil {

@@ -13,6 +13,7 @@ const (
 	batchCycle      = 400 * time.Millisecond // waiting for a batch and using it up should take this long
 	batchPatience   = time.Second            // a batch that is not just what the first caller needs waits this long for the rate
 	ceilingLifetime = time.Minute            // the burst may have been raised after this time
+	callsPerSpare   = 4                      // units never come back, so a run must have so many calls for each call that a batch foresees
 )
 
 type batch struct {
@@ -30,6 +31,8 @@ type stock struct {
 	granted      clock.Instant
 	throttled    time.Duration // how long that grant waited for the rate
 
+	run int64 // calls since the last pause
+
 	// A workload may not be allowed to read the burst, so refusals tell it.
 	ceiling        int
 	ceilingExpires clock.Instant
@@ -45,12 +48,19 @@ func (s *stock) take(n int, now clock.Instant) (expires clock.Instant, ok bool) 
 	if available < int64(n) {
 		return 0, false
 	}
-	s.calls, s.units = s.calls+1, s.units+int64(n)
+	s.calls, s.units, s.run = s.calls+1, s.units+int64(n), s.run+1
 	for i := range s.batches {
 		taken := min(n, s.batches[i].left)
 		s.batches[i].left, n = s.batches[i].left-taken, n-taken
 	}
 	return s.batches[0].expires, true
+}
+
+// noteFirstCaller records that a caller comes while no other waits. If the last batch has expired, a new run begins.
+func (s *stock) noteFirstCaller(now clock.Instant) {
+	if now >= s.granted.Add(batchLifetime) {
+		s.run = 0
+	}
 }
 
 // batchSize returns how many units to ask for, if the stock is too small for a call that needs so many.
@@ -62,7 +72,8 @@ func (s *stock) batchSize(need int, now clock.Instant) int {
 	cycle, calls := max(s.throttled+now.Sub(s.granted), time.Millisecond), float64(s.calls)
 	// The root favours small batches, so that processes which compete for the rate arrive at equal shares.
 	next := min(math.Round(calls*batchCycle.Seconds()/cycle.Seconds()+math.Sqrt(calls)), 2*calls)
-	size := int(min(float64(need)+(next-1)*float64(s.units)/calls, math.MaxInt32))
+	spare := min(next-1, float64(s.run/callsPerSpare))
+	size := int(min(float64(need)+min(spare*float64(s.units)/calls, spare*float64(need)), math.MaxInt32))
 	if now < s.ceilingExpires {
 		return max(need, min(size, s.ceiling))
 	}

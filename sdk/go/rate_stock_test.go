@@ -48,18 +48,41 @@ func TestBatchSizeFollowsTheDemand(t *testing.T) {
 		after      time.Duration
 	}{
 		"first call":           {stock{}, 3, 3, 0},
-		"after a quiet second": {stock{calls: 100, units: 100}, 1, 1, 1000 * ms},
-		"used up at once":      {stock{calls: 100, units: 100}, 1, 200, ms},
-		"lasted for a cycle":   {stock{calls: 100, units: 100}, 1, 110, 400 * ms},
-		"waited for the rate":  {stock{calls: 100, units: 100, throttled: 799 * ms}, 1, 60, ms},
-		"large calls":          {stock{calls: 2, units: 1000}, 7, 1507, ms},
-		"burst is known":       {stock{calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 1, 30, ms},
-		"need above the burst": {stock{calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 50, 50, ms},
-		"burst was known":      {stock{calls: 100, units: 100, ceiling: 30}, 1, 200, ms},
-		"largest count":        {stock{calls: 2, units: 1 << 31}, 1, 1<<31 - 1, ms},
+		"after a quiet second": {stock{run: 1000, calls: 100, units: 100}, 1, 1, 1000 * ms},
+		"used up at once":      {stock{run: 1000, calls: 100, units: 100}, 1, 200, ms},
+		"lasted for a cycle":   {stock{run: 1000, calls: 100, units: 100}, 1, 110, 400 * ms},
+		"waited for the rate":  {stock{run: 1000, calls: 100, units: 100, throttled: 799 * ms}, 1, 60, ms},
+		"large calls":          {stock{run: 1000, calls: 2, units: 1000}, 700, 2200, ms},
+		"small after large":    {stock{run: 1000, calls: 2, units: 1000}, 7, 28, ms},
+		"short run":            {stock{run: 3, calls: 1, units: 4000}, 4000, 4000, ms},
+		"young run":            {stock{run: 20, calls: 8, units: 8}, 1, 6, ms},
+		"burst is known":       {stock{run: 1000, calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 1, 30, ms},
+		"need above the burst": {stock{run: 1000, calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 50, 50, ms},
+		"burst was known":      {stock{run: 1000, calls: 100, units: 100, ceiling: 30}, 1, 200, ms},
+		"largest count":        {stock{run: 1000, calls: 2, units: 1 << 31}, 1 << 30, 1<<31 - 1, ms},
 	} {
 		if got := c.stock.batchSize(c.need, clock.Instant(c.after)); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestRunOfCallsWastesAtMostAQuarter(t *testing.T) {
+	var s stock
+	now := clock.Instant(0)
+	for calls := 300; calls > 0; calls-- { // a long run must not make the next one hoard
+		now = now.Add(2 * time.Second)
+		s.noteFirstCaller(now)
+		drawn := 0
+		for range calls {
+			for _, ok := s.take(1, now); !ok; _, ok = s.take(1, now) {
+				size := s.batchSize(1, now)
+				s.add(size, now, 0)
+				drawn += size
+			}
+		}
+		if drawn > calls+(calls-1)/4 {
+			t.Fatalf("%d calls have drawn %d units", calls, drawn)
 		}
 	}
 }

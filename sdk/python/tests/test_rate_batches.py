@@ -25,7 +25,7 @@ TWO = Stock(batches=(Batch(2, expires=10), Batch(5, expires=11)))
     ],
 )
 def test_takes_the_oldest_units_that_have_not_expired(count, now, rest, expires):
-    assert batches.take(TWO, count, now) == (Stock(tuple(rest), calls=1, units=count), expires)
+    assert batches.take(TWO, count, now) == (Stock(tuple(rest), calls=1, units=count, run=1), expires)
 
 
 def test_a_batch_expires_a_second_after_its_grant():
@@ -37,14 +37,17 @@ def test_takes_nothing_if_too_few_units_are_fresh(count, now):
     assert batches.take(TWO, count, now) is None
 
 
-def used(calls, units=None, **more):
-    return Stock(calls=calls, units=units or calls, granted=0, **more)
+def used(calls, units=None, run=10_000, **more):
+    return Stock(calls=calls, units=units or calls, granted=0, run=run, **more)
 
 
 SIZES = {
     "the first call": (Stock(), 3, 0, 3),
     "a fast caller doubles": (used(8), 1, 0.001, 16),
     "calls of many units double too": (used(2, 200), 100, 0, 400),
+    "a small call after large ones": (used(2, 8000), 1, 0, 4),
+    "a short run has no spare units": (used(1, 4000, run=3), 4000, 0, 4000),
+    "a young run grows by a quarter": (used(8, run=20), 1, 0, 6),
     "a steady caller stays": (used(400), 1, 0.42, 401),
     "a slower caller shrinks": (used(400), 1, 0.8, 220),
     "a slower rate shrinks": (used(400, throttled=0.8), 1, 0, 220),
@@ -60,6 +63,11 @@ SIZES = {
 @pytest.mark.parametrize(("stock", "need", "now", "size"), SIZES.values(), ids=SIZES)
 def test_batch_size(stock, need, now, size):
     assert batches.batch_size(stock, need, now) == size
+
+
+@pytest.mark.parametrize(("now", "run"), [(0.9, 50), (1, 0)])
+def test_a_pause_ends_the_run(now, run):
+    assert batches.at_first_caller(used(8, run=50), now).run == run
 
 
 @dataclass
@@ -89,6 +97,7 @@ class World:
         while True:
             called, need = caller(now)
             yield (now := called)
+            stock = batches.at_first_caller(stock, now)
             while not (taken := batches.take(stock, need, now)):
                 size = batches.batch_size(stock, need, now)
                 yield (now := now + self.latency)
@@ -150,11 +159,23 @@ def test_a_steady_caller_wastes_nothing(seconds, count):
     assert 0 <= world.granted - world.units() <= in_its_last_batch
 
 
-@pytest.mark.parametrize("calls", [1, 2, 3, 8, 100, 256])
-def test_a_run_of_calls_wastes_less_than_it_takes(calls):
+@pytest.mark.parametrize("calls", [1, 2, 3, 4, 5, 8, 100, 256])
+def test_a_run_of_calls_wastes_at_most_a_quarter_of_what_it_takes(calls):
     times = itertools.chain([0] * calls, [math.inf])
     world = World(rate=1, burst=1000).run([lambda now: (max(now, next(times)), 1)], 1000)
-    assert world.units() == calls <= world.granted < 2 * calls
+    assert world.units() == calls <= world.granted <= calls + (calls - 1) // 4
+
+
+@pytest.mark.parametrize("counts", [(1, 1), (4000, 1), (1, 4000), (500, 500, 500, 500)])
+def test_short_runs_waste_nothing_of_a_daily_quota(counts):
+    calls = ((1.5 * run, count) for run in itertools.count() for count in counts)
+
+    def caller(now):
+        at, count = next(calls)
+        return max(now, at), count
+
+    world = World(rate=1, burst=10**6).run([caller], 100)
+    assert world.granted == world.units() > 60 * sum(counts)
 
 
 @pytest.mark.parametrize(("rate", "burst"), [(1 / 60, 1000), (1, 1000), (1, 1), (3, 50), (10, 10), (100, 1000)])
@@ -177,5 +198,5 @@ def test_a_process_that_comes_late_gets_its_share():
 
 
 def test_a_slow_login_does_not_keep_the_batches_small():
-    world = World(rate=500, burst=1000, latency=1.5).run([every(0)], 60)
-    assert world.units(since=30) >= 300 * 30
+    world = World(rate=500, burst=1000, latency=1.5).run([every(0)], 100)
+    assert world.units(since=70) >= 300 * 30

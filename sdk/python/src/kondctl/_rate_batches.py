@@ -13,6 +13,7 @@ LIFETIME = 1.0  # of a batch, from its grant. The bound in docs/sdk/python-rates
 CYCLE = 0.4  # waiting for a batch and using it up should take this long
 PATIENCE = 1.0  # a batch that is not just what the first caller needs waits this long for the rate
 CEILING_LIFETIME = 60.0  # the burst may have been raised after this time
+CALLS_PER_SPARE = 4  # units never come back, so a run must have so many calls for each call that a batch foresees
 
 
 class Batch(NamedTuple):
@@ -30,6 +31,8 @@ class Stock:
     granted: float = -math.inf
     throttled: float = 0.0  # how long that grant waited for the rate; without the time of logins and requests
 
+    run: int = 0  # calls since the last pause
+
     # A workload may not be allowed to read the burst, so refusals tell it.
     ceiling: int = 0
     ceiling_expires: float = -math.inf
@@ -45,7 +48,13 @@ def take(stock: Stock, count: int, now: float) -> tuple[Stock, float] | None:
         missing = max(missing - left, 0)
     if missing:
         return None
-    return replace(stock, batches=tuple(rest), calls=stock.calls + 1, units=stock.units + count), fresh[0].expires
+    stock = replace(stock, batches=tuple(rest), calls=stock.calls + 1, units=stock.units + count, run=stock.run + 1)
+    return stock, fresh[0].expires
+
+
+def at_first_caller(stock: Stock, now: float) -> Stock:
+    """A caller comes while no other waits. If the last batch has expired, a new run begins."""
+    return replace(stock, run=0) if now >= stock.granted + LIFETIME else stock
 
 
 def batch_size(stock: Stock, need: int, now: float) -> int:
@@ -58,7 +67,8 @@ def batch_size(stock: Stock, need: int, now: float) -> int:
     cycle = max(stock.throttled + now - stock.granted, 0.001)
     # The root favours small batches, so that processes which compete for the rate arrive at equal shares.
     calls = min(round(stock.calls * CYCLE / cycle + math.sqrt(stock.calls)), 2 * stock.calls)
-    size = need + (calls - 1) * stock.units // stock.calls
+    spare = min(calls - 1, stock.run // CALLS_PER_SPARE)
+    size = need + min(spare * stock.units // stock.calls, spare * need)
     return max(need, min(size, stock.ceiling)) if now < stock.ceiling_expires else size
 
 

@@ -69,6 +69,8 @@ class Line:
             if ticket in self._present:  # it woke up too late for its units, and keeps its turn
                 ticket.outcome = None
                 self._stock = batches.without_demand(self._stock)
+            elif not self._present:
+                self._stock = batches.at_first_caller(self._stock, now())
             self._present.add(ticket)
             bisect.insort(self._tickets, ticket, key=lambda one: one.number)
             if not ticket.blocking and self._draw and self._draw.reason:
