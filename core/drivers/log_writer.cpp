@@ -64,7 +64,8 @@ struct LogWriter::Queue {
 void LogWriter::Queue::run() {
   std::unique_lock lock(mutex);
   while (true) {
-    has_work.wait(lock, [this] { return !waiting.empty() || is_closed; });
+    // Not wait(): g++ 12 binds it to GLIBCXX_3.4.30, which RHEL 9 lacks.
+    while (waiting.empty() && !is_closed) has_work.wait_for(lock, std::chrono::hours{1});
     if (waiting.empty()) return;
     const std::string batch = std::exchange(waiting, {});
     const std::uint64_t to_say = std::exchange(unsaid, 0);
