@@ -111,6 +111,7 @@ def test_history_reads_all_replicas_through_the_api_server(world, ns):
         standby, = both.values()
         world.kondctl("semaphore", "run", "db", "-n", ns, "--wait", "--holder", "ann", "--", "true", check=True)
         until_logged(leader, ns, konductorEvent="ended")
+        time.sleep(2)  # the two logs must overlap by more than the clocks of two operators can differ
         leader.kill(signal.SIGTERM)
         world.kondctl("semaphore", "run", "db", "-n", ns, "--wait", "--holder", "bob-7", "--", "true", check=True)
         until_logged(standby, ns, konductorEvent="ended", holder="bob-7")
