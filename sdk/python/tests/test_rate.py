@@ -169,8 +169,8 @@ def test_a_blocked_loop_delays_nobody_and_uses_no_expired_unit(fake):
 
 
 def test_no_unit_gets_from_one_fake_to_the_next(fake):
-    scarce(fake, burst=3)
-    for _ in range(2):  # batches of 1 and 2
+    scarce(fake, burst=6)
+    for _ in range(5):  # one unit is left
         kondctl.rate_limit("llm").take()
     with Fake() as other:
         other.rate_limit("llm", limit=0)

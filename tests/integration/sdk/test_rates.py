@@ -76,7 +76,7 @@ def until_waiting(rate: Primitive, claims: int) -> None:
 def test_batches_grow_up_to_a_burst_that_cannot_be_read_and_is_lowered(world: World, ns: str) -> None:
     rate = Primitive(world, ns, RATE_LIMIT).create(limit=100_000, burst=12, allowedNamespaces=ALL)
     with world.namespace() as far, watched(world, far, RATE_LIMIT.claim_plural) as history, taker(world, far, f"{ns}/q", user_of(world, far)) as python:
-        python.takes(40)
+        python.takes(100)
         history.catch_up()
         counts = lambda *phases: {one["spec"].get("count", 1) for _, _, one in list(history.events) if not phases or phase(one) in phases}
         assert 4 <= max(counts("Granted")) <= 12 < max(counts())
@@ -86,9 +86,9 @@ def test_batches_grow_up_to_a_burst_that_cannot_be_read_and_is_lowered(world: Wo
 
 
 def test_a_slow_rate_gives_its_last_units_and_then_nothing_is_left_waiting(world: World, ns: str) -> None:
-    rate = Primitive(world, ns, RATE_LIMIT).create(limit=1, per="24h", burst=6)
+    rate = Primitive(world, ns, RATE_LIMIT).create(limit=1, per="24h", burst=7)
     with taker(world, ns) as python:
-        python.takes(4)  # batches of 1 and 2; one of 4 would wait for a day
+        python.takes(7)  # four batches of 1, and one of 2; another of 2 would wait for a day
         assert python("take(6, blocking=False)").startswith("Busy: ")
         assert python("take(6, timeout=0.5)").startswith("Timeout: ")
         until_waiting(rate, 0)
@@ -101,7 +101,7 @@ def test_a_slow_rate_gives_its_last_units_and_then_nothing_is_left_waiting(world
 def test_a_pause_an_outage_and_a_deletion_give_no_unit(world: World, ns: str) -> None:
     rate = Primitive(world, ns, RATE_LIMIT).create(limit=100_000, burst=100)
     with proxy_to(world.api.host.port) as proxy, taker(world, ns, kubeconfig=Kubeconfig(world).to(proxy.url)) as python:
-        python.takes(4)  # three units are left
+        python.takes(5)  # one unit is left
         rate.edit(limit=0)
         rate.shows(phase="Paused")
         time.sleep(LIFETIME)
@@ -121,7 +121,7 @@ def test_a_pause_an_outage_and_a_deletion_give_no_unit(world: World, ns: str) ->
 def test_a_forked_child_has_no_units_and_draws_its_own(world: World, ns: str) -> None:
     rate = Primitive(world, ns, RATE_LIMIT).create(limit=100_000, burst=100)
     with taker(world, ns) as python:
-        python.takes(2)  # one unit is left
+        python.takes(5)  # one unit is left
         rate.edit(limit=0)
         rate.shows(phase="Paused")
         assert python("in_child(lambda: take(blocking=False).startswith('Busy'))") == "1"
