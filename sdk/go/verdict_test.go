@@ -72,7 +72,8 @@ func TestVerdictOnAWaitingClaim(t *testing.T) {
 		"revoking, no wait": {tries(claimIn("Revoking", "Preempted")), over(ErrRefused)},
 		"replaced":          {waits(claimIn("Revoking", "Superseded")), over(ErrRefused)},
 		"deleted":           {waits(nil), over(errDeleted)},
-		"being deleted":     {waits(deleting), over(ErrRefused)},
+		"deleted: refused":  {waits(nil), over(ErrRefused)},
+		"being deleted":     {waits(deleting), over(errDeleted)},
 		"another's grant":   {judgeClaim(claimIn("Granted", "Granted"), "other", true), over(errDeleted)},
 	})
 }
