@@ -119,6 +119,14 @@ def test_lead_refuses_work_that_it_cannot_call_before_it_waits(fake):
         kondctl.lease("absent").lead(lambda: None)
 
 
+def test_lead_async_names_work_that_is_not_async_and_takes_a_function_that_returns_a_coroutine(fake):
+    leader, lease = fake.lease("leader"), kondctl.lease("leader")
+    with pytest.raises(TypeError, match=r"is not async.*lead\(\), in a thread"):
+        asyncio.run(lease.lead_async(lambda: None))
+    assert leader.holders == 0
+    assert asyncio.run(lease.lead_async(lambda: asyncio.sleep(0, "done"))) == "done"
+
+
 @pytest.mark.parametrize(
     ("said", "expected"),
     [

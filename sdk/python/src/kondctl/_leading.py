@@ -62,7 +62,7 @@ async def lead_async(command: Command, work: Callable[..., Awaitable[R]]) -> R:
         try:
             async with block as held:
                 with as_current(held):
-                    return await start(held)
+                    return await _awaitable(work, start(held))
         except Exception as error:
             if not _asks_again(command, block, error):
                 # A task keeps its exception to itself until somebody awaits it, often at the program's end.
@@ -80,6 +80,14 @@ def _starter(work: Callable[..., R]) -> Callable[[Held], R]:
         signature.bind()
         return lambda _: work()
     return work
+
+
+def _awaitable(work: object, result: Awaitable[R]) -> Awaitable[R]:
+    """Only the call shows it, because a plain function may return a coroutine."""
+    if not inspect.isawaitable(result):
+        name = getattr(work, "__qualname__", work)
+        raise TypeError(f"{name} is not async, and has run in the event loop: give it to lead(), in a thread")
+    return result
 
 
 def _asks_again(command: Command, block: Block, error: BaseException) -> bool:
