@@ -7,6 +7,7 @@ import dataclasses
 import itertools
 import os
 import select
+import shutil
 import signal
 import socket
 import subprocess
@@ -37,6 +38,10 @@ class Lock:
     port: int                             # of its server, on loopback
     command: Callable[[int], list[Any]]   # with this port; the command to run comes after it
     env: Callable[[int], dict[str, str]] = lambda port: {}
+
+
+def has_redis() -> bool:
+    return bool(shutil.which("redis-server") and shutil.which("redis-cli"))
 
 
 @contextlib.contextmanager

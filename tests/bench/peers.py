@@ -1,8 +1,6 @@
 """Konductor beside Kueue, Argo Workflows, Redis and etcd, on one cluster: docs/comparison.md."""
 from __future__ import annotations
 
-import shutil
-
 import peer_jobs
 import peer_locks
 import peer_pods
@@ -20,7 +18,7 @@ def build_peers() -> None:
 
 @scenario(cluster="own", by_default=False)
 def peers(rig: Rig) -> None:
-    if not (shutil.which("redis-server") and shutil.which("redis-cli")):
+    if not peer_locks.has_redis():
         raise Failure("the scenario peers needs redis-server and redis-cli. Install Debian's package redis-server.")
     build_peers()
     sizes = Sizes(handoffs=2, short=6, waiting=rig.claims) if rig.claims else Sizes(handoffs=7)

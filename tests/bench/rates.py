@@ -6,7 +6,6 @@ import contextlib
 import itertools
 import os
 import re
-import shutil
 import subprocess
 import sys
 import time
@@ -15,7 +14,7 @@ from pathlib import Path
 from figures import Figure
 from harness.kinds import RATE_LIMIT
 from harness.world import Client, wait_for
-from peer_locks import redis
+from peer_locks import has_redis, redis
 from rig import Rig, scenario
 from sdks import python_environment
 
@@ -33,7 +32,7 @@ def rates(rig: Rig) -> None:
         wait_for("the operator has deleted the used claims", lambda: not rig.world.api.list(ns, RATE_LIMIT.claim_plural), every=0.5)
         rig.add(*figures("rate_limit", logs, least_share=90, most_ahead=BURST + RATE * LATEST_USE),
                 Figure("rates", "rate_limit: writes of the API server", (rig.writes() - before) / SECONDS, "/s", 0, 100))
-    if not (shutil.which("redis-server") and shutil.which("redis-cli")):
+    if not has_redis():
         print("Redis is not measured. Install Debian's package redis-server.")
         return
     with redis(rig.world) as port:

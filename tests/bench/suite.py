@@ -26,6 +26,7 @@ import throughput
 import views
 from driver_program import driver
 from figures import Figure, print_table
+from peer_locks import has_redis
 from rig import Rig
 
 SCENARIOS = {
@@ -66,6 +67,9 @@ BY_DEFAULT = [name for name, scenario in SCENARIOS.items() if scenario.by_defaul
 
 def run(chosen, docs, claims=None):
     """0 where everything could be measured, however it came out."""
+    if docs and "rates" in chosen and not has_redis():
+        print("DOCS=1 would remove the published figures of Redis from the scenario rates. Install Debian's package redis-server.")
+        return 1
     described = machine.describe()
     rig, failed, measured = Rig(driver(), claims), [], {}
     try:
