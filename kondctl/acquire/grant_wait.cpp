@@ -357,8 +357,7 @@ void GrantWait::watch() {
 void GrantWait::send_due() {
   if (!watch_.runs() && slot_.is_idle()) slot_.plan(Ask::refresh, watch_.look_at());
   const auto compose = [this](Ask ask) { return compose_request(ask); };
-  context_.send_due(slot_, context_.settings.request_time, compose);
-  for (DialogueStep::Sending& sending : context_.step.send) sending.keeps_grant = sending.ask == Ask::renew;
+  context_.send_due_as_holder(slot_, context_.settings.request_time, compose);
   context_.send_due(renewal_, context_.settings.request_time, compose);
   line_.send_due(context_);
 }

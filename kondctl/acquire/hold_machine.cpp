@@ -236,9 +236,8 @@ void HoldMachine::send_due() {
   }
   if (stage_ != Stage::holding) return;
   if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Ask::refresh, watch_.look_at());
-  state_.send_due(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
+  state_.send_due_as_holder(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
   state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
-  for (DialogueStep::Sending& sending : state_.step.send) sending.keeps_grant = sending.ask == Ask::renew;
 }
 
 kube::Request HoldMachine::compose_request(Ask ask) {

@@ -24,8 +24,7 @@ boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
   MissingKinds missing(*groups, loaded);
   if (missing.empty()) co_return missing;
   // Ordinary users may read the operator's Lease, but no CRD.
-  const kube::Request election = kube::get(kube::lease_resource(), {operator_namespace(), core::lock_name});
-  auto reading = async_ask_once(session, election, "get the operator's Lease");
+  auto reading = async_read_election(session, {operator_namespace(), core::lock_name});
   const auto lock = co_await std::move(reading);
   if (lock) missing.name_plugins(core::parse_published(kube::leader_plugins(*lock)).value_or(core::PluginOrigins{}));
   auto listing = async_ask_once(session, core::list_our_crds(), "list customresourcedefinitions");

@@ -11,6 +11,15 @@
 #include <chrono>
 
 namespace konductor::kondctl {
+namespace {
+
+Result<nlohmann::json> answer_of(Session& session, boost::asio::awaitable<Result<nlohmann::json>> asking) {
+  Result<nlohmann::json> answer = Error{Errc::cancelled, "interrupted", 0};
+  session.complete(keep(std::move(asking), answer));
+  return answer;
+}
+
+}  // namespace
 
 std::string operator_namespace() {
   const std::string given(kube::trimmed(kube::system_environment().variable(operator_ns_variable).value_or("")));
@@ -25,14 +34,17 @@ boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, 
 }
 
 Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing) {
-  Result<nlohmann::json> answer = Error{Errc::cancelled, "interrupted", 0};
-  session.complete(keep(async_ask_once(session, request, doing), answer));
-  return answer;
+  return answer_of(session, async_ask_once(session, request, doing));
+}
+
+boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session,
+                                                                   const kube::NamespacedName& lease) {
+  return async_ask_once(session, kube::get(kube::lease_resource(), lease),
+                        "get leases.coordination.k8s.io " + kube::to_string(lease));
 }
 
 Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease) {
-  return ask_once(session, kube::get(kube::lease_resource(), lease),
-                  "get leases.coordination.k8s.io " + kube::to_string(lease));
+  return answer_of(session, async_read_election(session, lease));
 }
 
 }  // namespace konductor::kondctl

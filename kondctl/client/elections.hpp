@@ -16,5 +16,6 @@ boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, 
 
 /// Reads the Lease of an election by ask_once().
 [[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);
+boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session, const kube::NamespacedName& lease);
 
 }  // namespace konductor::kondctl

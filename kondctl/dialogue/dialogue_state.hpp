@@ -5,6 +5,7 @@
 #include "kondctl/dialogue/retry_delay.hpp"
 #include "kondctl/dialogue/watch_turn.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -68,6 +69,13 @@ struct DialogueState {
     if (!due || now.mono < *due) return;
     const Ask ask = slot.send(++last_id, now.mono);
     step.send.push_back({last_id, compose(ask), most, ask});
+  }
+  /// As send_due(), for a slot whose renewals keep a grant, and not a place in the queue.
+  template <class Compose>
+  void send_due_as_holder(RequestSlot& slot, Duration most, const Compose& compose) {
+    const std::size_t before = step.send.size();
+    send_due(slot, most, compose);
+    if (step.send.size() > before) step.send.back().keeps_grant = step.send.back().ask == Ask::renew;
   }
 };
 

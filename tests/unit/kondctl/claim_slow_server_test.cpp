@@ -52,6 +52,21 @@ TEST(ClaimSlowServer, is_asked_once_more_where_the_grant_may_be_over) {
   EXPECT_GE(outcome.grant->lost_at, world.now() + seconds{6});
 }
 
+// `kondctl serve` sends these requests past all others, which a thousand waiters must not do.
+TEST(ClaimSlowServer, gets_only_the_renewal_of_a_granted_claim_as_one_that_keeps_a_grant) {
+  ClaimWorld granted = world_with_slow_renewals({});
+  ASSERT_TRUE(granted.run().grant);
+  EXPECT_EQ(granted.sent_for_grant, 1);
+
+  ClaimWorld waiting(true, false);
+  waiting.on_created = nullptr;
+  waiting.wish.ttl = seconds{12};
+  waiting.settings.deadline = waiting.start + seconds{60};
+  ASSERT_FALSE(waiting.run().grant);
+  EXPECT_THAT(waiting.sent, Contains("PATCH tickets"));
+  EXPECT_EQ(waiting.sent_for_grant, 0);
+}
+
 TEST(ClaimSlowServer, keeps_no_permit_for_ever_that_it_never_reports) {
   ClaimWorld world = world_with_slow_renewals(milliseconds{8500});
   const ClaimOutcome outcome = world.run();

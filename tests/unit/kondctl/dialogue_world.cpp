@@ -59,6 +59,7 @@ void DialogueWorld::serve(const DialogueStep::Sending& sending) {
   sent.push_back(words_for(sending.request));
   bodies.push_back(json::parse(sending.request.body, nullptr, false));
   targets.push_back(sending.request.target);
+  if (sending.keeps_grant) ++sent_for_grant;
   const int number = requests_++;
   const auto fault = faults.find(number);
   const Fault what = fault == faults.end() ? Fault::none : fault->second;

@@ -47,6 +47,7 @@ class DialogueWorld {
   std::vector<std::string> targets;
   std::vector<std::string> watched;  // targets of the watches
   bool prepared = false;             // the machine has asked for a connection for later requests
+  int sent_for_grant = 0;            // how many requests were marked `keeps_grant`
 
  protected:
   DialogueWorld(const DialogueWorld&) = default;

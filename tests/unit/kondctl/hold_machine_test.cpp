@@ -153,6 +153,7 @@ TEST(HoldMachine, renews_at_a_third_for_as_long_as_it_is_held) {
   EXPECT_TRUE(world.claim.is_null());
   EXPECT_GE(world.count("PATCH"), 30);
   EXPECT_LE(world.count("PATCH"), 34) << "each a little before the third";
+  EXPECT_EQ(world.sent_for_grant, world.count("PATCH"));
   EXPECT_EQ(world.count("GET"), 1) << "to begin its watch";
   EXPECT_THAT(world.notes, IsEmpty());
 }
