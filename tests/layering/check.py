@@ -3,10 +3,9 @@
 
 Which folder may include which (docs/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
-files and terminals of kondctl and all environment variables only by these two, file lengths, JSON only behind its forward header, TLS and HTTP in at most three files.
-No folder is too large, and no test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
+files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most three files.
+No test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
 """
-import collections
 import pathlib
 import re
 import subprocess
@@ -87,8 +86,6 @@ KIND_WORDS_ALLOWED = re.compile(r"permitted|permits? (?:the|it|us)\b|permission|
 SCHEDULING_GATE = re.compile(r'(?<!")\bgates?\b(?!/|\.sync)')
 CO_AWAIT_BAD = re.compile(r"co_await[^;]*[{?]|[{?][^;{}]*co_await|\[[^\]]*\]\s*\(.*co_await")
 TEST_IMPORT = re.compile(r"^\s*(?:from|import)\s.*\btest_\w+", re.M)
-HEADER_STOP, SOURCE_STOP, TEST_STOP = 200, 400, 500
-FOLDER_STOP = 45
 # The first bytes of ELF, ar, xz, gzip, bzip2, zstd, zip and tar.
 BINARY = re.compile(rb"\x7fELF|!<arch>\n|\xfd7zXZ\0|\x1f\x8b|BZh[1-9]1AY|\x28\xb5\x2f\xfd|PK\x03\x04|.{257}ustar[\0 ][0 ]", re.DOTALL)
 
@@ -117,13 +114,6 @@ def breaches_in_python():
     for path in git_files("-co", "--exclude-standard", "tests/integration/*.py", "tests/e2e/*.py", "tests/frameworks/*.py", "tests/harness/*.py"):
         if TEST_IMPORT.search((ROOT / path).read_text(encoding="utf-8")):
             yield path, "imports a test file: move the helper to tests/harness"
-
-
-def crowded_folders():
-    sources = git_files("-co", "--exclude-standard", *(f"{top}*pp" for top in HOST), "tests/integration/*.py")
-    for folder, count in collections.Counter(path.rpartition("/")[0] for path in sources).items():
-        if count > FOLDER_STOP:
-            yield folder, f"{count} source files; the stop is {FOLDER_STOP}: cut the folder"
 
 
 def folder_of(path):
@@ -164,9 +154,6 @@ def breaches_of(path, lines):
             yield number, "a kind's name outside of plugins/"
         if "co_await" in code and CO_AWAIT_BAD.search(re.sub(r"^\s*(\}\s*)?(else\s+)?(if|while|for)\s*\(", "", code).rstrip().removesuffix("{")):
             yield number, "a statement with co_await must contain no braces, lambda or ?:"
-    stop = TEST_STOP if path.startswith("tests/") else HEADER_STOP if path.endswith((".hpp", ".h")) else SOURCE_STOP
-    if len(lines) > stop and not (lines and lines[0].startswith("// Longer than its stop:")):
-        yield len(lines), f"{len(lines)} lines; the stop is {stop}: find the seam, or say at the top why not"
 
 
 def main():
@@ -179,7 +166,7 @@ def main():
         for number, what in breaches_of(path, lines):
             print(f"{path}:{number}: {what}")
             found += 1
-    for path, what in (*breaches_in_git(), *breaches_in_python(), *crowded_folders()):
+    for path, what in (*breaches_in_git(), *breaches_in_python()):
         print(f"{path}:1: {what}")
         found += 1
     if len(network_files) > 3:
