@@ -73,7 +73,7 @@ chaos: build ## faults on a real API server for DURATION=30m (SEED=N: the same f
 	@packaging/setup --cluster --faults
 	@tests/run/chaos --duration $(or $(DURATION),3m) $(if $(SEED),--seed $(SEED)) $(if $(TTL),--ttl)
 
-bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 rewrites docs/benchmarks.md)
+bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 rewrites docs/reference/benchmarks.md)
 	@packaging/setup --cluster
 	@tests/run/bench $(if $(ONLY),--only '$(ONLY)') $(if $(DOCS),--docs)
 

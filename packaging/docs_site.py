@@ -16,10 +16,11 @@ PLAIN_SEARCH = """<script>var __search = {transform: query => query.replace(/["*
 
 
 def with_siblings(title: str, page: str) -> dict[str, Any]:
-    """A README.md brings the other pages of its directory, in the order of its links."""
+    """A README.md brings the other pages of its directory, in the order of its links, unless the index lists them."""
+    index = (DOCS / "README.md").read_text()
     text = (DOCS / page).read_text()
     files = sorted((DOCS / page).parent.glob("*.md"), key=lambda one: (text.find(f"]({one.name}"), one.name))
-    others = [str(one.relative_to(DOCS)) for one in files if one.name != "README.md"]
+    others = [str(one.relative_to(DOCS)) for one in files if f"]({one.relative_to(DOCS)}) |" not in index]
     return {title: [{"Overview": page}, *others] if page.endswith("README.md") and others else page}
 
 

@@ -3,7 +3,7 @@
 #
 #     perl hold.pl --wait api-quota
 #
-# docs/any-language.md explains it, and docs/stdio.md has the events.
+# docs/sdk/any-language.md explains it, and docs/stdio.md has the events.
 use v5.36;
 use IO::Select;
 use IPC::Open2;

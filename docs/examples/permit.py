@@ -3,7 +3,7 @@
 
     python3 permit.py NAMESPACE SEMAPHORE TTL
 
-docs/any-language.md explains each step.
+docs/sdk/any-language.md explains each step.
 """
 import re
 import secrets

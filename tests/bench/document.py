@@ -117,8 +117,8 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
     short = markdown("| what | value |\n|---|---:|", ([words, one.shown] for words, one, in_readme in headlines if in_readme))
     tables = {
         "README.md": {"headlines": short},
-        "docs/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise.\n{machines(results)}", "misses": missed(results)},
-        "docs/comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
+        "docs/reference/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise.\n{machines(results)}", "misses": missed(results)},
+        "docs/concepts/comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
         "tests/bench/README.md": {"figures": other_figures(results)},
     }
     return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}

@@ -1,4 +1,4 @@
-"""How a client holds a claim: the holder's side of docs/any-language.md, once through kondctl and once through the API alone.
+"""How a client holds a claim: the holder's side of docs/sdk/any-language.md, once through kondctl and once through the API alone.
 
 A holder counts its time from before it sent the last request whose answer showed that it does not hold yet, or that it
 holds with the same UID and token. When that time is over it has lost the claim, whatever anybody says. Once it was asked to

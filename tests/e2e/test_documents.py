@@ -83,7 +83,7 @@ class Reader:
     def takes_the_tour(self) -> None:
         with terminal(self.clone, environment(), self.clone.parent / "screen", PATIENCE) as shell:
             try:
-                for command, output in steps_of(self.read("docs/tour.md")):
+                for command, output in steps_of(self.read("docs/start/tour.md")):
                     shell.types(command, output)
             except BaseException:
                 if (end := self.clone / "build/end-demo").exists():
@@ -129,7 +129,7 @@ def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) 
 def test_install_page_works_as_typed_and_the_dockerfile_builds_the_images_of_make_image(world: World) -> None:
     with reader(world) as user:
         install, heading, uninstall = user.read("docs/install.md").partition("\n## Uninstall\n")
-        user.follow(install + user.read("docs/upgrade.md") + heading + uninstall)
+        user.follow(install + user.read("docs/operate/upgrade.md") + heading + uninstall)
         made = contents_of(user.clone / "build/konductor-image.tar")
         for target in ("konductor", "operator", "cli"):
             name = f"konductor.io/{target}:dev"

@@ -57,7 +57,7 @@ def test_install_yaml_is_all_that_a_cluster_needs(world: World) -> None:
 @pytest.mark.long
 @pytest.mark.alone
 def test_the_documented_helm_commands_install_test_upgrade_and_uninstall(world: World) -> None:
-    pages = (ROOT / "docs/install.md").read_text() + (ROOT / "docs/upgrade.md").read_text()
+    pages = (ROOT / "docs/install.md").read_text() + (ROOT / "docs/operate/upgrade.md").read_text()
     install, test, uninstall, upgrade = (
         command for command in commands_of(pages)
         if command.startswith("helm ") and "priorityClassName" not in command and "networkPolicy" not in command)  # test_placement has these settings

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Holds the sources against the rules that a compiler does not check; prints file:line for each breach.
 
-Which folder may include which (docs/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
+Which folder may include which (docs/internals/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
 files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most three files.
 No test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Each function that a step of a walk in docs/architecture.md names is defined in one of the files of that step."""
+"""Each function that a step of a walk in docs/internals/architecture.md names is defined in one of the files of that step."""
 import pathlib
 import re
 import sys
@@ -19,8 +19,8 @@ def defines(source: str, function: str) -> bool:
 
 
 def main() -> int:
-    steps = STEP.findall((ROOT / "docs/architecture.md").read_text())
-    wrong = [f"docs/architecture.md, step {number}: {function}() is not defined in {files.strip()}"
+    steps = STEP.findall((ROOT / "docs/internals/architecture.md").read_text())
+    wrong = [f"docs/internals/architecture.md, step {number}: {function}() is not defined in {files.strip()}"
              for number, functions, files in steps for function in re.findall(r"`([\w:]+)\(\)`", functions)
              if not any(defines(source_of(file), function) for file in re.findall(r"`([^`]+)`", files))]
     print(*wrong, f"walk: {len(steps)} steps, {len(wrong)} wrong names", sep="\n")

@@ -167,7 +167,7 @@ def test_kondctl_shows_a_warning_once_and_keeps_it_out_of_the_result(world: Worl
 
 @pytest.mark.waits
 def test_the_documented_quota_counts_ended_claims_too(world: World) -> None:
-    text = (ROOT / "docs/guards.md").read_text()
+    text = (ROOT / "docs/operate/guards.md").read_text()
     quota, = (block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "kind: ResourceQuota" in block)
     limit = "count/permits.sync.konductor.io"
     with world.namespace() as ns:

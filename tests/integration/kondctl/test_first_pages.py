@@ -28,7 +28,7 @@ def shell(world: World, ns: str, operator: Operator) -> Iterator[Terminal]:
 
 
 def test_the_tour_prints_what_it_shows(shell: Terminal) -> None:
-    steps = [(command, output) for command, output in steps_of((ROOT / "docs/tour.md").read_text()) if output is not None]
+    steps = [(command, output) for command, output in steps_of((ROOT / "docs/start/tour.md").read_text()) if output is not None]
     assert steps
     for command, output in [*steps, ("wait", "")]:
         shell.types(command, output)

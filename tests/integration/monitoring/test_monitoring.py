@@ -40,7 +40,7 @@ def test_each_alert_names_its_section_of_the_manual() -> None:
     for rule in RULES:
         page, _, anchor = rule["annotations"]["runbook"].partition("#")
         assert page == "docs/troubleshooting.md" and anchor in anchors(ROOT / page), rule["alert"]
-        assert f"[`{rule['alert']}`](troubleshooting.md#{anchor})" in (ROOT / "docs/monitoring.md").read_text()
+        assert f"[`{rule['alert']}`](../troubleshooting.md#{anchor})" in (ROOT / "docs/operate/monitoring.md").read_text()
 
 
 @pytest.mark.long

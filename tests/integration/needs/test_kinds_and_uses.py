@@ -1,4 +1,4 @@
-"""Holds the table of docs/several-needs.md true. Each plugin of the build has a row, and each use waits and then goes on."""
+"""Holds the table of docs/use/several-locks.md true. Each plugin of the build has a row, and each use waits and then goes on."""
 import contextlib
 
 import pytest
@@ -17,7 +17,7 @@ WRONG_USAGE = 2
 
 def row_in_manual(word):
     lines = [[cell.strip(" `").lower() for cell in line.strip("|").split("|")]
-             for line in (ROOT / "docs/several-needs.md").read_text().splitlines() if line.startswith("|")]
+             for line in (ROOT / "docs/use/several-locks.md").read_text().splitlines() if line.startswith("|")]
     return next(({use: cell == "yes" for use, cell in zip(lines[0][1:], line[1:], strict=True)} for line in lines if line[0] == word), None)
 
 
