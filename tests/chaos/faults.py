@@ -150,7 +150,8 @@ class Injector:
 
     def apiserver(self, source):
         with self.server:
-            self.restart("apiserver", *source.choice(([], ["--kill"])))
+            for name in self.rig.apiservers:
+                self.restart(name, *source.choice(([], ["--kill"])))
 
     def etcd(self, _):
         with self.server:

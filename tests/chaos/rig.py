@@ -106,16 +106,17 @@ class Rig:
     """A cluster and its operators; `weather`: each behind a proxy that makes faults, and the last one's clock can be moved.
     Both cost time."""
 
-    def __init__(self, seed, operators=3, weather=True):
+    def __init__(self, seed, operators=3, weather=True, balanced=False):
         self.seed, self.random, self.count, self.weather = seed, random.Random(seed), operators, weather
-        self.world = World()
+        self.world, self.is_balanced = World(), balanced
+        self.apiservers = ("apiserver", "apiserver-2") if balanced else ("apiserver",)
         self.logs = self.world.dir / "logs"
         self.replicas, self.proxies, self.proxy_of_clients = [], [], None
         self.ending = threading.Event()
 
     def __enter__(self):
         try:
-            self.world.up()
+            self.world.up(*(["--balanced"] if self.is_balanced else []))
             self.logs.mkdir()
             self.api = self.world.api
             self.ns = "chaos"

@@ -7,11 +7,18 @@ import sys
 import time
 
 import prerequisites
+import stores
 from base import Failure, say, stage
-from control_plane import CONTROL_PLANE, SCHEDULER
+from control_plane import BALANCED
 from node import NAME, NODE_PROCESSES, PAUSE_IMAGE, Node
 from processes import MARKER
 from programs import cache_folder, kubernetes_folder, programs_folder
+
+
+def provide_programs(options):
+    if options.store in stores.TOOLS:
+        stores.tool(options.store)
+    return programs_folder(options.kubernetes, options.node)
 
 
 def up(cluster, options):
@@ -21,7 +28,7 @@ def up(cluster, options):
     if options.node:
         prerequisites.require()
     with stage("programs") as notes:
-        programs = programs_folder(options.kubernetes, options.node)
+        programs = provide_programs(options)
         notes.append(str(programs))
     os.umask(0o077)
     cluster.lock(create=True)
@@ -34,6 +41,7 @@ def up(cluster, options):
                 notes.append("an earlier cluster that is not healthy, or was killed")
                 cluster.clear()
         cluster.programs = programs  # not those of an earlier cluster
+        cluster.store, cluster.is_balanced = options.store, options.balanced
         start_all(cluster, options.node)
     except BaseException as error:
         if isinstance(error, Failure):
@@ -59,7 +67,7 @@ def start_all(cluster, with_node):
             cluster.node = Node.begin(cluster)
             cluster.save()
             notes.append(f"{cluster.node.address}, pods {cluster.node.pod_range}, link {cluster.node.link}")
-    served = {**CONTROL_PLANE, **(SCHEDULER if with_node else {})}
+    served = [name for name in cluster.names() if name not in NODE_PROCESSES]
     for name in served:
         cluster.choose_ports(name)
     cluster.save()
@@ -73,6 +81,10 @@ def start_all(cluster, with_node):
     for name in served:
         with stage(name) as notes:
             cluster.start_on_free_port(name)
+            if name == "etcd" and cluster.store == stores.LARGE_VERSIONS:
+                cluster.stop(name)
+                stores.raise_versions(cluster.path("etcd"))
+                cluster.start_on_free_port(name)
             notes.append(f"{cluster.address if name == 'apiserver' else '127.0.0.1'}:{cluster.ports[name]}")
         if name == "apiserver" and with_node:
             for other in ("kubelet", "kube-proxy"):  # they get ready while the others start
@@ -98,6 +110,10 @@ def already_up(cluster, options):
         return False
     if options.node and not cluster.node:
         raise Failure(f"{cluster} is up without a node. Choose another --dir, or `down` first.")
+    if options.balanced and not cluster.is_balanced:
+        raise Failure(f"{cluster} is up without a balancer. Choose another --dir, or `down` first.")
+    if options.store != cluster.store:
+        raise Failure(f"{cluster} is up with --store {cluster.store}. Choose another --dir, or `down` first.")
     programs = cluster.programs
     say(f"already up, in {cluster}")
     if not os.environ.get("KUBEBUILDER_ASSETS") and programs != cache_folder(kubernetes_folder(options.kubernetes)) / "bin":
@@ -146,7 +162,7 @@ def status(cluster, _):
 
 
 def binaries(_cluster, options):
-    print(programs_folder(options.kubernetes, options.node))
+    print(provide_programs(options))
     return 0
 
 
@@ -166,7 +182,7 @@ def control(cluster, options):
         cluster.load()  # says that there is none
     cluster.load()
     if name not in cluster.names():
-        raise Failure(f"{cluster} has no {name}: it was started without --node.")
+        raise Failure(f"{cluster} has no {name}: it was started without {'--balanced' if name in BALANCED else '--node'}.")
     os.umask(0o077)
     with stage(f"{action} {name}") as notes:
         if action in ("stop", "restart") and not cluster.stop(name, kill=options.kill):

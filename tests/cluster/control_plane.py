@@ -11,6 +11,8 @@ import sys
 import time
 from pathlib import Path
 
+import balancer
+import stores
 from base import HERE, Died, Failure, ending, last_lines, say
 from node import NODE_PROCESSES, Node
 from pki import Pki, subject
@@ -31,7 +33,8 @@ CONTROL_PLANE = {
     "controller-manager": ("kube-controller-manager", "/healthz", 60),
 }
 SCHEDULER = {"scheduler": ("kube-scheduler", "/healthz", 60)}
-PROCESSES = {**CONTROL_PLANE, **SCHEDULER, **NODE_PROCESSES}
+BALANCED = {"apiserver-2": CONTROL_PLANE["apiserver"], "balancer": ("haproxy", "/readyz", 60)}
+PROCESSES = {**CONTROL_PLANE, **BALANCED, **SCHEDULER, **NODE_PROCESSES}
 
 
 class Cluster(Processes):
@@ -48,6 +51,7 @@ class Cluster(Processes):
         self.programs = None
         self.ports = {}
         self.node = None  # Node, where there is one
+        self.store, self.is_balanced = stores.ETCD, False
 
     # -- state
 
@@ -58,23 +62,25 @@ class Cluster(Processes):
             raise Failure(f"there is no cluster in {self}. Start one: {sys.argv[0]} up --dir {shlex.quote(str(self))}") from None
         self.programs = Path(state["programs"])
         self.ports = state["ports"]
+        self.store, self.is_balanced = state.get("store", stores.ETCD), "balancer" in self.ports
         self.node = Node(self, state["node"]) if "node" in state else None
 
     def save(self):
-        state = {"programs": str(self.programs), "ports": self.ports}
+        state = {"programs": str(self.programs), "ports": self.ports, "store": self.store}
         if self.node:
             state["node"] = self.node.number
         self.write("cluster.json", json.dumps(state, indent=2) + "\n")
 
     def names(self):
         """Of the processes that this cluster has, in the order in which they start."""
-        return tuple(PROCESSES) if self.node else tuple(CONTROL_PLANE)
+        servers = ("etcd", "apiserver", *(BALANCED if self.is_balanced else ()), "controller-manager")
+        return (*servers, *SCHEDULER, *NODE_PROCESSES) if self.node else servers
 
     def clear(self):
         """Stops everything, whatever the state file says, and empties the folder."""
         Node.end(self)
         self.node = None
-        for name in reversed({**CONTROL_PLANE, **SCHEDULER}):
+        for name in reversed({**CONTROL_PLANE, **BALANCED, **SCHEDULER}):
             self.stop(name, kill=True)  # all data goes away; and the API server would wait for clients whose network is gone
         self.empty()
 
@@ -91,7 +97,7 @@ class Cluster(Processes):
 
     @property
     def server(self):
-        return f"https://{self.address}:{self.ports['apiserver']}"
+        return f"https://{self.address}:{self.ports['balancer' if self.is_balanced else 'apiserver']}"
 
     @property
     def pki(self):
@@ -130,8 +136,13 @@ class Cluster(Processes):
     def command(self, name):
         if name in NODE_PROCESSES:
             return self.node.command(name)
+        if name == "etcd" and self.store == stores.KINE:
+            return stores.kine_command(self.folder, self.ports[name])
+        if name == "balancer":
+            return balancer.prepare(self.path("haproxy.cfg"), self.ports[name], [self.ports["apiserver"], self.ports["apiserver-2"]])
         flags = {
             "etcd": self.etcd_flags, "apiserver": self.apiserver_flags,
+            "apiserver-2": lambda: {**self.apiserver_flags(), "secure-port": str(self.ports[name])},
             "controller-manager": self.controller_manager_flags, "scheduler": self.scheduler_flags,
         }[name]()
         return [str(self.programs / PROCESSES[name][0]), *(f"--{flag}={value}" for flag, value in flags.items())]
@@ -248,6 +259,9 @@ class Cluster(Processes):
             context.load_cert_chain(self.pki_file(client + ".crt"), self.pki_file(client + ".key"))
             connection = http.client.HTTPSConnection(address, port, timeout=3, context=context)
         with contextlib.closing(connection):
+            if name == "etcd" and self.store == stores.KINE:  # it speaks only gRPC, and listens when its database is ready
+                connection.connect()
+                return 200, ""
             connection.request("GET", path)
             response = connection.getresponse()
             return response.status, response.read().decode(errors="replace")
@@ -295,7 +309,7 @@ class Cluster(Processes):
         log = self.log_of(name)
         raise Died(
             f"{name} ended {ending(status)} before the cluster was ready. The last lines of its log:\n{last_lines(log)}",
-            "address already in use" in log,
+            "address already in use" in log.lower(),
         )
 
     def launch(self, name):
@@ -313,14 +327,14 @@ class Cluster(Processes):
 
     def set_session_nice(self, name, nice):
         """Works only for root, and where the kernel shares the processors by session."""
-        if os.geteuid() == 0 and name in CONTROL_PLANE and name in self.started:
+        if os.geteuid() == 0 and name in (*CONTROL_PLANE, *BALANCED) and name in self.started:
             with contextlib.suppress(OSError), open(f"/proc/{self.started[name].pid}/autogroup", "w", encoding="ascii") as file:
                 file.write(str(nice))
 
     def start_on_free_port(self, name):
         """As start, on other ports if somebody took the chosen ones meanwhile."""
         for attempt in range(1, PORT_ATTEMPTS + 1):
-            if name == "apiserver":
+            if name in ("apiserver", "balancer"):
                 self.write_kubeconfigs()
             try:
                 return self.start(name)

@@ -279,9 +279,9 @@ class World:
         self.api = Api(self.kubeconfig)
         return self
 
-    def up(self):
+    def up(self, *flags):
         self.first_dir.mkdir(mode=0o700, exist_ok=True)
-        subprocess.run([self.cluster, "up", *self.FLAGS, "--dir", str(self.cluster_dir)], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([self.cluster, "up", *self.FLAGS, *flags, "--dir", str(self.cluster_dir)], check=True, stdout=subprocess.DEVNULL)
         self.attach()
         self.plugins.mkdir(mode=0o755)
         for plugin in [*(BUILD / "lib/konductor/1").glob("*.so"), *(BUILD / "tests/plugins/toys").glob("*.so")]:

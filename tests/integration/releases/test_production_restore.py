@@ -28,7 +28,7 @@ class Administrator:
     def __init__(self, world: World) -> None:
         self.world, self.api = world, world.api
         self.environment = {"KUBECONFIG": str(world.kubeconfig), **world.etcd_environment()}
-        self.environment["PATH"] = f"{go_program(ROOT / 'tests/integration/etcdutl').parent}:{os.environ['PATH']}"
+        self.environment["PATH"] = f"{go_program(ROOT / 'tests/cluster/tools/etcdutl').parent}:{os.environ['PATH']}"
         self.types("kubectl apply --server-side -f manifests/deploy/operator.yaml")
         self.until_the_operator_has_rights()
 

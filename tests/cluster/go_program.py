@@ -4,12 +4,10 @@ import os
 import pathlib
 import platform
 import subprocess
-import sys
 import tempfile
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cluster"))
 import conda_forge
-from base import Failure, last_lines, lock, xdg
+from base import Failure, last_lines, lock, say, xdg
 from programs import find_go, go_environment, interrupt_with_parent
 
 BUILD_LOCK_SECONDS = 900
@@ -40,7 +38,7 @@ def build(sources: pathlib.Path, program: pathlib.Path) -> None:
         conda_forge.install(sources.name, program.parent / "conda", {"helm": program})
         return
     go = find_go(sources)
-    print(f"building {sources.name}: once, up to a few minutes", flush=True)
+    say(f"building {sources.name}: once, up to a few minutes")
     package = "." if any(sources.glob("*.go")) else "tool"  # without sources of its own, the folder's go.mod names the program
     with tempfile.TemporaryDirectory(prefix="partial-", dir=program.parent) as partial:
         made = pathlib.Path(partial, program.name)

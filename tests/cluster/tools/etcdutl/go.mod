@@ -1,5 +1,5 @@
-// Builds etcdutl for test_production_restore.py, in the version of the cluster's etcd (tests/cluster/tools/etcd/go.mod).
-module konductor.io/tests/integration/etcdutl
+// Builds etcdutl for large versions and for restores, in the version of the cluster's etcd (tests/cluster/tools/etcd/go.mod).
+module konductor.io/tests/cluster/tools/etcdutl
 
 go 1.25.0
 
