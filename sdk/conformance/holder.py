@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from chaos.judge import Section
 from harness.command import name_of
+from harness.slowness import exit_expected
 from harness.world import wait_for
 
 PATIENCE = 60  # seconds for anything that must happen
@@ -95,7 +96,8 @@ class Holder:
         return self
 
     def exits(self, *expected: int) -> Holder:
-        wait_for(lambda: f"{self} exits", self.has_ended, PATIENCE)
+        with exit_expected(*expected):
+            wait_for(lambda: f"{self} exits", self.has_ended, PATIENCE)
         code = self.process.returncode
         assert (code if code >= 0 else 128 - code) in expected, f"{self} exited with {code}, not {' or '.join(map(str, expected))}"
         return self

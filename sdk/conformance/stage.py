@@ -12,6 +12,7 @@ from conformance.network import HttpProxy, http_proxy
 from harness.credentials import Kubeconfig
 from harness.guards import Cast
 from harness.kinds import ONCE, POOL, RATE_LIMIT, SEMAPHORE, Kind, phase
+from harness.slowness import TooSlow
 from harness.tcp_proxy import TcpProxy, proxy_to
 from harness.world import World, wait_for
 
@@ -126,5 +127,9 @@ class Stage:
 def stage_for(world: World, clients: Clients, kind: Kind = SEMAPHORE) -> Iterator[Stage]:
     with contextlib.ExitStack() as stack:
         stage = Stage(world, clients, stack, kind)
-        yield stage
+        try:
+            yield stage
+        except TooSlow:
+            stage.judge()  # a second try must not hide an exceeded limit
+            raise
         stage.judge()

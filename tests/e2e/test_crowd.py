@@ -3,6 +3,7 @@ import pytest
 from harness.kinds import semaphore
 from harness.node import BOTH, span, times
 from harness.samples import EXAMPLES, objects_of
+from harness.slowness import in_time
 from harness.world import THOROUGH, wait_for
 from stage import most_at_once
 
@@ -41,4 +42,4 @@ def test_a_crowd_of_pods_on_five_permits(world, ns):
     print(f"      {len(spans)} pods, most at once {most_at_once(spans)} of {PERMITS}, makespan {makespan:.1f} s, "
         f"{makespan / IDEAL:.2f} x the ideal {IDEAL:.0f} s (target 1.15)")
     assert len(spans) == COUNT and most_at_once(spans) == PERMITS
-    assert makespan < 2 * IDEAL
+    in_time(makespan < 2 * IDEAL, f"all took {makespan:.1f} s")

@@ -22,6 +22,7 @@ from harness.node import (
     status_of,
     times,
 )
+from harness.slowness import in_time
 from harness.transitions import watched
 from harness.world import wait_for
 from stage import most_at_once
@@ -93,7 +94,7 @@ def test_the_next_is_served_when_the_holders_pod_has_ended(world):
             (ended, ended_at), (granted, granted_at) = pair.judge()
             print(f"      {how}: the next holds {1000 * (granted_at - ended_at):.0f} ms after the holder's pod is finished or gone")
             assert granted > ended, f"{how}: granted at {granted}, and the pod had ended at {ended}"
-            assert granted_at - ended_at <= SOON, f"{how}: {granted_at - ended_at:.3f} s"
+            in_time(granted_at - ended_at <= SOON, f"{how}: {granted_at - ended_at:.3f} s")
             assert most_granted(pair.permits) == 1, how
 
 

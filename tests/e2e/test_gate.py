@@ -8,6 +8,7 @@ from typing import Any
 from harness.kinds import arrival, barrier, permit, phase, semaphore
 from harness.node import exit_code, pod, script, state, times
 from harness.samples import EXAMPLES, objects_of
+from harness.slowness import in_time
 from harness.world import World, wait_for
 
 SOON = 1.0  # seconds, from the last condition being met to the Gate being open
@@ -71,7 +72,7 @@ def test_a_job_waits_for_three_jobs_a_deployment_permits_and_a_barrier(world: Wo
             world.wait_for_pod(ns, name, "has worked", lambda one: exit_code(one) == 0)
             assert len(times(world.logs(ns, name))) == 2
             print(f"      open {took * 1000:.0f} ms after the last condition was met")
-            assert took < SOON, f"it opened after {took:.2f} s"
+            in_time(took < SOON, f"it opened after {took:.2f} s")
         except AssertionError as failure:
             gates = world.kubectl("-n", ns, "get", "gates", "-o", "yaml", check=False).stdout
             raise AssertionError(f"{failure}\n{gates}\n{world.describe(ns)}") from None

@@ -4,6 +4,7 @@ import time
 
 from harness.credentials import until_access
 from harness.node import container, exit_code, pod, script, state, status_of
+from harness.slowness import in_time
 from harness.transitions import watched
 from harness.world import wait_for
 
@@ -77,7 +78,7 @@ class Rollout:
         went_on = int(status_of(client, "wait")["state"]["terminated"]["message"]) / 1e9
         print(f"      the init container went on {(went_on - reached) * 1000:.0f} ms after {what}")
         assert went_on > began, f"it went on {began - went_on:.2f} s before the last step"
-        assert went_on - reached < LATEST, f"it went on after {went_on - reached:.2f} s"
+        in_time(went_on - reached < LATEST, f"it went on after {went_on - reached:.2f} s")
 
 
 @contextlib.contextmanager

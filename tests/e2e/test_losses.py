@@ -17,6 +17,7 @@ from harness.node import (
     state,
     times,
 )
+from harness.slowness import in_time
 from harness.world import wait_for
 
 
@@ -73,7 +74,8 @@ def test_an_outage_of_the_api_server_stops_only_whose_ttl_it_outlasts(world, ns)
     seen = wait_for("the long one's log goes on", lambda: (now := times(world.logs(ns, "long"))) and now[-1] > resumed and now)
     gap = max(after - before for before, after in zip(seen, seen[1:]))
     began, until = span(seen)
-    assert began < paused and until > resumed and gap < OUTAGE / 2 * 10**9, f"the longest pause in it took {gap / 1e9:.1f} s"
+    assert began < paused and until > resumed, f"the longest pause in it took {gap / 1e9:.1f} s"
+    in_time(gap < OUTAGE / 2 * 10**9, f"the longest pause in it took {gap / 1e9:.1f} s")
     one = world.api.get(ns, "pods", "long")
     claim, = [claim for claim in world.api.list(ns, "permits") if claim["spec"]["holder"] == "long"]
     assert state(one) == "running" and phase(claim) == "Granted"

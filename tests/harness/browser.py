@@ -5,6 +5,7 @@ import json
 import select
 import urllib.parse
 
+from harness.slowness import in_time
 from harness.world import wait_for
 
 PATIENCE = 60  # seconds
@@ -17,7 +18,7 @@ FLAGS = ("--headless=new", "--window-size=1280,900", "--disable-dev-shm-usage",
 class Dashboard:
     def __init__(self, process):
         self.process = process
-        assert select.select([process.stdout], [], [], 5 * PATIENCE)[0], "kondctl prints no URL"
+        in_time(select.select([process.stdout], [], [], 5 * PATIENCE)[0], "kondctl prints no URL")
         self.url = process.stdout.readline().strip()
         assert self.url, f"kondctl has ended: {process.stderr.read()}"
         self.address = urllib.parse.urlparse(self.url)

@@ -4,6 +4,7 @@ import signal
 import threading
 import time
 
+from harness.slowness import TIMED_OUT, TooSlow, in_time
 from harness.world import wait_for
 
 EXACT = 0.1  # seconds: how late --timeout may be
@@ -11,6 +12,7 @@ EXACT = 0.1  # seconds: how late --timeout may be
 
 def kondctl(world, ns, *arguments, expect=0, **options):
     done = world.kondctl(*arguments, "-n", ns, **options)
+    in_time(expect != 0 or done.returncode != TIMED_OUT, f"{' '.join(arguments)}: {done.stderr}")
     assert done.returncode == expect, f"{' '.join(arguments)}: exit {done.returncode}, not {expect}: {done.stdout}{done.stderr}"
     assert expect == 0 or done.stdout == "", f"nothing is a result: {done.stdout}"
     assert expect == 0 or done.stderr.startswith("kondctl: "), f"it says why: {done.stderr}"
@@ -25,6 +27,7 @@ def end_of(process, timeout=20):
 def until_said(process, *words, patience=60):
     """The next line on stderr that has all these words; what comes before is not ours. Who never says them is ended."""
     end, said = threading.Timer(patience, process.kill), []
+    until = time.monotonic() + patience
     end.start()
     try:
         for line in process.stderr:
@@ -33,7 +36,8 @@ def until_said(process, *words, patience=60):
             said.append(line)
     finally:
         end.cancel()
-    raise AssertionError(f"it ended, or was ended, without a word of {words}: {''.join(said)}")
+    in_time(time.monotonic() < until, f"no word of {words} within {patience} s: {''.join(said)}")
+    raise AssertionError(f"it ended without a word of {words}: {''.join(said)}")
 
 
 def withdraws(done, code=124):
@@ -65,7 +69,7 @@ class Timeouts:
             if took <= limit + EXACT + start:
                 self.late.append(took - limit)
                 return done
-        raise AssertionError(f"{what}: took {took:.3f} s of {limit} s; a start takes {start:.3f} s")
+        raise TooSlow(f"{what}: took {took:.3f} s of {limit} s; a start takes {start:.3f} s")
 
     def __str__(self):
         return (f"{len(self.late)} time-outs, late by {min(self.late) * 1000:.0f} to {max(self.late) * 1000:.0f} ms, "

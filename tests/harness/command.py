@@ -6,6 +6,7 @@ import signal
 import subprocess
 import tempfile
 
+from harness.slowness import exit_expected
 from harness.world import BUILD, wait_for
 
 
@@ -48,7 +49,8 @@ class Command:
         self.process.send_signal(number)
 
     def end(self, expect, timeout=30):
-        code = self.process.wait(timeout)
+        with exit_expected(expect):
+            code = self.process.wait(timeout)
         assert code == expect, f"exit {code}, not {expect}: {self.text('stderr')}"
         return self.text("stderr")
 

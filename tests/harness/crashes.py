@@ -9,6 +9,7 @@ import time
 import fault_proxy
 
 from harness.kinds import phase
+from harness.slowness import in_time
 from harness.transitions import History
 from harness.world import GROUP, THOROUGH, Operator
 
@@ -129,7 +130,7 @@ class Lane:
                 if seat.operator.process.poll() is not None:
                     self.restarts += 1
                     seat.start()
-            assert time.monotonic() < end, f"not within {PATIENCE} s: {what}"
+            in_time(time.monotonic() < end, f"not within {PATIENCE} s: {what}")
 
     def until_phase(self, primitive, names, wanted):
         for name in names:

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from harness.kinds import held, permit, phase, semaphore
+from harness.slowness import in_time
 from harness.world import GROUP, POOL, World, wait_for
 
 PATIENCE = 60.0  # seconds
@@ -92,7 +93,7 @@ class Handoffs:
                     self.granted.append(name)
                     return True
             return False
-        assert self.stored.wait(one_more), f"nobody was granted a free place within {PATIENCE:.0f} s"
+        in_time(self.stored.wait(one_more), f"nobody was granted a free place within {PATIENCE:.0f} s")
 
     def go_on(self) -> None:
         leaving = self.number // 2

@@ -1,8 +1,9 @@
-"""A plugin of pytest: a line for each test, and a second try for a few that fail."""
+"""A plugin of pytest: a line for each test, and a second try for a few that were too slow."""
 import pytest
 
 from harness.fixtures import RUN_DIR, is_worker
 from harness.selection import name_of
+from harness.slowness import is_slowness
 from harness.world import THOROUGH
 
 MOST_AGAIN = 3  # if more tests fail, that is no accident
@@ -30,11 +31,13 @@ def tail_of_the_log(world):
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item):
+def pytest_runtest_makereport(item, call):
     if getattr(item, "execution_count", 1) > 1:
         item.user_properties[:] = [("unsteady", "true")]  # for tests/run/junit.py
     report = (yield).get_result()
     if report.failed:
+        if not (call.excinfo and is_slowness(call.excinfo.value)):
+            item.add_marker(pytest.mark.flaky(reruns=1, condition=False), append=False)  # the plugin reads it after the teardown
         (failures_dir(item.config) / name_of(item.nodeid)).touch()
         world = (item.funcargs or {}).get("world")
         if world and (tail := tail_of_the_log(world)):

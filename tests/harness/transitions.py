@@ -6,6 +6,7 @@ import socket
 import threading
 import time
 
+from harness.slowness import in_time
 from harness.world import wait_for
 
 
@@ -44,7 +45,7 @@ class History(threading.Thread):
     def catch_up(self):
         """Hears of all that is there now: another watch may have told sooner what came of it."""
         versions = {int(made["metadata"]["resourceVersion"]) for made in self.list()}
-        assert self.wait(lambda: not versions or (self.events and self.events[-1][0] >= max(versions)), 30), "the watch is behind"
+        in_time(self.wait(lambda: not versions or (self.events and self.events[-1][0] >= max(versions)), 30), "the watch is behind")
 
     def close(self):
         # Closing the connection would wait for the reader.

@@ -24,6 +24,8 @@ import urllib.parse
 
 import yaml
 
+from harness.slowness import TIMED_OUT, TooSlow
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("KONDUCTOR_BUILD", ROOT / "build/dev"))
 THOROUGH = bool(os.environ.get("KONDUCTOR_THOROUGH"))  # `make verify`; other targets run a short form of each check
@@ -146,7 +148,7 @@ def wait_for(what, condition, timeout=30.0, every=0.05):
         if seen:
             return seen
         if time.monotonic() > until:
-            raise AssertionError(f"not within {timeout} s: {what() if callable(what) else what}")
+            raise TooSlow(f"not within {timeout} s: {what() if callable(what) else what}")
         time.sleep(every)
 
 
@@ -332,7 +334,8 @@ class World:
         stdin = {"stdin": subprocess.DEVNULL} if input is None else {"input": input}  # never the terminal of who runs the tests
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, env={**os.environ, **(env or {})}, **stdin)
         if check and done.returncode != 0:
-            raise AssertionError(f"{' '.join(map(str, command[:6]))}: exit {done.returncode}: {done.stderr[-800:]}")
+            failure = TooSlow if done.returncode == TIMED_OUT else AssertionError
+            raise failure(f"{' '.join(map(str, command[:6]))}: exit {done.returncode}: {done.stderr[-800:]}")
         return done
 
     def kubectl(self, *arguments, **options):

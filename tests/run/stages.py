@@ -146,7 +146,7 @@ class Stages:
         failed = [case for case in self.cases if case.failure]
         passed = [case for case in self.cases if not case.failure and not case.skipped]
         lines = [*(f"SKIPPED {case.name}: {case.skipped}" for case in self.cases if case.skipped),
-                 *(f"UNSTEADY {case.name}: failed at first, and passed when it ran alone. Find out why." for case in passed if case.is_unsteady),
+                 *(f"UNSTEADY {case.name}: was too slow at first, and passed when it ran alone. Find out why." for case in passed if case.is_unsteady),
                  *(f"FAILED {case.name}: {case.failure}" for case in failed)]
         print("", *lines, f"{len(passed)} passed, {len(failed)} failed", sep="\n", flush=True)
         return not failed

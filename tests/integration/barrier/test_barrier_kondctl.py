@@ -8,6 +8,7 @@ from harness.barriers import a_barrier, arrive, shown, status
 from harness.client import end_of, kondctl
 from harness.client import until_said as says
 from harness.kinds import barrier
+from harness.slowness import in_time
 from harness.world import wait_for
 
 
@@ -91,7 +92,8 @@ def test_all_who_wait_end_when_it_is_deleted(world):
         began = time.monotonic()
         world.api.delete(ns, "barriers", "b")
         codes = [end_of(process)[0] for process in waits]
-        assert codes == [4] * 20 and time.monotonic() - began < 30, codes
+        assert codes == [4] * 20, codes
+        in_time(time.monotonic() - began < 30, "all end soon")
 
 
 @pytest.mark.long

@@ -4,6 +4,7 @@ import time
 
 import pytest
 from harness.kinds import BOOKSHELF, HOLDING, held, permit, phase, semaphore
+from harness.slowness import in_time
 from harness.world import POOL, Operator, create_all, wait_for
 
 pytestmark = pytest.mark.main
@@ -13,7 +14,7 @@ def drive(world, ns, name, limit, total, during=lambda freed: None, timeout=180)
     """Frees what is granted until all had their turn; gives the order in which they were. The limit is checked on each look."""
     order, freed, until = [], set(), time.monotonic() + timeout
     while len(freed) < total:
-        assert time.monotonic() < until, f"{len(freed)} of {total} were served in {timeout} s"
+        in_time(time.monotonic() < until, f"{len(freed)} of {total} were served in {timeout} s")
         claims = world.api.list(ns, "permits")
         assert held(claims) <= limit, f"{held(claims)} units held, the limit is {limit}"
         granted = [c for c in claims if phase(c) == "Granted" and c["metadata"]["name"] not in freed]

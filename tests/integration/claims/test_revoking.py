@@ -10,6 +10,7 @@ from harness.command import LOGGING, UNTIL_TOLD, Command, is_gone, never_togethe
 from harness.credentials import Kubeconfig
 from harness.hold import Hold
 from harness.kinds import BOOKSHELF, phase
+from harness.slowness import in_time
 from harness.tcp_proxy import proxy_to
 from harness.world import wait_for
 
@@ -39,7 +40,8 @@ def test_hold_says_so_at_once_and_gives_back_after_the_grace(world, operator, ns
         told = time.monotonic()
         wait_for("it holds no longer, for those who rely on it", lambda: hold.probe() == (503, "asked to leave\n"), every=0.02)
         late = time.monotonic() - told
-        assert late < 6 and not hold.ready.exists(), f"{late:.3f} s after the API server had it"
+        assert not hold.ready.exists(), f"{late:.3f} s after the API server had it"
+        in_time(late < 6, f"{late:.3f} s after the API server had it")
         assert hold.process.poll() is None and hold.probe("/healthz")[0] == 200, "they have their time to stop"
         loan, = loans(world, ns)
         assert phase(loan) == "Revoking" and loan["status"]["grace"] == f"{grace}s"
@@ -58,7 +60,8 @@ def test_hold_that_is_told_to_end_meanwhile_gives_back_at_once(world, operator, 
         at = recall(world, ns, "10m")
         wait_for("it holds no longer", lambda: hold.probe()[0] == 503, every=0.02)
         hold.end(125, signal.SIGTERM)
-        assert time.monotonic() - at < 60 and loans(world, ns) == []
+        assert loans(world, ns) == []
+        in_time(time.monotonic() - at < 60, "it releases soon")
 
 
 def test_run_ends_its_command_and_gives_back(world, operator, ns):
@@ -69,7 +72,7 @@ def test_run_ends_its_command_and_gives_back(world, operator, ns):
             wait_for("another waits", lambda: any(phase(c) == "Pending" for c in loans(world, ns)))
             at = recall(world, ns, "10m")
             said = command.end(125)
-            assert time.monotonic() - at < 60, "its command has ended: nothing to wait for"
+            in_time(time.monotonic() - at < 60, "its command has ended: nothing to wait for")
             assert "asks this holder to leave: the shelf is recalled" in said and command.text("heard") == "TERM\n", said
             assert [phase(c) for c in loans(world, ns)] == ["Pending"], "given back; nobody gets it while it is recalled"
             world.api.patch(ns, "bookshelves", "b", {"spec": {"recall": None}})
@@ -117,7 +120,8 @@ def test_renewals_do_not_keep_what_is_asked_back_and_neither_does_the_grace_end_
             return phase(world.api.get(ns, "loans", "mine")) == "Revoked"
         wait_for("it is taken", renew)
         took = time.monotonic() - lent
-        assert ttl - 1 <= took <= ttl + 5, f"{took:.3f} s after it was lent for {ttl} s"
+        assert ttl - 1 <= took, f"{took:.3f} s after it was lent for {ttl} s"
+        in_time(took <= ttl + 5, f"{took:.3f} s after it was lent for {ttl} s")
         assert ending(world.api.get(ns, "loans", "mine")) == ("Revoked", "TTLExpired")
 
 

@@ -9,6 +9,7 @@ import pytest
 from harness.barriers import conditions, events_since
 from harness.gates import a_job, end_pods, gate, shown
 from harness.replicas import holder, replicas
+from harness.slowness import in_time
 from harness.toys import observers
 from harness.world import POOL, Operator, World, create_all, wait_for
 
@@ -33,7 +34,7 @@ def verdicts_depend_on_the_deadline_alone(world: World, ns: str, away: Callable[
     time.sleep(max(0, created + 2.5 - time.monotonic()))
     with away():
         complete(world, ns, "in-time")
-        assert time.monotonic() < created + TIMEOUT - 2, "this machine is too slow for the test"
+        in_time(time.monotonic() < created + TIMEOUT - 2, "this machine is too slow for the test")
         time.sleep(created + TIMEOUT + 2 - time.monotonic())  # objects state their times in whole seconds
         complete(world, ns, "late")
     for name, verdict in verdicts.items():

@@ -9,6 +9,7 @@ from harness.gates import gate, shown
 from harness.jobs import Jobs, Object, job, starting_jobs
 from harness.kinds import barrier
 from harness.pods import pod_exists
+from harness.slowness import in_time
 from harness.world import World, wait_for
 
 ALL = {"from": "All"}
@@ -87,5 +88,6 @@ def test_what_does_not_exist_and_what_is_not_allowed_give_the_same_events_at_the
             assert len(said) == 1, said
             times = [datetime.fromisoformat(one["firstTimestamp"]) for one in world.api.list(jobs.ns, "events")
                      if one["reason"] == "NotAvailable" and one["involvedObject"]["kind"] == "Job" and one["involvedObject"]["name"] in asked]
-            assert len(times) == 3 and (max(times) - min(times)).total_seconds() < 3, times
+            assert len(times) == 3, times
+            in_time((max(times) - min(times)).total_seconds() < 3, times)
         assert not jobs.running()

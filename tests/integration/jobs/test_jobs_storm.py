@@ -9,6 +9,7 @@ import pytest
 from harness.jobs import FOR_JOB, Jobs, job, policies
 from harness.kinds import semaphore
 from harness.pods import pod_exists
+from harness.slowness import in_time
 from harness.transitions import History, watched
 from harness.world import Operator, World, wait_for
 
@@ -53,7 +54,7 @@ def storm(world: World, number: int, patience: float) -> None:
         finished = lambda: sum(1 for one in world.api.list(ns, "jobs") if one["status"].get("succeeded"))
         until, next_kill = time.monotonic() + patience, 0.0
         while (count := finished()) < number:
-            assert time.monotonic() < until, f"{count} of {number} Jobs have finished within {patience:.0f} s"
+            in_time(time.monotonic() < until, f"{count} of {number} Jobs have finished within {patience:.0f} s")
             if time.monotonic() > next_kill:
                 kill_some(replicas)
                 next_kill = time.monotonic() + random.uniform(1, 4)

@@ -24,6 +24,7 @@ from harness.credentials import (
     signed,
 )
 from harness.kinds import permit, phase, semaphore
+from harness.slowness import in_time
 from harness.tcp_proxy import proxy_to
 from harness.world import BUILD, wait_for
 
@@ -347,7 +348,8 @@ def test_through_a_proxy(world):
         proxy.answers = False
         began = time.monotonic()
         done = world.kondctl("semaphore", "acquire", "q", "-n", ns, "--timeout", "0.5s", kubeconfig=local.file)
-        assert done.returncode == 124 and 0.5 <= time.monotonic() - began < 8, done
+        assert done.returncode == 124 and 0.5 <= time.monotonic() - began, done
+        in_time(time.monotonic() - began < 8, done)
     closed = closed_port().replace("https", "http")
     local.cluster["proxy-url"] = closed
     done = world.kondctl("semaphore", "acquire", "q", "-n", "default", "--wait", "--timeout", "2s", kubeconfig=local.write())

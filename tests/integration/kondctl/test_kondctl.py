@@ -20,6 +20,7 @@ from harness.credentials import (
     user,
 )
 from harness.kinds import BOOKSHELF, FAUCET, permit, phase, semaphore
+from harness.slowness import in_time
 from harness.world import BUILD, wait_for
 
 pytestmark = pytest.mark.main
@@ -237,7 +238,8 @@ def test_an_interrupt_withdraws_the_claim(world, operator, ns):
         wait_for("it asks", lambda: "GET" in process.stderr.readline())
         began = time.monotonic()
         process.send_signal(signal.SIGINT)
-        assert end_of(process)[0] == 130 and time.monotonic() - began < 5, "also where nobody answers"
+        assert end_of(process)[0] == 130, "also where nobody answers"
+        in_time(time.monotonic() - began < 5, "also where nobody answers")
 
 
 def test_nobody_answers(world, ns):
@@ -258,7 +260,8 @@ def test_nobody_answers(world, ns):
         thread.join()
     for what, (done, took) in ends.items():
         assert done.returncode == 6, f"{what}: exit {done.returncode}: {done.stderr}"
-        assert 9 < took < 20, f"{what}: took {took:.1f} s"
+        assert took > 9, f"{what}: took {took:.1f} s"
+        in_time(took < 20, f"{what}: took {took:.1f} s")
     said, left = ends["operator"][0].stderr, [c["metadata"]["name"] for c in world.api.list(ns, "permits")]
     assert "is `konductor` running?" in said and "the claim is withdrawn" in said and not left, said
     assert "refused" in ends["port"][0].stderr and "k8s.invalid" in ends["name"][0].stderr, ends
@@ -300,7 +303,8 @@ def test_there_is_no_such_semaphore(world, operator, ns):
     for flags in ((), ("--wait", "--timeout", "2s")):
         began = time.monotonic()
         done = acquire(world, ns, "missing", *flags, expect=4)
-        assert time.monotonic() - began < 8 and "semaphore" in done.stderr and "missing" in done.stderr, done.stderr
+        assert "semaphore" in done.stderr and "missing" in done.stderr, done.stderr
+        in_time(time.monotonic() - began < 8, "it refuses at once")
     for line in (("semaphore", "status", "missing"), ("status", "semaphore", "missing"), ("semaphore", "release", "missing", "--holder", "me")):
         kondctl(world, ns, *line, expect=4)
     assert world.api.list(ns, "permits") == [], "nothing was created"
@@ -359,7 +363,8 @@ def test_more_than_there_can_be_is_refused_at_once_unless_it_is_paused(world, op
         for permits in ("4", "2147483647"):
             began = time.monotonic()
             done = acquire(world, ns, "q", "--permits", permits, *flags, expect=5)
-            assert time.monotonic() - began < 8 and "the limit is 3; ask for less" in done.stderr, done.stderr
+            assert "the limit is 3; ask for less" in done.stderr, done.stderr
+            in_time(time.monotonic() - began < 8, "it refuses at once")
     wait_for("nothing is left behind", lambda: all(phase(c) == "Denied" for c in world.api.list(ns, "permits")))
     assert "paused" in acquire(world, ns, "paused", expect=3).stderr
     process, claim = waiting(world, ns, "paused", "--permits", "2")
@@ -517,7 +522,7 @@ def test_credentials_and_certificates_that_are_wrong(world, ns):
     began = time.monotonic()
     done = world.kondctl("semaphore", "acquire", "q", "-n", ns, "--wait", kubeconfig=foreign.write(), timeout=20)
     assert done.returncode == 2 and "certificate verify failed" in done.stderr and "certificate-authority" in done.stderr, done
-    assert time.monotonic() - began < 8, "no use in trying again"
+    in_time(time.monotonic() - began < 8, "no use in trying again")
     stranger = Kubeconfig(world)
     stranger.user = {"client-certificate-data": encoded, "client-key-data": base64.b64encode(key.read_bytes()).decode()}
     done = acquire(world, ns, "q", "--wait", expect=5, kubeconfig=stranger.write())

@@ -14,6 +14,7 @@ from harness.command import LOGGING, UNTIL_TOLD, Command, permits
 from harness.credentials import Kubeconfig, silent_server, until_access
 from harness.kinds import phase, semaphore
 from harness.pods import pod, pod_exists
+from harness.slowness import in_time
 from harness.tcp_proxy import proxy_to
 from harness.world import BUILD, ROOT, wait_for
 
@@ -241,7 +242,8 @@ def test_a_wall_clock_that_is_an_hour_off_changes_nothing(world):
                     began = time.monotonic()
                     words = ("semaphore", "run", "q", "-n", ns, "--wait", "--timeout", "4s", "--", "true")
                     done = world.kondctl(*words, **moved)
-                    assert 4 <= time.monotonic() - began < 30, done
+                    assert time.monotonic() - began >= 4, done
+                    in_time(time.monotonic() - began < 30, done)
                     return done
                 withdraws(timed_out())
                 command.touch("go")

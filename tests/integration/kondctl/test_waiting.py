@@ -9,6 +9,7 @@ from harness.client import until_said as says
 from harness.credentials import Kubeconfig, allow, closed_port, silent_server, user
 from harness.pods import pod as pod_of
 from harness.pods import pod_exists
+from harness.slowness import in_time
 from harness.tcp_proxy import proxy_to
 from harness.toys import attendee
 from harness.world import wait_for
@@ -217,7 +218,7 @@ def test_all_who_wait_end_at_once_when_it_is_deleted(world, operator, ns):
         for process in waiters:
             code, out, err = end_of(process)
             assert code == 4 and out == "" and "was deleted" in err, f"{code}: {out}{err}"
-        assert time.monotonic() - began < 30, "who is not told looks again each minute"
+        in_time(time.monotonic() - began < 30, "who is not told looks again each minute")
         if not anew:
             wait_for("its claims go too", lambda: not attendees(world, ns), 120)
 
@@ -262,7 +263,8 @@ def test_a_timeout_of_a_wait_is_kept_and_the_claim_stays(world):
         print(f"      {timeouts}")
         began = time.monotonic()
         done = come(world, ns, "m", "--seat", "1", expect=6, kubeconfig=Kubeconfig(world).to(closed_port()))
-        assert 9 < time.monotonic() - began < 20 and "refused" in done.stderr, done.stderr
+        assert time.monotonic() - began > 9 and "refused" in done.stderr, done.stderr
+        in_time(time.monotonic() - began < 20, done.stderr)
         assert came(world, ns, "m", "--seat", "2", "--wait")["served"], "the first still counts"
 
 

@@ -14,6 +14,7 @@ from harness.gates import gate, shown
 from harness.pages import anchors
 from harness.primitive import Primitive
 from harness.prometheus import MONITORING, prometheus, shipped_rules, tool
+from harness.slowness import in_time
 from harness.world import ROOT, World, wait_for
 
 RULES = shipped_rules()["groups"][0]["rules"]
@@ -78,7 +79,7 @@ def test_the_dashboard_shows_the_first_waits_of_an_object_as_they_were(world: Wo
         server.until_true(f"konductor_object_oldest_wait_seconds{labels} > 63")
         subject.create(permits=5)  # it grants before its first scrape
         server.until_true(f"konductor_object_wait_seconds_count{labels} == 5")
-        assert (datetime.now(UTC) - began).total_seconds() < 90, "the machine is too slow for this test"
+        in_time((datetime.now(UTC) - began).total_seconds() < 90, "the machine is too slow for this test")
         median, = (server.values(one) for one in queries("Semaphore", ns) if "(0.5," in one and "wait_seconds" in one)
         assert 60 < median[0] < 90
         for counter in ("grants_total", "wait_seconds_count"):

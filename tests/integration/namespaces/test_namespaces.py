@@ -10,6 +10,7 @@ from harness.client import until_said as says
 from harness.credentials import until_access
 from harness.kinds import barrier, permit, phase, reason, semaphore
 from harness.pods import pod, pod_exists
+from harness.slowness import in_time
 from harness.teams import ALL, teams
 from harness.world import create_all, wait_for
 
@@ -111,7 +112,8 @@ def test_what_does_not_exist_and_what_is_not_allowed_get_the_same_answer_at_the_
             assert len({said for said, _ in found}) == 1 and found[0][0][0] == "NotAvailable", found
             took = [seconds for _, seconds in found]
             # The operator knows the server's clock to a second, so endedAt can even be before creationTimestamp.
-            assert due - 1 <= min(took) and max(took) < most and max(took) - min(took) < 3, found
+            assert due - 1 <= min(took), found
+            in_time(max(took) < most and max(took) - min(took) < 3, found)
         assert granted(world, *team.all) == []
 
 

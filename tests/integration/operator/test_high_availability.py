@@ -5,6 +5,7 @@ import time
 import pytest
 from harness.kinds import permit, phase, semaphore
 from harness.replicas import holder, replicas
+from harness.slowness import in_time
 from harness.world import wait_for
 
 
@@ -25,7 +26,7 @@ def measure(world, how, rounds, bound):
         world.api.create(ns, "semaphores", semaphore("q", 100))
         took = [first_grant_after(world, ns, made, how, f"p{number}") for number in range(rounds)]
     print(f"      {how.name}: first grant after {', '.join(f'{one:.2f}' for one in took)} s", flush=True)
-    assert max(took) < bound, f"{max(took):.2f} s"
+    in_time(max(took) < bound, f"{max(took):.2f} s")
 
 
 @pytest.mark.alone

@@ -14,6 +14,7 @@ from harness.checks import ready
 from harness.credentials import operator_user, until_access
 from harness.kinds import permit, phase, semaphore
 from harness.plugin_dirs import children_of, folder, lamp, lamps, put
+from harness.slowness import in_time
 from harness.world import BUILD, Operator, World, wait_for
 
 
@@ -78,7 +79,8 @@ def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, 
                 assert f"plugin {bad}: kind Lamp: a decision on {ns}/{name} {words}" in quarantine_of(world, ns, name)
             wait_for("another lamp is served", lambda: "ledger" in (good := world.api.get(ns, "lamps", "good"))["status"]
                      and ready(good)["reason"] not in ("PluginUnavailable", "PluginQuarantined"), 30)
-        assert max(took) < 30 and operator.probe("/readyz")[0] == 200
+        assert operator.probe("/readyz")[0] == 200
+        in_time(max(took) < 30, sorted(took)[-3:])
         assert operator.kill(signal.SIGTERM) == 0
 
 
@@ -93,7 +95,7 @@ def test_a_plugin_that_hangs_pauses_the_others_once(world: World, bad: str, word
             for name in ("l0", "l1", "l2"):
                 world.api.create(ns, "lamps", lamp(name))
                 assert f"a decision on {ns}/l0 {words}" in quarantine_of(world, ns, name)
-        assert max(took) < 5, sorted(took)[-3:]
+        in_time(max(took) < 5, sorted(took)[-3:])
         assert operator.metrics()['konductor_decisions_total{kind="Lamp"}'] == 1
         assert f"{bad}.so" not in children(operator)
         assert operator.kill(signal.SIGTERM) == 0

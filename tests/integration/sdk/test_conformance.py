@@ -41,7 +41,7 @@ def play_with_all(clients, world, scenario, kind):
     errors = {client: error for client, one in plays.items() if (error := one.exception())}
     failures = [f"{client}: {type(error).__name__}: {error}\n{''.join(traceback.format_tb(error.__traceback__, limit=-4))}" for client, error in errors.items()]
     if failures:
-        pytest.fail("\n".join(failures), pytrace=False)
+        raise AssertionError("\n".join(failures)) from BaseExceptionGroup("the clients' errors", list(errors.values()))
 
 
 def for_kind(kind):
