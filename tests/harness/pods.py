@@ -13,12 +13,13 @@ def pod_exists(world, ns):
 
 
 def collector_knows(world: World, ns: str, *kinds: Kind) -> None:
-    """Waits until the garbage collector watches these claims. It looks for new CRDs every 30 s."""
+    """Waits until the garbage collector has seen all claims of these kinds that exist now. It looks for new CRDs every 30 s."""
     for kind in kinds:
         claim = kind.claim("orphan", "absent")
         claim["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", "name": "absent", "uid": "absent"}]
         world.api.create(ns, kind.claim_plural, claim)
-    wait_for("the collector deletes orphans", lambda: not any(world.api.list(ns, kind.claim_plural) for kind in kinds), 90)
+    wait_for("the collector deletes orphans",
+             lambda: all(claim["metadata"]["name"] != "orphan" for kind in kinds for claim in world.api.list(ns, kind.claim_plural)), 90)
 
 
 def permit_of(name, pod_object, **spec):

@@ -48,6 +48,8 @@ def test_a_pod_that_is_deleted_in_the_foreground_holds_until_it_has_ended(world:
         one.until("mine", "Granted")
         one.ask("next")
         world.api.create(ns, one.kind.claim_plural, owned(one.kind, "waiting", worker, worker))
+    # The collector has a watch for each type, and deletes only those dependents that it has seen before the Pod's deletion.
+    collector_knows(world, ns, *kinds)
     names = lambda: {claim["metadata"]["name"] for one in primitives for claim in one.claims()}
     world.api.request("DELETE", world.api.path(ns, "pods", "worker"), {"propagationPolicy": "Foreground"})
     wait_for("the collector has deleted the Pod's waiting claims", lambda: "waiting" not in names(), 60)
