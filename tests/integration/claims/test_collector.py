@@ -59,9 +59,11 @@ def test_a_pod_that_is_deleted_in_the_foreground_holds_until_it_has_ended(world:
     world.api.end_pod(ns, "worker", "Failed")
     for one in primitives:
         one.until("next", "Granted")
-    wait_for("no claim of the Pod is left", lambda: names() == {"next"}, 60)
     finalizers = lambda: [name for one in world.api.list(ns, "pods") for name in one["metadata"].get("finalizers", [])]
-    wait_for("the claim with blockOwnerDeletion no longer keeps the Pod", lambda: not finalizers())
+    wait_for("the claim with blockOwnerDeletion no longer keeps the Pod", lambda: not finalizers(), 60)
+    # As the kubelet does. Without its finalizer, a Pod that still exists keeps the claims that the collector has not deleted yet.
+    world.api.request("DELETE", world.api.path(ns, "pods", "worker"), {"gracePeriodSeconds": 0}, expect_ok=False)
+    wait_for("no claim of the Pod is left", lambda: names() == {"next"}, 60)
 
 
 def test_only_claims_that_end_with_their_owner_are_kept_and_never_in_a_deleted_namespace(world: World, ns: str) -> None:
