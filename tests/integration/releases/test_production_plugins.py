@@ -6,7 +6,14 @@ from typing import Any
 from harness.handoffs import handoffs
 from harness.kinds import phase, reason
 from harness.plugin_dirs import folder, put, with_other_plugins
-from harness.releases import V0_1_0, V0_2_0, Release, crds_as_before, with_each_release
+from harness.releases import (
+    V0_1_0,
+    V0_2_0,
+    V0_3_0,
+    Release,
+    crds_as_before,
+    with_each_release,
+)
 from harness.world import BUILD, World, wait_for
 
 NUMBER = 5  # of claims that hold, and of claims that wait
@@ -34,8 +41,10 @@ def test_a_former_operator_refuses_a_plugin_that_needs_a_newer_abi_and_says_why(
     done = world.run(str(release.konductor), "manifests", "--plugin-dir", str(plugins), check=False)
     if release.commit in (V0_1_0, V0_2_0):
         assert done.returncode == 2 and "semaphore.so is of plugin ABI 1, expected draft 1" in done.stderr, done.stderr
-    else:
+    elif release.commit == V0_3_0:
         assert done.returncode == 2 and "needs a host of plugin ABI 1.4 or later" in done.stderr, done.stderr
+    else:
+        assert done.returncode == 0, done.stderr
 
 
 def test_objects_of_a_removed_plugin_are_kept_until_it_returns(world: World) -> None:

@@ -17,6 +17,7 @@ from harness.releases import (
     V0_1_0,
     V0_2_0,
     V0_3_0,
+    V0_4_0,
     Release,
     crds_as_before,
     with_each_release,
@@ -32,6 +33,8 @@ pytestmark = pytest.mark.main
 #        open, and have failed; a running and a waiting Job of `konductor jobs`. The Job controller creates the running Job's Pod.
 # 0.3.0: a Semaphore with keys; a Once that is done; a Pool with both items in use; a RateLimit whose burst is used; an RWLock with a
 #        reader and a waiting writer; a running Job with an item, and a Job and a Gate that wait for it.
+# 0.4.0: a Semaphore whose key has an override; a Once with 110 keys that are done; a Pool that rotates; a RateLimit whose key has used
+#        its burst; a Semaphore with a started and a gated Pod.
 STORED = ROOT / "tests/integration/stored"
 NS, OTHER_NS = "team-a", "team-b"  # of the stored objects; kondctl finds a holder's claim by the namespace's name
 # By kind of primitive: the flags of `kondctl KIND create`, and the phase that the operator gives the new object.
@@ -64,12 +67,11 @@ def restored(world: World, commit: str) -> Iterator[list[Object]]:
         for ns in namespaces:
             world.kubectl("create", "namespace", ns)
         raise_revision(world, max(int(one.get("status", {}).get("ledger", {}).get("seen", 0)) for one in objects))
-        puts = []
+        etcd = world.etcd_environment()
         for one in objects:
             ns, plural, name = place(one)
             group = "" if plural in OTHER_GROUPS else "sync.konductor.io/"
-            puts.append(f"put /registry/{group}{plural}/{ns}/{name} {json.dumps(json.dumps(one))}")
-        world.run("etcdctl", "txn", input="\n" + "\n".join(puts) + "\n\n\n", env=world.etcd_environment())
+            world.run("etcdctl", "put", f"/registry/{group}{plural}/{ns}/{name}", input=json.dumps(one), env=etcd)
         for one in objects:
             if one["kind"] == "Job" and not one["spec"]["suspend"]:
                 Jobs(world, NS).pod(one["metadata"]["name"])
@@ -80,11 +82,13 @@ def restored(world: World, commit: str) -> Iterator[list[Object]]:
 
 @contextlib.contextmanager
 def serving(world: World, stored: list[Object], **options: Any) -> Iterator[Operator]:
-    """The operator, and beside it `konductor jobs` if Jobs are stored."""
+    """The operator, and beside it `konductor jobs` and `pods` if their workloads are stored."""
     with contextlib.ExitStack() as running:
         operator = running.enter_context(world.operator(**options))
         if any(one["kind"] == "Job" for one in stored):
             running.enter_context(world.operator("jobs", log_name="jobs.log", **options))
+        if any(one["kind"] == "Pod" for one in stored):
+            running.enter_context(world.operator("pods", "--allow-unconfined", log_name="pods.log", **options))
         yield operator
 
 
@@ -263,7 +267,31 @@ def goes_on_from_0_3_0(world: World) -> None:
     pool_and_pipeline_go_on(world)
 
 
-GOES_ON = {V0_1_0: goes_on_from_0_1_0, V0_2_0: goes_on_from_0_2_0, V0_3_0: goes_on_from_0_3_0}
+def goes_on_from_0_4_0(world: World) -> None:
+    of_a2 = "sync", "--holder", "a2", "--key", "big"
+    assert adopted_token(world, NS, "semaphore", "acquire", *of_a2) == 525001
+    for holder in ("a3", "a4"):
+        add_waiting_claim(world, NS, "Permit", holder, semaphore="sync", key="big")
+    kondctl(world, NS, "semaphore", "release", *of_a2)
+    is_next(world, "permits", "a3", after_token=525001, before="a4")
+
+    for key, output in (("t1", ""), ("t110", ""), ("t111", "ran\n")):
+        assert world.kondctl("-n", NS, "once", "run", "tenants", "--key", key, "--", "echo", "ran", check=True).stdout == output
+    assert world.kondctl("-n", NS, "pool", "run", "boards", "--", "printenv", "KONDUCTOR_ITEM", check=True).stdout == "b2\n"
+
+    world.api.patch(NS, "ratelimits", "hosts", {"spec": {"per": "744h"}})  # as in rate_goes_on()
+    wait_for("the operator has the new period", lambda: world.api.get(NS, "ratelimits", "hosts")["status"]["observedGeneration"] == 2)
+    for key, code in (("a.example", 3), ("b.example", 0)):
+        kondctl(world, NS, "ratelimit", "take", "hosts", "--key", key, "--count", "1000", expect=code)
+
+    second = lambda: world.api.get(NS, "pods", "second")
+    assert second()["spec"]["schedulingGates"]
+    world.api.end_pod(NS, "first")
+    wait_for("the gated Pod starts", lambda: not second()["spec"].get("schedulingGates"))
+    assert int(second()["metadata"]["annotations"]["sync.konductor.io/token"]) > 517001
+
+
+GOES_ON = {V0_1_0: goes_on_from_0_1_0, V0_2_0: goes_on_from_0_2_0, V0_3_0: goes_on_from_0_3_0, V0_4_0: goes_on_from_0_4_0}
 
 
 def opens_whole(world: World, commit: str) -> None:
@@ -282,6 +310,10 @@ def test_what_0_2_0_stored_opens_whole(world: World) -> None:
 
 def test_what_0_3_0_stored_opens_whole(world: World) -> None:
     opens_whole(world, V0_3_0)
+
+
+def test_what_0_4_0_stored_opens_whole(world: World) -> None:
+    opens_whole(world, V0_4_0)
 
 
 def former_and_todays(world: World, release: Release) -> tuple[Installation, Installation]:
