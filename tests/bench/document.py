@@ -14,6 +14,8 @@ from results import Result, load
 ROOT = Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "tests/bench/results.json"
 
+NO_DISK = "In these runs etcd does not wait for the disk. On a production cluster each write takes longer."
+
 # The figures that matter most to users: their plain words, and whether the README repeats them.
 HEADLINES = {
     "command: kondctl semaphore run q -- true, p50": ("`kondctl semaphore run` takes a free permit, runs `true` and releases it", True),
@@ -116,8 +118,8 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
     long = markdown("| what | value | |\n|---|---:|---|", ([words, f"**{one.shown}**", remark(one)] for words, one, _ in headlines))
     short = markdown("| what | value |\n|---|---:|", ([words, one.shown] for words, one, in_readme in headlines if in_readme))
     tables = {
-        "README.md": {"headlines": short},
-        "docs/reference/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise.\n{machines(results)}", "misses": missed(results)},
+        "README.md": {"headlines": f"{short}\n\n{NO_DISK}"},
+        "docs/reference/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise. {NO_DISK}\n{machines(results)}", "misses": missed(results)},
         "docs/concepts/comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
         "tests/bench/README.md": {"figures": other_figures(results)},
     }

@@ -28,6 +28,7 @@ def describe():
 
 
 def sentence(described):
-    cluster = f"; Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine" if described["kubernetes"] else ""
+    cluster = (f"; Kubernetes {described['kubernetes']}, etcd, the operator and all clients on that one machine"
+               "; with the guards and the system's OpenSSL settings") if described["kubernetes"] else ""
     return (f"{described['processor']}, {described['cores']} cores, {described['memory']} of memory; {described['system']}, "
             f"Linux {described['kernel']}{cluster}{LOAD_BEFORE}{described['load before']}.")

@@ -6,10 +6,25 @@ import subprocess
 import tempfile
 import time
 
-from harness.world import NAMESPACE_NUMBERS, World, create_all, wait_for
+from harness.world import NAMESPACE_NUMBERS, ROOT, World, create_all, wait_for
 from base import Failure
 from figures import print_table
 from harness.kinds import permit, semaphore
+
+
+class Installation(World):
+    """What users have by default: the guards, and the system's OpenSSL settings."""
+
+    ENVIRONMENT = ()
+
+    def up(self):
+        super().up()
+        self.kubectl("apply", "-f", str(ROOT / "manifests/guards/refuse/guards.yaml"))
+        self.kubectl("create", "rolebinding", "probe", "--clusterrole=konductor-user", "--user=probe")
+        foreign = json.dumps(permit("probe", "none", pod={"name": "none", "uid": "none"}))
+        create = "create", "--as=probe", "--dry-run=server", "--validate=false", "-f", "-"
+        wait_for("the guards refuse", lambda: "konductor-claims" in self.kubectl(*create, input=foreign, check=False).stderr, every=0.5)
+        return self
 
 
 class Rig:
@@ -25,7 +40,7 @@ class Rig:
     # -- clusters
 
     def up(self):
-        self.world = World()  # down() must also end a cluster that has come up only in part
+        self.world = Installation()  # down() must also end a cluster that has come up only in part
         self.world.up()
         self.kubernetes = self.world.api.request("GET", "/version")["gitVersion"]
 

@@ -258,6 +258,7 @@ class World:
     """The shared cluster, with the CRDs of all plugins of the build and of the toys."""
 
     FLAGS = ()  # of the cluster's programs, and of `up`
+    ENVIRONMENT = (("OPENSSL_CONF", os.devnull),)  # the library's own rules for TLS: those of a machine can cost 5 ms a connection
 
     def __init__(self, folder=None):
         self.dir = self.first_dir = folder or pathlib.Path(tempfile.mkdtemp(prefix="konductor-integration-"))
@@ -277,7 +278,7 @@ class World:
         for name in ("KUBECONFIG", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"):
             os.environ.pop(name, None)
             os.environ.pop(name.lower(), None)
-        os.environ["OPENSSL_CONF"] = os.devnull  # the library's own rules for TLS: those of a machine can cost 5 ms a connection
+        os.environ.update(self.ENVIRONMENT)
         self.api = Api(self.kubeconfig)
         return self
 
