@@ -6,8 +6,8 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 konductor_official_plugin(gate
-  SOURCES check.cpp codec.cpp compare.cpp decide.cpp describe.cpp elements.cpp endpoints.cpp judge.cpp keys.cpp
-    known_kinds.cpp needs.cpp object.cpp readiness.cpp runs.cpp short_form.cpp status_checks.cpp
+  SOURCES argo.cpp check.cpp codec.cpp compare.cpp decide.cpp describe.cpp elements.cpp endpoints.cpp judge.cpp
+    keys.cpp known_kinds.cpp needs.cpp object.cpp readiness.cpp runs.cpp short_form.cpp status_checks.cpp
     status_parts.cpp type_table.cpp well_known.cpp
   SCHEMAS spec.json status.json
   LINK_PRIVATE nlohmann_json::nlohmann_json)

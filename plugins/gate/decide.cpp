@@ -164,6 +164,7 @@ void doubt_memory(const Spec& spec, const plugin::Input& input, Decision& decisi
 void shorten(Finding& finding) {
   // A trouble comes with its cure, which people need whole.
   finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
+  finding.why += after(". ", plugin::one_line(finding.advice, 400));
   finding.since = plugin::one_line(std::move(finding.since), 32);
 }
 

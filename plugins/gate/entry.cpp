@@ -165,4 +165,4 @@ constexpr konductor_kind gate = Kind(KONDUCTOR_MODE_OBSERVED)
 }  // namespace
 }  // namespace konductor::gate
 
-KONDUCTOR_PLUGIN("gate", "0.4.0", 4, &konductor::gate::gate);
+KONDUCTOR_PLUGIN("gate", "0.5.0", 4, &konductor::gate::gate);

@@ -50,8 +50,8 @@ class ObjectJudge {
   [[nodiscard]] Finding operator()(const Object& object) const {
     if (object.row() != nullptr && wanted_.check.reads_status()) {
       if (!has_row_fields(object)) return {Standing::unknown, name_of(object.seen()) + " is not known yet"};
-      if (shows_a_former_spec(*object.row(), object))
-        return {Standing::unmet, name_of(object.seen()) + of_a_former_spec(object).why};
+      if (const auto old = why_status_is_old(*object.row(), object))
+        return {Standing::unmet, name_of(object.seen()) + old->why};
     }
     Finding finding = by_check(wanted_.check, object);
     doubt_without_kind(wanted_.check, object, !input_.name().empty(), finding);
@@ -80,8 +80,10 @@ class ObjectJudge {
       if (is_job) return judge_job("Complete", object);
       if (object.is(own_group, "Barrier Gate")) return judge_primitive(wanted_, object, input_);
       if (object.is("", "Service")) return object.is_deleting() ? being_deleted() : endpoints_.judge(object);
-      return judge_readiness(object);
+      return with_advice(judge_readiness(object), object);
     }
+    if (check.of == Check::Of::phase && object.row() != nullptr && same_word(check.value, object.row()->recovered))
+      return judge_by_row(*object.row(), object, /*may_fail=*/false);
     if (is_job && check.may_mean_job_end()) return judge_job(check.type, object);
     switch (check.of) {
       case Check::Of::state: return is_job ? judge_job(check.value, object) : judge_primitive(wanted_, object, input_);
@@ -96,6 +98,15 @@ class ObjectJudge {
         return object.is_deleting() ? being_deleted() : Finding{Standing::unmet, " still exists"};
       default: return {Standing::met, " exists"};
     }
+  }
+
+  /// Ordinary rollouts of some types pass through a state that fails a Gate.
+  [[nodiscard]] Finding with_advice(Finding finding, const Object& object) const {
+    if (finding.standing != Standing::never || object.row() == nullptr || object.row()->recovered.empty())
+      return finding;
+    finding.advice = "To wait until it recovers, write " + wanted_.kind + after(".", wanted_.group) +
+                     (wanted_.is_selection() ? "" : "/" + wanted_.full_name()) + after("=", object.row()->recovered);
+    return finding;
   }
 
   /// The status of a Job or a Pod that has finished does not change any more.

@@ -56,8 +56,7 @@ bool Object::has(std::string_view field) const {
 const nlohmann::json& Object::value(std::string_view field) const {
   static const nlohmann::json none;
   if (field.starts_with('{')) return list(field).empty() ? none : list(field).front();
-  const auto found = fields_->find(field);
-  return found == fields_->end() ? none : *found;
+  return member_of(*fields_, field);
 }
 
 std::string Object::text(std::string_view field) const {
@@ -94,8 +93,10 @@ std::vector<StatusCondition> Object::conditions_in(const nlohmann::json& entries
   const auto generation = number("metadata.generation");
   std::vector<StatusCondition> all;
   for (const nlohmann::json& one : entries) {
+    const auto observed = number_in(one, "observedGeneration");
+    const bool is_old = is_below(observed, generation);
     all.push_back({text_in(one, "type"), text_in(one, "status"), text_in(one, "reason"), text_in(one, "message"),
-                   text_in(one, "lastTransitionTime"), is_below(number_in(one, "observedGeneration"), generation)});
+                   text_in(one, "lastTransitionTime"), is_old, observed.has_value() && !is_old});
   }
   return all;
 }
@@ -130,6 +131,12 @@ std::string Object::listed_conditions() const {
 
 std::string Object::because(const StatusCondition& condition) const {
   return after(": ", condition.reason) + if_shown(after(": ", condition.message));
+}
+
+const nlohmann::json& member_of(const nlohmann::json& object, std::string_view name) {
+  static const nlohmann::json none;
+  const auto found = object.find(name);
+  return found == object.end() ? none : *found;
 }
 
 Finding of_a_former_spec(const Object& object) {

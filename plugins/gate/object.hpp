@@ -27,7 +27,8 @@ struct StatusCondition {
   std::string reason;
   std::string message;
   std::string since;
-  bool is_stale = false;  // its own observedGeneration is below the object's generation
+  bool is_stale = false;    // its own observedGeneration is below the object's generation
+  bool is_current = false;  // it has an observedGeneration, which is not below
 
   [[nodiscard]] bool is_true() const { return same_word(status, "True"); }
 };
@@ -90,6 +91,9 @@ class Object {
   bool shows_values_;
   std::unique_ptr<const nlohmann::json> fields_;
 };
+
+/// Returns null if `object` lacks the member, or is no object.
+[[nodiscard]] const nlohmann::json& member_of(const nlohmann::json& object, std::string_view name);
 
 // Findings whose `why` follows the name of the object.
 [[nodiscard]] Finding of_a_former_spec(const Object& object);

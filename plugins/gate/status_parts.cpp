@@ -9,18 +9,16 @@
 namespace konductor::gate {
 namespace {
 
-const nlohmann::json& member_of(const nlohmann::json& object, const char* name) {
-  static const nlohmann::json none;
-  const auto found = object.find(name);
-  return found == object.end() ? none : *found;
-}
-
 /// A controller may add defaults to a reference, or leave them out.
-bool is_same_parent(const nlohmann::json& one, const nlohmann::json& other) {
+bool is_same_parent(const nlohmann::json& one, const nlohmann::json& other, const Object& object) {
   constexpr const char* keys[] = {"name", "namespace", "kind", "sectionName", "port"};
+  const auto value_in = [&](const nlohmann::json& reference, std::string_view key) -> const nlohmann::json& {
+    return key == "namespace" && !reference.contains(key) ? object.value("metadata.namespace")
+                                                          : member_of(reference, key);
+  };
   return std::ranges::all_of(keys, [&](const char* key) {
-    const auto& left = member_of(one, key);
-    const auto& right = member_of(other, key);
+    const auto& left = value_in(one, key);
+    const auto& right = value_in(other, key);
     return !left.is_primitive() || left.is_null() || right.is_null() || left == right;
   });
 }
@@ -39,27 +37,78 @@ StatusCondition condition_in(const StatusPart& part, std::string_view type) {
   return found == part.conditions.end() ? StatusCondition{} : *found;
 }
 
+/// An entry of status.parents or status.ancestors. It points into the object.
+struct ParentEntry {
+  const nlohmann::json* reference;
+  const nlohmann::json* controller;
+  StatusPart part;
+
+  [[nodiscard]] bool is_current() const { return std::ranges::any_of(part.conditions, &StatusCondition::is_current); }
+  [[nodiscard]] bool is_old() const {
+    return !is_current() && std::ranges::any_of(part.conditions, &StatusCondition::is_stale);
+  }
+  [[nodiscard]] bool lacks_target() const { return condition_in(part, "Accepted").reason == "TargetNotFound"; }
+};
+
+/// `noun` is "parent" or "ancestor".
+std::vector<ParentEntry> entries_of(const std::string& noun, const Object& object) {
+  const std::string list = "status." + noun + "s";
+  const std::string key = noun + "Ref";
+  std::vector<ParentEntry> entries;
+  for (const nlohmann::json& entry : object.list(list)) {
+    const nlohmann::json& reference = member_of(entry, key);
+    StatusPart part{part_name(noun, reference, object), object.conditions_in(member_of(entry, "conditions"))};
+    entries.push_back({&reference, &member_of(entry, "controllerName"), std::move(part)});
+  }
+  return entries;
+}
+
+/// Returns whether this parent has answered the present spec. Its old entries then do not count: those of a previous
+/// sectionName or a previous controller may stay for ever.
+bool has_current_entry(const nlohmann::json& reference, const std::vector<ParentEntry>& entries, const Object& object) {
+  return std::ranges::any_of(entries, [&](const ParentEntry& entry) {
+    return entry.is_current() && is_same_parent(reference, *entry.reference, object);
+  });
+}
+
+/// Each controller of a cluster may answer a BackendTLSPolicy, also if another one serves its target.
+bool is_served_by_another(const ParentEntry& entry, const std::vector<ParentEntry>& entries, const Object& object) {
+  return object.kind() == "BackendTLSPolicy" && entry.lacks_target() && !entry.is_old() &&
+         entry.controller->is_string() && std::ranges::any_of(entries, [&](const ParentEntry& other) {
+           return *other.controller != *entry.controller && !other.is_old() && !other.lacks_target();
+         });
+}
+
+/// The entry of a parent that the spec no longer names may stay for ever.
+std::vector<StatusPart> parents_in_spec(const Object& object) {
+  const std::vector<ParentEntry> entries = entries_of("parent", object);
+  std::vector<StatusPart> parts;
+  for (const nlohmann::json& reference : object.list("spec.parentRefs")) {
+    const std::string name = part_name("parent", reference, object);
+    const bool has_current = has_current_entry(reference, entries, object);
+    const auto before = parts.size();
+    for (const ParentEntry& entry : entries)
+      if (is_same_parent(reference, *entry.reference, object) && !(has_current && entry.is_old()))
+        parts.push_back({name, entry.part.conditions});
+    if (parts.size() == before) parts.push_back({name, {}});
+  }
+  return parts;
+}
+
 }  // namespace
 
 std::vector<StatusPart> parts_of(const Object& object) {
-  std::vector<StatusPart> parts;
-  const auto add = [&](const std::string& noun, const nlohmann::json& reference, const nlohmann::json& entry) {
-    parts.push_back({part_name(noun, reference, object), object.conditions_in(member_of(entry, "conditions"))});
+  std::vector<StatusPart> parts = parents_in_spec(object);
+  const auto add = [&](const std::vector<ParentEntry>& entries) {
+    for (const ParentEntry& entry : entries) {
+      const bool is_replaced = entry.is_old() && has_current_entry(*entry.reference, entries, object);
+      if (!is_replaced && !is_served_by_another(entry, entries, object)) parts.push_back(entry.part);
+    }
   };
-  // The entry of a parent that the spec no longer names may stay for ever.
-  const nlohmann::json& wanted = object.list("spec.parentRefs");
-  for (const nlohmann::json& reference : wanted) {
-    const auto before = parts.size();
-    for (const nlohmann::json& entry : object.list("status.parents"))
-      if (is_same_parent(reference, member_of(entry, "parentRef"))) add("parent", reference, entry);
-    if (parts.size() == before) add("parent", reference, nullptr);
-  }
-  if (wanted.empty())
-    for (const nlohmann::json& entry : object.list("status.parents"))
-      add("parent", member_of(entry, "parentRef"), entry);
-  for (const nlohmann::json& entry : object.list("status.ancestors"))
-    add("ancestor", member_of(entry, "ancestorRef"), entry);
-  for (const nlohmann::json& entry : object.list("status.listeners")) add("listener", entry, entry);
+  if (parts.empty()) add(entries_of("parent", object));
+  add(entries_of("ancestor", object));
+  for (const nlohmann::json& entry : object.list("status.listeners"))
+    parts.push_back({part_name("listener", entry, object), object.conditions_in(member_of(entry, "conditions"))});
   return parts;
 }
 

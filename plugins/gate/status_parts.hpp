@@ -12,7 +12,7 @@
 namespace konductor::gate {
 
 inline constexpr std::string_view part_fields[] = {"status.parents", "status.ancestors", "status.listeners",
-                                                   "spec.parentRefs"};
+                                                   "spec.parentRefs", "metadata.namespace"};
 
 struct StatusPart {
   std::string name;                         // "parent edge"; only "a parent" if messages may not show values

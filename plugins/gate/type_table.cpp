@@ -1,5 +1,7 @@
 #include "gate/type_table.hpp"
 
+#include "gate/argo.hpp"
+
 #include <konductor/text.hpp>
 
 #include <algorithm>
@@ -44,58 +46,42 @@ std::vector<TypeRow> run_rows() {
            .is_run = true,
            .ready = {has_condition("Complete")},
            .failed = {has_condition("Failed")}},
+          // An elastic job gets both conditions if one worker succeeds while another fails.
           {.group = "kubeflow.org",
-           .kinds = "PyTorchJob MPIJob",
+           .kinds = "PyTorchJob",
+           .is_run = true,
+           .ready = {has_condition("Succeeded")},
+           .failed = {has_condition("Failed")},
+           .failure_wins = true},
+          {.group = "kubeflow.org",
+           .kinds = "MPIJob",
            .is_run = true,
            .ready = {has_condition("Succeeded")},
            .failed = {has_condition("Failed")}}};
 }
 
-/// As `kubectl argo rollouts status` and `argocd app wait` judge them.
-std::vector<TypeRow> argo_rows() {
-  using enum Sign::Is;
-  return {{.group = "argoproj.io",
-           .kinds = "Rollout",
-           .former = {{ahead_of, "{.metadata.annotations['rollout.argoproj.io/workload-generation']}",
-                       "status.workloadObservedGeneration"}},
-           .ready = {{value, "status.phase", "Healthy"}},
-           .failed = {{value, "status.phase", "Degraded"}},
-           .message = "status.message"},
-          // An Application has no observedGeneration, but its status repeats the spec that it is about.
-          {.group = "argoproj.io",
-           .kinds = "Application",
-           .former = {{ahead_of, "spec.source", "status.sync.comparedTo.source"},
-                      {ahead_of, "spec.sources", "status.sync.comparedTo.sources"},
-                      {ahead_of, "spec.destination.namespace", "status.sync.comparedTo.destination.namespace"}},
-           .busy = {{set, "operation"},
-                    {value, "status.operationState.phase", "Running Terminating"},
-                    {value, "status.sync.status", "OutOfSync Unknown"},
-                    // A hook can fail the sync of resources that are synced and healthy.
-                    {value,
-                     "status.operationState.phase",
-                     "Failed Error",
-                     {"status.operationState.syncResult.revision", "status.sync.revision"}},
-                    {later_than, "status.operationState.finishedAt", "status.reconciledAt"}},
-           .ready = {{value, "status.sync.status", "Synced"}, {value, "status.health.status", "Healthy"}},
-           .failed = {{value, "status.health.status", "Degraded"}},
-           .message = "status.operationState.message"}};
-}
-
 /// These never fail: a refusal ends when the Gateway, the Service or the certificate is created.
 std::vector<TypeRow> gateway_rows() {
   using enum Sign::Is;
-  const std::vector<Sign> refused_part = {
-      {part, "Accepted", "False"}, {part, "ResolvedRefs", "False"}, {part, "Programmed", "False Unknown"}};
-  return {{.group = gateway_api, .kinds = "GatewayClass", .ready = {has_condition("Accepted")}},
-          {.group = gateway_api,
-           .kinds = "Gateway ListenerSet",
-           .busy = refused_part,
-           .ready = {has_condition("Accepted"), has_condition("Programmed")}},
-          {.group = gateway_api,
-           .kinds = "HTTPRoute GRPCRoute TLSRoute TCPRoute UDPRoute BackendTLSPolicy",
-           .busy = refused_part,
-           .ready = {has_condition("Accepted")}},
-          {.group = gateway_api, .kinds = "ReferenceGrant"}};  // it has no status
+  const Sign refused{part, "Accepted", "False"};
+  const Sign unresolved{part, "ResolvedRefs", "False"};
+  const Sign unprogrammed{part, "Programmed", "False Unknown"};
+  return {
+      {.group = gateway_api, .kinds = "GatewayClass", .ready = {has_condition("Accepted")}},
+      {.group = gateway_api,
+       .kinds = "Gateway ListenerSet",
+       .busy =
+           {refused, unresolved, {part, "Conflicted", "True"}, unprogrammed, has_condition("ResolvedRefs", "False")},
+       .ready = {has_condition("Accepted"), has_condition("Programmed")}},
+      {.group = gateway_api,
+       .kinds = "HTTPRoute GRPCRoute TLSRoute TCPRoute UDPRoute",
+       .busy = {refused, unresolved, {part, "PartiallyInvalid", "True"}, unprogrammed},
+       .ready = {has_condition("Accepted")}},
+      {.group = gateway_api,
+       .kinds = "BackendTLSPolicy",
+       .busy = {refused, {part, "ResolvedRefs", "False Unknown"}, unprogrammed},
+       .ready = {has_condition("Accepted")}},
+      {.group = gateway_api, .kinds = "ReferenceGrant"}};  // it has no status
 }
 
 std::vector<TypeRow> all_rows() {

@@ -71,6 +71,7 @@ struct Finding {
   bool is_absent = false;                   // it waits for an object that does not exist
   bool is_wrong_value = false;              // the object's kind refuses the value
   std::string object = {};                  // the name of the selected object that it is about
+  std::string advice = {};                  // a sentence that follows `why`, also if that is cut
   bool operator==(const Finding&) const = default;
 };
 

@@ -18,7 +18,7 @@ using testing::Not;
 
 Shown decided(const json& condition, const json& patch, const char* gate_name = "",
               konductor_observed_state state = KONDUCTOR_PRESENT) {
-  json object = {{"metadata", {{"name", "x"}, {"generation", 2}}}};
+  json object = {{"metadata", {{"name", "x"}, {"namespace", "ns"}, {"generation", 2}}}};
   object.merge_patch(patch);
   World world = waiting_for(condition);
   world.name = gate_name;
@@ -112,6 +112,8 @@ TEST(GateWellKnown, the_end_of_a_run_ends_each_wait_that_it_does_not_meet) {
           {run + ":Ready", succeeded, "Open", "has succeeded"},
           {run, patched(succeeded, R"({"metadata": {"deletionTimestamp": "2023-11-14T22:13:10Z"}})"), "Waiting",
            "was already being deleted"},
+          {"PyTorchJob.kubeflow.org/x", with({is("Succeeded"), is("Failed")}), "Failed", "Failed is True"},
+          {"MPIJob.kubeflow.org/x", with({is("Succeeded"), is("Failed")}), "Open", "has succeeded"},
           {"Workflow.argoproj.io/x", error, "Failed", "status.phase is Error: no image"},
           {"Workflow.argoproj.io/x:PodRunning=False", error, "Waiting", "PodRunning"},
           {"SparkApplication.sparkoperator.k8s.io/x",
@@ -133,11 +135,14 @@ TEST(GateWellKnown, a_rollout_is_ready_when_its_present_spec_is_healthy) {
   const json healthy = json::parse(R"({"status": {"observedGeneration": "2", "phase": "Healthy"}})");
   const json by_reference = patched(healthy, R"({"status": {"workloadObservedGeneration": "4"},
     "metadata": {"annotations": {"rollout.argoproj.io/workload-generation": "5"}}})");
+  const json promoted = patched(healthy, R"({"status": {"phase": "Paused", "controllerPause": true}})");
   expect({{name, healthy, "Open", "is ready"},
           {name, patched(healthy, R"({"status": {"phase": "Paused"}})"), "Waiting", "is not Healthy but Paused"},
           {name, patched(healthy, R"({"status": {"phase": "Degraded"}})"), "Failed", "is Degraded"},
           {name, patched(healthy, R"({"status": {"observedGeneration": "1"}})"), "Waiting", old},
           {name, patched(healthy, R"({"status": {"observedGeneration": "1", "phase": "Degraded"}})"), "Waiting", old},
+          {name + "=Paused", promoted, "Waiting", "it was promoted"},
+          {name + "=Paused", patched(promoted, R"({"status": {"pauseConditions": [{}]}})"), "Open", "Paused"},
           {name, by_reference, "Waiting", old},
           {name + "=Healthy", by_reference, "Waiting", old},
           {name, patched(by_reference, R"({"status": {"workloadObservedGeneration": "5"}})"), "Open", "is ready"}});
@@ -148,7 +153,7 @@ TEST(GateWellKnown, an_application_is_ready_when_its_present_spec_is_synced_and_
   const json healthy = json::parse(R"({"spec": {"source": {"targetRevision": "v2", "directory": {"recurse": false}}},
     "status": {"health": {"status": "Healthy"}, "reconciledAt": "2023-11-14T22:13:21Z",
       "operationState": {"phase": "Succeeded", "finishedAt": "2023-11-14T22:13:21Z"},
-      "sync": {"status": "Synced", "comparedTo": {"source": {"targetRevision": "v2", "path": "."}}}}})");
+      "sync": {"status": "Synced", "comparedTo": {"source": {"targetRevision": "v2", "repoURL": ""}}}}})");
   const json changed = patched(healthy, R"({"spec": {"source": {"targetRevision": "v3"}}})");
   const json degraded = patched(healthy, R"({"status": {"health": {"status": "Degraded"}}})");
   const json sources = patched(healthy, R"({"spec": {"source": null, "sources": [{"chart": "a"}, {"chart": "b"}]},
@@ -167,6 +172,103 @@ TEST(GateWellKnown, an_application_is_ready_when_its_present_spec_is_synced_and_
           {name, patched(healthy, R"({"status": {"reconciledAt": "2023-11-14T22:13:20Z"}})"), "Waiting", "is before"},
           {name, degraded, "Failed", "is Degraded"},
           {name, patched(degraded, R"({"status": {"sync": {"status": "OutOfSync"}}})"), "Waiting", "OutOfSync"}});
+}
+
+constexpr const char* app = "Application.argoproj.io/x";
+
+/// A synced and healthy Application, whose status is about the spec `compared`.
+json application(const std::string& spec, const std::string& compared) {
+  json object = json::parse(R"({"status": {"health": {"status": "Healthy"}, "sync": {"status": "Synced"}}})");
+  object["spec"] = json::parse(spec);
+  object["status"]["sync"]["comparedTo"] = json::parse(compared);
+  return object;
+}
+
+TEST(GateWellKnown, each_change_of_an_application_makes_its_status_old) {
+  const auto values = [](const std::string& text) { return R"({"source": {"helm": {"valuesObject": )" + text + "}}}"; };
+  const std::vector<std::pair<std::string, std::string>> changes{
+      {values("{}"), values(R"({"a": true})")},
+      {values("{}"), values(R"({"a": {"b": false}})")},
+      {values("{}"), values(R"({"a": []})")},
+      {values(R"({"a": [""]})"), values(R"({"a": [0]})")},
+      {R"({"source": {"path": "a"}})", R"({"source": {"path": "a", "targetRevision": "v1"}})"},
+      {R"({"source": {"path": "a"}})", R"({"source": {"repoURL": ""}, "sources": [{"path": "a"}]})"},
+      {R"({"sources": [{"path": "a"}]})", R"({"sources": [{"path": "a", "helm": {"skipCrds": true}}]})"},
+      {R"({"destination": {"name": "a"}})", R"({"destination": {"name": "b"}})"},
+      {R"({"destination": {"server": "a"}})", R"({"destination": {"server": "b"}})"},
+      {R"({"destination": {"name": "a"}})", R"({"destination": {"name": "a", "namespace": "b"}})"},
+      {R"({"ignoreDifferences": [{"kind": "A"}]})", R"({"ignoreDifferences": [{"kind": "B"}]})"}};
+  for (const auto& [one, other] : changes) {
+    expect({{app, application(one, other), "Waiting", old},
+            {app, application(other, one), "Waiting", old},
+            {app, application(other, other), "Open", "is ready"}});
+  }
+  const std::vector<std::pair<std::string, std::string>> copies{
+      {R"({"source": {"helm": {"parameters": []}}})", R"({"source": {"directory": {"jsonnet": {}}}})"},
+      {R"({"sources": [{"helm": {"valuesObject": {"a": null}}}]})", R"({"sources": [{"helm": {"valuesObject": {}}}]})"},
+      {R"({"source": {"path": "ignored"}, "sources": [{"path": "a"}]})", R"({"sources": [{"path": "a"}]})"},
+      {R"({"destination": {"name": "a"}})", R"({"destination": {"name": "a", "server": "b"}})"},
+      {R"({"ignoreDifferences": [{"kind": "A"}]})", "{}"}};
+  for (const auto& [spec, copy] : copies) expect({{app, application(spec, copy), "Open", "is ready"}});
+}
+
+TEST(GateWellKnown, an_application_says_what_argo_cd_still_has_to_do) {
+  const json healthy = application("{}", "{}");
+  const json refused = patched(healthy, R"({"status": {"sync": {"status": "Unknown"},
+    "conditions": [{"type": "InvalidSpecError", "message": "no project"}]}})");
+  const auto hydrated = [](const char* path, const char* phase) {
+    json object = application(R"({"sourceHydrator": {"drySource": {"path": "a"}}})", R"({"source": {"path": "out"}})");
+    json& operation = object["status"]["sourceHydrator"]["currentOperation"];
+    operation["phase"] = phase;
+    operation["sourceHydrator"]["drySource"]["path"] = path;
+    return object;
+  };
+  expect({{app, patched(healthy, R"({"metadata": {"annotations": {"argocd.argoproj.io/refresh": "hard"}}})"), "Waiting",
+           "a refresh is requested"},
+          {app, refused, "Waiting", "is Unknown; it reports InvalidSpecError: no project"},
+          {app, patched(refused, R"({"spec": {"source": {"path": "a"}}})"), "Waiting", "differs; it reports Invalid"},
+          {app, hydrated("a", "Hydrated"), "Open", "is ready"},
+          {app, hydrated("b", "Hydrated"), "Waiting", "spec.sourceHydrator differs"},
+          {app, hydrated("a", "Hydrating"), "Waiting", "not hydrated yet"},
+          {app, hydrated("a", "Failed"), "Waiting", "hydration has failed"}});
+  EXPECT_THAT(decided(app, refused, "g").message(), testing::EndsWith("InvalidSpecError"));
+}
+
+TEST(GateWellKnown, a_failed_sync_counts_only_for_its_own_revisions_and_sources) {
+  const auto after_sync = [](const char* spec, const char* revisions, const char* patch) {
+    json object = application(spec, spec);
+    object["status"]["sync"].update(json::parse(revisions));
+    object["status"]["operationState"] =
+        patched({{"phase", "Failed"}, {"syncResult", patched(json::parse(spec), revisions)}}, patch);
+    return object;
+  };
+  for (const auto& [spec, revisions] :
+       {std::pair(R"({"source": {"path": "a"}})", R"({"revision": "2"})"),
+        std::pair(R"({"sources": [{"path": "a"}, {"path": "b"}]})", R"({"revisions": ["1", "2"]})")}) {
+    expect({{app, after_sync(spec, revisions, "{}"), "Waiting", "phase is Failed"}});
+    for (const char* patch : {R"({"syncResult": {"revision": "", "revisions": ["1", "1"]}})",
+                              R"({"syncResult": {"source": {"path": "c"}, "sources": [{"path": "a"}, {"path": "c"}]}})",
+                              R"({"operation": {"sync": {"dryRun": true}}, "finishedAt": "2023-11-14T22:13:21Z"})"})
+      expect({{app, after_sync(spec, revisions, patch), "Open", "is ready"}});
+  }
+}
+
+TEST(GateWellKnown, degraded_fails_and_shows_a_form_that_waits_for_the_recovery) {
+  const json healthy = application("{}", "{}");
+  const json degraded = patched(healthy, R"({"status": {"health": {"status": "Degraded"},
+    "operationState": {"phase": "Succeeded", "message": "successfully synced"}}})");
+  const json aborted = {{"status", {{"phase", "Degraded"}, {"message", std::string(900, 'a')}}}};
+  const std::string form = "Application.argoproj.io/x=Healthy";
+  expect({{app, degraded, "Failed", "is Degraded. To wait until it recovers, write Application.argoproj.io/x=Healthy"},
+          {form, degraded, "Waiting", "is not Healthy but Degraded"},
+          {form, patched(healthy, R"({"status": {"sync": {"status": "OutOfSync"}}})"), "Waiting", "OutOfSync"},
+          {form, healthy, "Open", "is ready"},
+          {"Rollout.argoproj.io/x:Ready", aborted, "Failed", "write Rollout.argoproj.io/x=Healthy"},
+          {"Rollout.argoproj.io/x=Healthy", aborted, "Waiting", "is not Healthy but Degraded"},
+          {"Rollout.argoproj.io/x=healthy", patched(aborted, R"({"status": {"phase": "Healthy"}})"), "Open", ""}});
+  const json with_most_fields = json::parse(R"({"for": "Application.argoproj.io/x",
+    "failOn": {"field": {"path": "status.conditions[*].type", "value": "SyncError"}}})");
+  EXPECT_THAT(decided(with_most_fields, degraded, "g").message(), testing::EndsWith(form));
 }
 
 json route(const std::vector<json>& of_edge, const std::vector<json>& of_inner) {
@@ -199,6 +301,51 @@ TEST(GateWellKnown, each_parent_of_a_route_must_accept_it) {
   EXPECT_EQ(decided(fails, refused).phase(), "Failed");
 }
 
+/// An entry of status.parents or status.ancestors.
+json entry(const char* reference, const std::vector<json>& conditions, const char* controller = "a") {
+  return {{"parentRef", json::parse(reference)},
+          {"ancestorRef", json::parse(reference)},
+          {"controllerName", controller},
+          {"conditions", conditions}};
+}
+
+constexpr const char* edge = R"({"name": "edge"})";
+constexpr const char* foreign_edge = R"({"name": "edge", "namespace": "other"})";
+
+TEST(GateWellKnown, only_a_current_entry_of_the_same_parent_replaces_an_old_one) {
+  const auto answered = [](const std::vector<json>& entries) {
+    return patched({{"status", {{"parents", entries}}}}, R"({"spec": {"parentRefs": [{"name": "edge"}]}})");
+  };
+  const json accepted = entry(edge, {is("Accepted")});
+  const json previous = entry(edge, {is("Accepted", "True", 1)}, "b");
+  const json mistyped = entry(R"({"name": "edge", "sectionName": "htp"})", {is("Accepted", "False", 1)});
+  for (const char* kind : {"HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"}) {
+    const std::string name = kind + std::string(".gateway.networking.k8s.io/x");
+    expect({{name, answered({mistyped, accepted}), "Open", "is ready"},
+            {name + ":Accepted", answered({accepted, previous}), "Open", "is True"},
+            {name, patched(answered({mistyped, accepted}), R"({"spec": null})"), "Open", "is ready"},
+            {name, answered({mistyped, previous}), "Waiting", old},
+            {name, answered({previous, entry(foreign_edge, {is("Accepted")})}), "Waiting", old},
+            {name, answered({entry(foreign_edge, {is("Accepted")})}), "Waiting", "Accepted is not True"},
+            {name, answered({previous, entry(edge, {is("Accepted", "False")})}), "Waiting", "Accepted is False"},
+            {name, answered({accepted, entry(edge, {is("Accepted", "False")}, "b")}), "Waiting", "Accepted is False"},
+            {name, answered({entry(edge, {is("Accepted"), is("PartiallyInvalid")})}), "Waiting", "PartiallyInvalid"}});
+  }
+}
+
+TEST(GateWellKnown, the_controller_that_serves_the_target_of_a_policy_decides) {
+  const std::string name = "BackendTLSPolicy.gateway.networking.k8s.io/x";
+  const auto answered = [](const std::vector<json>& entries) { return json{{"status", {{"ancestors", entries}}}}; };
+  const json accepted = entry(edge, {is("Accepted")});
+  const json not_found = patched(is("Accepted", "False"), R"({"reason": "TargetNotFound"})");
+  expect({{name, answered({accepted, entry(foreign_edge, {not_found}, "b")}), "Open", "is ready"},
+          {name, answered({accepted, entry(foreign_edge, {not_found})}), "Waiting", "TargetNotFound"},
+          {name, answered({entry(edge, {not_found}), entry(edge, {not_found}, "b")}), "Waiting", "TargetNotFound"},
+          {name, answered({accepted, entry(edge, {is("Accepted", "False", 1)}, "b")}), "Open", "is ready"},
+          {name, answered({accepted, entry(foreign_edge, {is("Accepted", "True", 1)})}), "Waiting", old},
+          {name, answered({entry(edge, {is("Accepted"), is("ResolvedRefs", "Unknown")})}), "Waiting", "is Unknown"}});
+}
+
 TEST(GateWellKnown, listeners_and_ancestors_have_conditions_too) {
   const std::string name = "Gateway.gateway.networking.k8s.io/x";
   const json programmed = with({is("Accepted"), is("Programmed")});
@@ -206,7 +353,12 @@ TEST(GateWellKnown, listeners_and_ancestors_have_conditions_too) {
     "conditions": [{"type": "ResolvedRefs", "status": "False"}]}]}})");
   const json policy = json::parse(R"({"status": {"ancestors": [{"ancestorRef": {"name": "edge"},
     "conditions": [{"type": "Accepted", "status": "False"}]}]}})");
+  const json conflicted = patched(programmed, R"({"status": {"listeners": [{"name": "https",
+    "conditions": [{"type": "Conflicted", "status": "True"}]}]}})");
   expect({{name, programmed, "Open", "is ready"},
+          {name, with({is("Accepted"), is("Programmed"), is("ResolvedRefs", "False")}), "Waiting", "ResolvedRefs"},
+          {"ListenerSet.gateway.networking.k8s.io/x", conflicted, "Waiting", "Conflicted is True for listener https"},
+          {"ReferenceGrant.gateway.networking.k8s.io/x", json::object(), "Open", "is ready"},
           {name, with({is("Accepted"), is("Programmed", "False")}), "Waiting", "Programmed is not True"},
           {name, no_certificate, "Waiting", "ResolvedRefs is False for listener https"},
           {name + ":Programmed", no_certificate, "Open", "is True"},

@@ -88,6 +88,7 @@ void on_need(void* context, const konductor_need* need) noexcept {
   const std::string type(view(need->plural.size == 0 ? need->kind : need->plural));
   const std::string name(view(need->object_name));
   const std::string ns(view(need->namespace_name));
+  EXPECT_LE(need->field_count, 64U) << "a host refuses this need";
   std::vector<std::string> fields;
   for (std::size_t i = 0; i < need->field_count; ++i) fields.emplace_back(view(need->fields[i]));
   self(context).needs.push_back({std::string(view(need->id)),

@@ -1,0 +1,178 @@
+#include "gate/argo.hpp"
+
+#include "gate/object.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <string>
+
+namespace konductor::gate {
+namespace {
+
+constexpr std::string_view workload_generation_path =
+    "{.metadata.annotations['rollout.argoproj.io/workload-generation']}";
+constexpr std::string_view refresh_path = "{.metadata.annotations['argocd.argoproj.io/refresh']}";
+
+std::string why_rollout_is_old(const Object& rollout) {
+  const nlohmann::json& generation = rollout.value(workload_generation_path);
+  const std::string observed = rollout.text("status.workloadObservedGeneration");
+  if (generation.is_string() && !observed.empty() && generation != observed) return "its workloadRef has changed";
+  // A promotion writes only the status, so it raises no generation.
+  const bool is_promoted = rollout.is_true("status.controllerPause") && rollout.list("status.pauseConditions").empty();
+  return is_promoted ? "it was promoted" : "";
+}
+
+bool is_zero_value(const nlohmann::json& value) {
+  return value.empty() || value == false || value == 0 || (value.is_string() && value.get<std::string>().empty());
+}
+
+/// Two parts of a spec that are still to be compared.
+struct SpecPair {
+  const nlohmann::json* one;
+  const nlohmann::json* other;
+  bool is_verbatim;  // zero values count
+};
+
+void add_members(const SpecPair& maps, std::vector<SpecPair>& left) {
+  const auto add = [&](const std::string& key) {
+    left.push_back(
+        {&member_of(*maps.one, key), &member_of(*maps.other, key), maps.is_verbatim || key == "valuesObject"});
+  };
+  for (const auto& member : maps.one->items()) add(member.key());
+  for (const auto& member : maps.other->items())
+    if (!maps.one->contains(member.key())) add(member.key());
+}
+
+/// Compares a part of the spec with Argo CD's copy of it. Go may add or omit false, 0, "" and [], except in Helm's
+/// valuesObject, where they override the chart. Has no recursion, because objects can be nested 10,000 deep.
+bool is_same_spec(const nlohmann::json& original, const nlohmann::json& copy) {
+  std::vector<SpecPair> left{{&original, &copy, false}};
+  const auto is_map = [](const nlohmann::json* value) { return value->is_object() || value->is_null(); };
+  while (!left.empty()) {
+    const auto [one, other, is_verbatim] = left.back();
+    left.pop_back();
+    if (is_map(one) && is_map(other)) {
+      add_members({one, other, is_verbatim}, left);
+    } else if (one->is_array() && other->is_array() && one->size() == other->size()) {
+      for (std::size_t i = 0; i < one->size(); ++i) left.push_back({&(*one)[i], &(*other)[i], is_verbatim});
+    } else if ((one->is_array() || *one != *other) && (is_verbatim || !is_zero_value(*one) || !is_zero_value(*other))) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/// Returns the field of the spec that Argo CD uses. It ignores the other two.
+std::string source_field(const Object& app) {
+  if (!app.value("spec.sourceHydrator").is_null()) return "sourceHydrator";
+  return app.list("spec.sources").empty() ? "source" : "sources";
+}
+
+/// Returns the field of the spec that differs from its copy in the status, or an empty text.
+std::string changed_field(const Object& app) {
+  const nlohmann::json& compared = app.value("status.sync.comparedTo");
+  if (compared.is_null()) return {};
+  std::string source = source_field(app);
+  const auto& copies = source == "sourceHydrator" ? app.value("status.sourceHydrator.currentOperation") : compared;
+  if (!is_same_spec(app.value("spec." + source), member_of(copies, source))) return source;
+
+  // The spec names the cluster in one of two ways. The copy may have both.
+  const nlohmann::json& destination = app.value("spec.destination");
+  const nlohmann::json& copy = member_of(compared, "destination");
+  for (const char* key : {"namespace", is_zero_value(member_of(destination, "name")) ? "server" : "name"})
+    if (!copy.is_null() && !is_same_spec(member_of(destination, key), member_of(copy, key))) return "destination";
+
+  // Argo CD before 2.8 has no such copy. A first rule cannot make a synced Application differ.
+  const nlohmann::json& ignored = member_of(compared, "ignoreDifferences");
+  return ignored.empty() || is_same_spec(app.value("spec.ignoreDifferences"), ignored) ? "" : "ignoreDifferences";
+}
+
+/// Argo CD reports a spec that it refuses, or a repository that it cannot read, only in a condition.
+std::string reported_error(const Object& app) {
+  for (const StatusCondition& one : app.conditions())
+    if (one.type.ends_with("Error")) return "; it reports " + one.type + app.because(one);
+  return {};
+}
+
+/// An Application has no observedGeneration, but its status repeats the spec that it is about.
+std::string why_application_is_old(const Object& app) {
+  if (const std::string field = changed_field(app); !field.empty())
+    return "spec." + field + " differs" + reported_error(app);
+  return app.value(refresh_path).is_null() ? "" : "a refresh is requested";
+}
+
+/// The result of the last sync stays in the status if a later revision or spec needs no sync.
+bool is_last_sync_current(const Object& app) {
+  const std::string result = "status.operationState.syncResult.";
+  const std::string plural = source_field(app) == "sources" ? "s" : "";
+  const nlohmann::json& synced = app.value(result + "source" + plural);
+  return is_same_spec(app.value(result + "revision" + plural), app.value("status.sync.revision" + plural)) &&
+         (synced.is_null() || is_same_spec(member_of(app.value("status.sync.comparedTo"), "source" + plural), synced));
+}
+
+std::string why_application_is_busy(const Object& app) {
+  const nlohmann::json& hydration = member_of(app.value("status.sourceHydrator.currentOperation"), "phase");
+  if (source_field(app) == "sourceHydrator" && hydration != "Hydrated")
+    return hydration == "Failed" ? "its last hydration has failed" : "its manifests are not hydrated yet";
+
+  const std::string phase = app.text("status.operationState.phase");
+  const std::string message =
+      phase == "Succeeded" ? "" : app.if_shown(after(": ", app.text("status.operationState.message")));
+  if (!app.value("operation").is_null()) return "operation is set" + message;
+  // A dry run changes nothing, so Argo CD need not compare again after it.
+  const bool is_dry_run = app.is_true("status.operationState.operation.sync.dryRun");
+  // A hook can fail the sync of resources that are synced and healthy.
+  const bool has_failed = (phase == "Failed" || phase == "Error") && !is_dry_run && is_last_sync_current(app);
+  if (has_failed || phase == "Running" || phase == "Terminating")
+    return "status.operationState.phase is " + phase + message;
+  if (const std::string sync = app.text("status.sync.status"); sync == "OutOfSync" || sync == "Unknown") {
+    const std::string error = reported_error(app);
+    return "status.sync.status is " + sync + (error.empty() ? message : error);
+  }
+  if (is_dry_run || app.text("status.reconciledAt") >= app.text("status.operationState.finishedAt")) return {};
+  return "status.reconciledAt is before status.operationState.finishedAt";
+}
+
+}  // namespace
+
+std::vector<TypeRow> argo_rows() {
+  using enum Sign::Is;
+  return {{.group = "argoproj.io",
+           .kinds = "Rollout",
+           .why_old = why_rollout_is_old,
+           .ready = {{value, "status.phase", "Healthy"}},
+           .failed = {{value, "status.phase", "Degraded"}},
+           .recovered = "Healthy",
+           .message = "status.message",
+           .fields = {workload_generation_path, "status.workloadObservedGeneration", "status.controllerPause",
+                      "status.pauseConditions"}},
+          {.group = "argoproj.io",
+           .kinds = "Application",
+           .why_old = why_application_is_old,
+           .why_busy = why_application_is_busy,
+           .ready = {{value, "status.sync.status", "Synced"}, {value, "status.health.status", "Healthy"}},
+           .failed = {{value, "status.health.status", "Degraded"}},
+           .recovered = "Healthy",
+           .fields = {refresh_path,
+                      "operation",
+                      "spec.source",
+                      "spec.sources",
+                      "spec.sourceHydrator",
+                      "spec.destination",
+                      "spec.ignoreDifferences",
+                      "status.reconciledAt",
+                      "status.sync.comparedTo",
+                      "status.sync.revision",
+                      "status.sync.revisions",
+                      "status.sourceHydrator.currentOperation",
+                      "status.operationState.phase",
+                      "status.operationState.message",
+                      "status.operationState.finishedAt",
+                      "status.operationState.operation.sync.dryRun",
+                      "status.operationState.syncResult.revision",
+                      "status.operationState.syncResult.revisions",
+                      "status.operationState.syncResult.source",
+                      "status.operationState.syncResult.sources"}}};
+}
+
+}  // namespace konductor::gate
