@@ -43,6 +43,7 @@ constexpr LineMember<std::int64_t> number_members[] = {{"seq", &HistoryLine::seq
 constexpr LineMember<std::optional<kube::WallTime>> time_members[] = {
     {"requestedAt", &HistoryLine::requested_at}, {"grantedAt", &HistoryLine::granted_at}, {"at", &HistoryLine::at}};
 constexpr std::string_view repeated_member = "repeated";
+constexpr std::string_view token_string_member = "tokenString";  // for tools that round large numbers
 
 struct EventWords {
   std::string_view name;
@@ -103,6 +104,13 @@ Result<kube::WallTime> parse_exported_time(std::string_view value) {
   return kube::parse_rfc3339(text);
 }
 
+template <class Number>
+MemberRead read_exported_number(std::string_view value, Number& number) {
+  if (value.ends_with(".0")) value.remove_suffix(2);  // some tools have only floating-point numbers
+  const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), number);
+  return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
+}
+
 }  // namespace
 
 std::string_view to_string(HistoryEvent event) noexcept {
@@ -153,6 +161,10 @@ void append_members(std::string& members, const HistoryLine& part) {
     append_name(members, name);
     members += std::to_string(part.*value);
   }
+  if (part.token != 0) {
+    append_name(members, token_string_member);
+    fmt::format_to(std::back_inserter(members), "\"{}\"", part.token);
+  }
   for (const auto& [name, value] : time_members) {
     if (!(part.*value)) continue;
     append_name(members, name);
@@ -182,12 +194,12 @@ MemberRead read_member(HistoryLine& line, std::string_view name, std::string_vie
     line.*member.value = value;
     return MemberRead::taken;
   }
-  for (const auto& member : number_members) {
-    if (member.name != name) continue;
-    if (value.ends_with(".0")) value.remove_suffix(2);  // some tools have only floating-point numbers
-    const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), line.*member.value);
-    return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
-  }
+  if (name == token_string_member) return read_exported_number(value, line.token);
+  // A log store may have rounded the number, also to the form 6.4e+18. The string counts, whichever comes first.
+  if (double rounded = 0; name == "token" && (line.token != 0 || value.find_first_of("eE") != std::string_view::npos))
+    return read_exported_number(value, rounded);
+  for (const auto& member : number_members)
+    if (member.name == name) return read_exported_number(value, line.*member.value);
   for (const auto& member : time_members) {
     if (member.name != name) continue;
     const auto time = parse_exported_time(value);

@@ -15,9 +15,9 @@ my ($unread, $token, $stop_at, $is_over) = ('', undef, 0, 0);
 
 sub handle ($event) {
     my $what = $event->{event};
-    $token   = $event->{token}  if $what eq 'granted';
-    $stop_at = $event->{stopAt} if $what eq 'granted' || $what eq 'renewed';
-    $is_over = 1                if $what eq 'revoking' || $what eq 'lost';
+    $token   = $event->{tokenString} if $what eq 'granted';
+    $stop_at = $event->{stopAt}      if $what eq 'granted' || $what eq 'renewed';
+    $is_over = 1                     if $what eq 'revoking' || $what eq 'lost';
 }
 
 # Handles all events that are there, and waits this long for the first one (undef: no limit). True if there was any.

@@ -88,6 +88,7 @@ nlohmann::json facts_of_grant(const KindDeclaration& kind, const ClaimPlace& pla
                           {"claim", place.claim.name},
                           {"uid", grant.uid},
                           {"token", grant.token},
+                          {"tokenString", std::to_string(grant.token)},
                           {"units", grant.units},
                           {"ttl", kube::to_string(grant.ttl)},
                           {"lifetime", to_string(grant.lifetime)},

@@ -135,6 +135,7 @@ void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnaps
       {"uid", claim.metadata.uid},
       {"holder", claim.spec.holder},
       {"token", claim.status.token},
+      {"tokenString", std::to_string(claim.status.token)},
       {"successor", successor == nullptr ? whoever_is_next : successor->claim.metadata.name.name}};
   const std::string to = successor == nullptr
                              ? std::string("the next claim in line")

@@ -57,6 +57,7 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
   if (kind.mode == core::Mode::granted) {
     facts["phase"] = to_string(view.claim.status.phase);
     facts["token"] = view.claim.status.token;
+    facts["tokenString"] = std::to_string(view.claim.status.token);
   }
   print_claim(session, place, facts, sentence(kind, place, view.claim.status.phase));
 }

@@ -32,10 +32,15 @@ Result<void> check_held(const ClaimSnapshot& view, const std::string& claim, Exi
 void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapshot& view) {
   const core::KindDeclaration& kind = *session.invocation.kind;
   const kube::Duration ttl{view.claim.status.granted_ttl};
-  const nlohmann::json facts = {{"kind", kind.names.kind},          {"name", place.primitive.name},
-                                {"namespace", place.primitive.ns},  {"claim", place.claim.name},
-                                {"token", view.claim.status.token}, {"ttl", kube::to_string(ttl)},
-                                {"uid", view.claim.metadata.uid},   {"renewTime", view.claim.spec.renew_time}};
+  const nlohmann::json facts = {{"kind", kind.names.kind},
+                                {"name", place.primitive.name},
+                                {"namespace", place.primitive.ns},
+                                {"claim", place.claim.name},
+                                {"token", view.claim.status.token},
+                                {"tokenString", std::to_string(view.claim.status.token)},
+                                {"ttl", kube::to_string(ttl)},
+                                {"uid", view.claim.metadata.uid},
+                                {"renewTime", view.claim.spec.renew_time}};
   print_claim(session, place, facts,
               "renewed " + kind.names.singular + " " + kube::to_string(place.primitive) + ": claim " +
                   place.claim.name + ", token " + std::to_string(view.claim.status.token) + ", for " +

@@ -56,7 +56,8 @@ def test_a_permit_is_taken_shown_and_given_back(world, operator, ns):
     grant = acquired(world, ns, "q", "--permits", "2", "--ttl", "5m", "--holder", "job-7")
     claim = world.api.get(ns, "permits", grant["claim"])
     expected = {"kind": "Semaphore", "name": "q", "namespace": ns, "claim": claim["metadata"]["name"], "uid": claim["metadata"]["uid"],
-                "token": claim["status"]["token"], "units": 2, "ttl": "5m", "lifetime": "TTL", "holder": "job-7", "adopted": False,
+                "token": claim["status"]["token"], "tokenString": str(claim["status"]["token"]),
+                "units": 2, "ttl": "5m", "lifetime": "TTL", "holder": "job-7", "adopted": False,
                 "release": f"kondctl semaphore release q -n {ns} --claim {claim['metadata']['name']}"}
     assert grant == expected, grant
     assert phase(claim) == "Granted" and claim["status"]["units"] == 2 and "ownerReferences" not in claim["metadata"]

@@ -11,7 +11,7 @@ from harness.kinds import LEASE, ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE
 
 # It takes a permit, and works for ever.
 CARELESS = ["bash", "-c", """
-token=$(kondctl semaphore acquire -o json "$@" | jq .token)
+token=$(kondctl semaphore acquire -o json "$@" | jq -r .tokenString)
 while sleep 0.05; do echo "$(date +%s.%N) $token"; done
 """, "careless"]
 # Without them, test_mixed.py still kills each client, and test_go.py holds under the guards.

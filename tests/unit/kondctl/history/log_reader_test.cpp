@@ -94,6 +94,16 @@ TEST(LogReader, each_export_gives_the_same_answer_in_pieces_of_any_size) {
   }
 }
 
+TEST(LogReader, reads_the_exact_token_although_a_log_store_has_rounded_the_number) {
+  const std::string exact = R"("tokenString":"6401131170427388123",)";
+  for (const std::string rounded : {R"("token":6401131170427388000,)", R"("token":6.401131170427388e+18,)"}) {
+    for (const std::string& members : {exact + rounded, rounded + exact}) {
+      const std::string shown = as_json(Reading{}.of("{" + members + forged_line.substr(1))).dump();
+      EXPECT_THAT(shown, testing::HasSubstr(R"("token":6401131170427388123,"tokenString":"6401131170427388123")"));
+    }
+  }
+}
+
 TEST(LogReader, a_holder_stays_text) {
   const std::string log = awkward_log();
   EXPECT_TRUE(std::ranges::all_of(log, [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); }));
