@@ -56,6 +56,7 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   kube::TransportSettings transport;
   transport.user_agent = "konductor/" KONDUCTOR_VERSION;
   transport.max_connections = std::max(transport.max_connections, settings_.connections);
+  transport.proxy_outage->suspect_from_start();
   auto client = kube::KubeClient::create(context_.get_executor(), *access, environment, transport);
   if (!client) return client.error();
   client_ = std::move(*client);

@@ -49,8 +49,8 @@ class Permit:
                 permit = self.api.patch_namespaced_custom_object(*self.permits, self.name, body, _request_timeout=self.ttl / 6)
             except (client.ApiException, HTTPError) as error:
                 print(f"not renewed: {error}", file=sys.stderr)
-                if getattr(error, "status", None) == 404:  # deleted: another holder may have started
-                    self.over.set()
+                if getattr(error, "status", None) == 404 and f'"name":"{self.name}"' in str(getattr(error, "body", "")):
+                    self.over.set()  # deleted: another holder may have started. A proxy's 404 names no object
                 continue
             if permit.get("status", {}).get("phase", "Pending") in ("Pending", "Granted"):
                 self.renewed = sent

@@ -5,6 +5,7 @@ konductor_library(kube_client
     elector.cpp
     pacer.cpp
     paged_list.cpp
+    proxy_outage.cpp
     retry.cpp
     transient_refusals.cpp
     watch_machine.cpp
@@ -16,6 +17,7 @@ konductor_library(kube_client
     exact_time.hpp
     pacer.hpp
     paged_list.hpp
+    proxy_outage.hpp
     retry.hpp
     store.hpp
     transient_refusals.hpp

@@ -10,6 +10,7 @@
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
 
@@ -47,7 +48,8 @@ int retry_after(std::string_view text, std::string_view date) {
 /// Turns bytes into an answer, or into calls of a sink.
 class AnswerParser final : public http::basic_parser<false> {
  public:
-  AnswerParser(std::size_t max_body, const StreamSink* sink) : max_body_(max_body), sink_(sink) {
+  AnswerParser(const Request& request, ProxyOutage& outage, std::size_t max_body, const StreamSink* sink)
+      : request_(request), outage_(outage), max_body_(max_body), sink_(sink) {
     eager(true);
     header_limit(longest_answer_head);
     body_limit(max_body);
@@ -87,6 +89,10 @@ class AnswerParser final : public http::basic_parser<false> {
       response_.body.append(body);
     }
   }
+  void deliver() {
+    outage_.correct(request_, response_, has_audit_id_);
+    if (sink_ != nullptr) sink_->on_response(response_);
+  }
   [[nodiscard]] bool streaming() const { return sink_ != nullptr && response_.status == 200; }
 
   void on_request_impl(http::verb /*verb*/, View /*method*/, View /*target*/, int /*version*/,
@@ -98,8 +104,9 @@ class AnswerParser final : public http::basic_parser<false> {
     response_.status = status;
     if (streaming()) body_limit(boost::none);
   }
-  void on_field_impl(http::field name, View /*text*/, View value, error_code& code) override {
+  void on_field_impl(http::field name, View text, View value, error_code& code) override {
     code.clear();
+    if (boost::beast::iequals(text, "Audit-Id")) has_audit_id_ = true;
     if (name == http::field::date) response_.date = std::string(value);
     if (name == http::field::retry_after) retry_after_ = std::string(value);
     if (name == http::field::warning) std::ranges::move(warnings_in(value), std::back_inserter(response_.warnings));
@@ -107,7 +114,7 @@ class AnswerParser final : public http::basic_parser<false> {
   void on_header_impl(error_code& code) override {
     code.clear();
     response_.retry_after_s = retry_after(retry_after_, response_.date);
-    if (streaming()) sink_->on_response(response_);
+    if (streaming()) deliver();
   }
   void on_body_init_impl(const boost::optional<std::uint64_t>& /*length*/, error_code& code) override { code.clear(); }
   std::size_t on_body_impl(View body, error_code& code) override {
@@ -121,15 +128,18 @@ class AnswerParser final : public http::basic_parser<false> {
   }
   void on_finish_impl(error_code& code) override {
     code.clear();
-    if (sink_ != nullptr && !streaming()) sink_->on_response(response_);
+    if (!streaming()) deliver();
   }
 
+  const Request& request_;
+  ProxyOutage& outage_;
   std::size_t max_body_;
   const StreamSink* sink_;
   Response response_;
   std::string retry_after_;
   std::string rest_;
   bool started_ = false;
+  bool has_audit_id_ = false;
 };
 
 bool has_control_characters(std::string_view text) {
@@ -256,7 +266,8 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   if (!loan) co_return loan.error();
   for (;;) {
     loan->connection().expire_at(until);
-    AnswerParser parser(answer_limit(request, self->settings_.max_body), nullptr);
+    AnswerParser parser(request, *self->settings_.proxy_outage, answer_limit(request, self->settings_.max_body),
+                        nullptr);
     auto done = co_await self->exchange(*loan, *text, parser, Duration::zero());
     if (done) {
       if (parser.keep_alive() && !parser.has_rest()) loan->give_back();
@@ -294,13 +305,13 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
     auto opened = co_await loan.connection().open(self->pool_->names());
     if (!opened) co_return opened;
   }
-  AnswerParser parser(self->settings_.max_body, &sink);
+  AnswerParser parser(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
   auto done = co_await self->exchange(loan, *text, parser, idle);
   const bool was_closed = !done && done.error().code == Errc::unavailable && !parser.started() && loan.reused();
   if (!was_closed) co_return done;
   auto renewed = co_await loan.renew(mono_now() + idle);
   if (!renewed) co_return renewed;
-  AnswerParser second(self->settings_.max_body, &sink);
+  AnswerParser second(request, *self->settings_.proxy_outage, self->settings_.max_body, &sink);
   co_return co_await self->exchange(loan, *text, second, idle);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kube/client/clock.hpp"
+#include "kube/client/proxy_outage.hpp"
 #include "kube/http/connection.hpp"
 #include "kube/values/error.hpp"
 #include "kube/values/request.hpp"
@@ -23,6 +24,8 @@ struct TransportSettings {
   std::string user_agent = "konductor";
   std::string path_prefix;         // path in the server's URL, without a slash at the end
   bool streams_take_idle = false;  // a stream may go on with the connection of an earlier request
+  /// Transports with copies of these settings share what they have learned about the way to the server.
+  std::shared_ptr<ProxyOutage> proxy_outage = std::make_shared<ProxyOutage>();
 };
 
 /// Ends a stream, from outside or from its own sink. The sink gets no more calls, and stream() returns Errc::cancelled.

@@ -43,6 +43,7 @@ type Client struct {
 func NewClient(config *rest.Config, namespace string) (*Client, error) {
 	config = rest.CopyConfig(config)
 	config.QPS, config.RateLimiter, config.Timeout = -1, nil, 0
+	config.Wrap(newProxyOutage().wrap)
 	api, err := dynamic.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("creating a client for Konductor: %w", err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Test for these errors with [errors.Is]. If a context ends a wait, the error matches the context's error and cause.
@@ -69,8 +70,11 @@ func explain(err error) error {
 
 // isUnknownType reports whether a 404 is about the path, and not about an object.
 func isUnknownType(err error) bool {
-	return apierrors.IsNotFound(err) && apierrors.IsUnexpectedServerError(err)
+	var answer apierrors.APIStatus
+	return apierrors.IsNotFound(err) && errors.As(err, &answer) && (apierrors.IsUnexpectedServerError(err) || !namesObject(answer.Status()))
 }
+
+func namesObject(s metav1.Status) bool { return s.Details != nil && s.Details.Name != "" }
 
 // isAbsent reports whether the API server says that the object does not exist.
 func isAbsent(err error) bool {

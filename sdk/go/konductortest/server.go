@@ -29,7 +29,7 @@ func (s server) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
 		defer r.Body.Close()
 		if err := json.NewDecoder(r.Body).Decode(&sent); err != nil {
-			return refuse(http.StatusBadRequest, "BadRequest", err.Error()), nil
+			return refuse(http.StatusBadRequest, "BadRequest", "", err.Error()), nil
 		}
 	}
 	if err := r.Context().Err(); err != nil {
@@ -56,7 +56,7 @@ func (s server) answer(r *http.Request, at address, sent manifest) *http.Respons
 	case at.resource == "selfsubjectreviews":
 		return ok(fields{"apiVersion": "authentication.k8s.io/v1", "kind": sent.Kind})
 	case r.Method == http.MethodPost && primitiveFields[at.resource] == "":
-		return refuse(http.StatusBadRequest, "BadRequest", "the fake has no kind "+sent.Kind)
+		return refuse(http.StatusBadRequest, "BadRequest", "", "the fake has no kind "+sent.Kind)
 	case r.Method == http.MethodPost:
 		return s.createClaim(address{at.resource, at.namespace, sent.Metadata.Name}, sent)
 	case query.Has("watch"):
@@ -71,7 +71,7 @@ func (s server) answer(r *http.Request, at address, sent manifest) *http.Respons
 		}
 		return ok(fields{"apiVersion": "sync.konductor.io/v1", "kind": "List", "items": items})
 	case o == nil:
-		return refuse(http.StatusNotFound, "NotFound", "the fake has no "+at.resource+" "+at.name+": create it first")
+		return refuse(http.StatusNotFound, "NotFound", at.name, "the fake has no "+at.resource+" "+at.name+": create it first")
 	case r.Method == http.MethodDelete:
 		s.delete(o)
 		s.decideFor(o)
@@ -115,8 +115,10 @@ func ok(body fields) *http.Response {
 	return respond(http.StatusOK, io.NopCloser(bytes.NewReader(encode(body))))
 }
 
-func refuse(code int, reason, message string) *http.Response {
-	response := ok(fields{"apiVersion": "v1", "kind": "Status", "status": "Failure", "code": code, "reason": reason, "message": message})
+// refuse answers with a Status. name is that of the object which it is about, or empty.
+func refuse(code int, reason, name, message string) *http.Response {
+	response := ok(fields{"apiVersion": "v1", "kind": "Status", "status": "Failure", "code": code, "reason": reason, "message": message,
+		"details": fields{"name": name}})
 	response.StatusCode = code
 	return response
 }
