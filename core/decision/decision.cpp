@@ -2,6 +2,7 @@
 
 #include "core/decision/reserving.hpp"
 #include "core/decision/turns.hpp"
+#include "core/model/tokens.hpp"
 #include "kube/values/resource_version.hpp"
 
 #include <algorithm>

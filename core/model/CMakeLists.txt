@@ -16,6 +16,7 @@ konductor_library(core_model
     readiness.cpp
     reservation.cpp
     unknown_field.cpp
+    tokens.cpp
     upkeep.cpp
     wait_verdict.cpp
   HEADERS
@@ -43,6 +44,7 @@ konductor_library(core_model
     reservation.hpp
     reserved_words.hpp
     unknown_field.hpp
+    tokens.hpp
     upkeep.hpp
     user_annotation.hpp
     wait_verdict.hpp

@@ -7,16 +7,12 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <limits>
 #include <utility>
 
 namespace konductor::core {
 namespace {
 
 using nlohmann::json;
-
-/// A ledger with a greater token is unreadable. No server counts so far, and sums below it stay within 64 bits.
-constexpr std::int64_t most_token = std::numeric_limits<std::int64_t>::max() / 2;
 
 std::uint64_t number_of(const std::string& resource_version) {
   return kube::parse_resource_version(resource_version).value_or(0);
@@ -86,7 +82,7 @@ Result<std::optional<Ledger>> parse_ledger(const json& object) {
   Ledger ledger;
   const auto last_token = kube::integer_at(*found, "lastToken");
   if (!last_token) return unreadable("lastToken is missing");
-  if (*last_token < 0 || *last_token > most_token) return unreadable("lastToken is out of range");
+  if (*last_token < 0) return unreadable("lastToken is out of range");
   ledger.last_token = *last_token;
   ledger.seen = kube::text_at(*found, "seen");
   if (ledger.seen.empty()) return unreadable("seen is missing");
@@ -144,12 +140,6 @@ bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Led
 
 std::size_t room_in(const Ledger& ledger, std::size_t batch) noexcept {
   return batch - std::min(batch, ledger.pending.size());
-}
-
-std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept {
-  constexpr std::int64_t tokens_per_revision = 1000;
-  const auto revision = std::min(primitive_rv, std::uint64_t{most_token / tokens_per_revision});
-  return std::max(ledger.last_token, static_cast<std::int64_t>(revision) * tokens_per_revision);
 }
 
 }  // namespace konductor::core

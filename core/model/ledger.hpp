@@ -62,8 +62,4 @@ Ledger resolved(const Ledger& ledger, const LedgerView& view);
 /// Returns how many more grants have room, if `batch` may be pending.
 [[nodiscard]] std::size_t room_in(const Ledger& ledger, std::size_t batch) noexcept;
 
-/// Returns the token below the next one. New tokens are above last_token and above 1000 times the primitive's
-/// resourceVersion. So the tokens of a primitive that was created again are above its old ones.
-[[nodiscard]] std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept;
-
 }  // namespace konductor::core

@@ -1,6 +1,7 @@
 #include "core/model/readiness.hpp"
 
 #include "core/model/apply_manifests.hpp"
+#include "core/model/tokens.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
@@ -36,7 +37,7 @@ std::string phase_of(const ShownStatus& shown, const Primitive& primitive) {
 
 bool lasts(const std::string& reason) {
   return reason == invalid_spec || reason == ledger_unreadable || reason == plugin_quarantined ||
-         reason == unknown_field;
+         reason == unknown_field || reason == tokens_exhausted;
 }
 
 /// Returns whether the phase alone is enough for people. The plugin's phase does not show what the host found out, nor

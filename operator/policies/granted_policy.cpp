@@ -5,6 +5,7 @@
 #include "core/decision/turns.hpp"
 #include "core/model/claim_writes.hpp"
 #include "core/model/readiness.hpp"
+#include "core/model/tokens.hpp"
 #include "operator/policies/binding.hpp"
 
 #include <algorithm>
@@ -76,6 +77,9 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
     case Step::wait_for_room:
     case Step::say_stopped:
     case Step::say_unreadable: return use_.decider.hold_back(entry, &ledger, step, now);
+    case Step::say_no_tokens:
+      return use_.status.refuse(entry, &ledger, {core::tokens_exhausted, core::why_no_tokens(ledger, *entry.primitive)},
+                                now);
     case Step::say_dropped:
       entry.wake_by(use_.status.store_again(entry));
       return use_.status.refuse(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
@@ -192,7 +196,9 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
   obstacles.ledger_dropped = use_.status.is_ledger_dropped(entry) ||
                              (obstacles.no_ledger && core::stored_refusal(primitive, core::ledger_dropped));
   obstacles.may_try_store = now.mono >= use_.status.store_again(entry);
+  obstacles.no_tokens = !core::why_no_tokens(ledger, primitive).empty();
   obstacles.old_view = !is_covered;
+  obstacles.large_version = core::is_large_version(primitive.rv);
   obstacles.bindings_missing = binder_.has_claims(entry);
   obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
   return obstacles;

@@ -10,6 +10,8 @@ struct Obstacles {
   bool ledger_unreadable = false;  // somebody has edited the ledger, and it is malformed
   bool ledger_dropped = false;     // the API server does not store the ledger
   bool may_try_store = false;      // it is time to try again to store the ledger
+  bool no_tokens = false;          // the next fencing tokens would not fit into 64 bits
+  bool large_version = false;      // see core::is_large_version()
   bool no_ledger = false;          // the primitive has no ledger yet
   bool old_view = false;           // the view may lack claims whose grants have left the ledger
   bool bindings_missing = false;   // some waiting claims may still have to be bound to the primitive's UID
@@ -24,6 +26,7 @@ enum class Step {
   say_unreadable,
   store_ledger,  // write the ledger without new grants
   say_dropped,
+  say_no_tokens,
   renew_view,
   bind_claims,
   wait_for_answers,

@@ -1,5 +1,6 @@
 #include "core/model/primitive.hpp"
 #include "core/model/primitive_status.hpp"
+#include "core/model/tokens.hpp"
 #include "fuzz/fuzz.hpp"
 #include "fuzz/semaphore_kind.hpp"
 #include "fuzz/sentence.hpp"

@@ -299,7 +299,7 @@ kube::Response ApiModel::remove(const Call& call) {
 }
 
 void ApiModel::commit(Store& store, const kube::NamespacedName& name, Json after, const std::string& actor) {
-  after["metadata"]["resourceVersion"] = std::to_string(++revision_);
+  after["metadata"]["resourceVersion"] = std::to_string(next_revision());
   ObjectPtr& slot = store.objects[name];
   Commit made{store.served.resource,
               name,
@@ -317,7 +317,7 @@ void ApiModel::erase(Store& store, const kube::NamespacedName& name, const std::
   const auto found = store.objects.find(name);
   // The DELETED event shows the last state under the revision of the deletion.
   Json last = *found->second;
-  last["metadata"]["resourceVersion"] = std::to_string(++revision_);
+  last["metadata"]["resourceVersion"] = std::to_string(next_revision());
   Commit made{store.served.resource,
               name,
               std::make_shared<const Json>(std::move(last)),
@@ -356,6 +356,17 @@ int ApiModel::collect_garbage() {
     deleted += static_cast<int>(orphans.size());
   }
   return deleted;
+}
+
+void ApiModel::use_large_revisions(bool are_nanoseconds) {
+  revision_ = first_large_revision;
+  counts_nanoseconds_ = are_nanoseconds;
+}
+
+std::uint64_t ApiModel::next_revision() {
+  const auto nanoseconds = static_cast<std::uint64_t>(std::chrono::nanoseconds{elapsed_}.count());
+  revision_ = std::max(revision_ + 1, counts_nanoseconds_ ? first_large_revision + nanoseconds : 0);
+  return revision_;
 }
 
 void ApiModel::compact(std::uint64_t revision) {

@@ -70,6 +70,8 @@ struct WatchCursor {
   std::size_t read = 0;          // of the log
 };
 
+inline constexpr std::uint64_t first_large_revision = 1'752'013'134'641'247'019;
+
 /// A model of the Kubernetes API server over request and response values. One revision counter for everything, as etcd
 /// has it; time is what set_time() says. tests/integration/test_api_model.py holds it against the real one.
 class ApiModel {
@@ -81,6 +83,8 @@ class ApiModel {
     now_ = now;
     elapsed_ = elapsed;
   }
+  /// From now on revisions have 19 digits. They grow by 1 for each write, or with the nanoseconds of `elapsed`.
+  void use_large_revisions(bool are_nanoseconds);
   /// Called after each write, in the order of revisions.
   void observe(std::function<void(const Commit&)> observer) { observers_.push_back(std::move(observer)); }
 
@@ -123,6 +127,7 @@ class ApiModel {
     const std::string& actor;
   };
 
+  std::uint64_t next_revision();
   Store* store_of(const Target& target);
   kube::Response route(const Target& target, const kube::Request& request, const std::string& actor);
   kube::Response get(const Call& call) const;
@@ -142,6 +147,7 @@ class ApiModel {
   std::map<std::string, Page> pages_;
   std::vector<std::function<void(const Commit&)>> observers_;
   std::uint64_t revision_ = 100;
+  bool counts_nanoseconds_ = false;
   std::uint64_t compacted_ = 0;
   std::uint64_t uids_ = 0;
   std::uint64_t page_tokens_ = 0;

@@ -38,6 +38,11 @@ void ControlPlane::restart_server(Rng& rng) {
   for (const auto& client : clients_) client->cut_watch();
 }
 
+void ControlPlane::disconnect_proxy(Rng& rng) {
+  world_.hide_server(rng.between(std::chrono::milliseconds{100}, std::chrono::seconds{4}));
+  for (const auto& client : clients_) client->cut_watch();
+}
+
 void ControlPlane::delete_in_foreground(Rng& rng) {
   std::vector<SimClient*> in_pods;
   for (const auto& client : clients_) {

@@ -23,6 +23,8 @@ class ControlPlane {
 
   /// All watches of clients end. The next API server forbids every request for some seconds.
   void restart_server(Rng& rng);
+  /// All watches of clients end. An access proxy answers 404 to every request for some seconds.
+  void disconnect_proxy(Rng& rng);
   /// A Pod begins to terminate, and works on for a while. The garbage collector goes for its claims at once.
   void delete_in_foreground(Rng& rng);
 

@@ -65,6 +65,7 @@ void Simulation::cause(Trouble trouble, Rng& rng) {
     case Trouble::deleted_namespaces: return namespaces_.delete_one(rng);
     case Trouble::server_restarts: return control_plane_.restart_server(rng);
     case Trouble::foreground_deletions: return control_plane_.delete_in_foreground(rng);
+    case Trouble::proxy_outages: return control_plane_.disconnect_proxy(rng);
     case Trouble::quota_conflicts:
     case Trouble::slow_deletes:
     case Trouble::requests:

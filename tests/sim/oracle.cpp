@@ -172,6 +172,10 @@ void Oracle::on_record(const Commit& commit, const std::vector<Json>& added) {
     if (token <= history.highest_token) {
       violated(commit, "token " + std::to_string(token) + " does not grow: " + std::to_string(history.highest_token));
     }
+    // Few worlds create the primitive again at the very moment at which such a token would be repeated.
+    if (commit.revision >= first_large_revision &&
+        static_cast<std::uint64_t>(token) > (std::uint64_t{1} << 62U) + commit.revision)
+      violated(commit, "token " + std::to_string(token) + " is ahead of the resourceVersions");
     history.highest_token = std::max(history.highest_token, token);
     history.recorded[token] = {entry.at("uid").get<std::string>(), entry.at("units").get<std::int64_t>(),
                                entry.value("given", "")};

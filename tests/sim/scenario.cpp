@@ -19,7 +19,8 @@ constexpr std::array<std::string_view, static_cast<std::size_t>(Trouble::count)>
     "recreation",      "limit",
     "access",          "deleted_namespaces",
     "server_restarts", "foreground_deletions",
-    "quota_conflicts", "slow_deletes"};
+    "quota_conflicts", "slow_deletes",
+    "proxy_outages"};
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
@@ -64,6 +65,8 @@ bool read_pair(std::string_view key, std::string_view value, Scenario& scenario)
   if (key == "lasting") return read_number(value, scenario.lasting);
   if (key == "namespaces") return read_number(value, scenario.namespaces);
   if (key == "kubernetes") return read_flag(value, scenario.kubernetes);
+  if (key == "proxy") return read_flag(value, scenario.proxy);
+  if (key == "large_versions") return read_flag(value, scenario.large_versions);
   if (key == "faults") return read_flag(value, scenario.faults);
   if (key == "turbulent_s") return read_number(value, scenario.turbulent_s);
   if (key == "disturbances") return read_number(value, scenario.disturbances);
@@ -83,6 +86,7 @@ bool Scenario::allows(Trouble trouble) const {
   if (trouble == Trouble::recreation) return recreate && namespaces == 0;
   if (trouble == Trouble::limit) return change_limit;
   if (trouble == Trouble::access || trouble == Trouble::deleted_namespaces) return namespaces > 0;
+  if (trouble == Trouble::proxy_outages) return proxy;
   if (trouble >= Trouble::server_restarts) return kubernetes;
   return faults || trouble == Trouble::deletions;
 }
@@ -99,6 +103,8 @@ std::string to_text(const Scenario& scenario) {
   if (scenario.lasting > 0) text += ",lasting=" + std::to_string(scenario.lasting);
   if (scenario.namespaces > 0) text += ",namespaces=" + std::to_string(scenario.namespaces);
   if (scenario.kubernetes) text += ",kubernetes=1";
+  if (scenario.proxy) text += ",proxy=1";
+  if (scenario.large_versions) text += ",large_versions=1";
   std::string without;
   for (std::size_t i = 0; i < names.size(); ++i) {
     if ((scenario.without >> i & 1U) == 0) continue;

@@ -35,7 +35,9 @@ enum class Trouble : unsigned {
   foreground_deletions,  // the garbage collector goes for the claims of a Pod that still works
   quota_conflicts,       // a ResourceQuota answers a create with 409
   slow_deletes,          // a DELETE takes seconds, and is dropped if its sender gives up
-  count                  // of all
+  // Only in worlds with `proxy`.
+  proxy_outages,  // an access proxy answers 404 to every request
+  count           // of all
 };
 
 std::string_view to_string(Trouble trouble);
@@ -54,6 +56,8 @@ struct Scenario {
   int lasting = 0;          // of a thousand clients in Pods: so many claims have lifetime Pod, and nobody renews them
   int namespaces = 0;       // so many besides that of the primitive have clients, too
   bool kubernetes = false;  // the troubles from `server_restarts` on happen too
+  bool proxy = false;       // an access proxy is in front of the API server
+  bool large_versions = false;  // resourceVersions have 19 digits; in a third of the worlds they are nanoseconds
   bool faults = true;
   int turbulent_s = 60;          // of virtual time; then all is quiet, and everything must come to its end
   std::uint32_t without = 0;     // bits of Trouble

@@ -184,6 +184,7 @@ std::string SimClient::why_unfair(const kondctl::ClaimOutcome& outcome) const {
     return text.find(part) != std::string::npos;
   };
   if (outcome.code == kondctl::ExitCode::failed && has(cause, "resourcequotas")) return "fails for a quota's conflict";
+  if (has(cause, "install the CRDs") && !tenure_->allowed().empty()) return "believes the 404 of a proxy";
   for (const std::string& verb : tenure_->allowed()) {
     const std::string denial = "cannot " + verb + " resource \"" + kind_.declaration.claim.plural;
     if (outcome.code == kondctl::ExitCode::refused && has(cause, denial)) return "ends for a right that it has";

@@ -66,11 +66,12 @@ void SimDialogue::send(const DialogueStep::Sending& sending) {
       });
 }
 
-Result<kube::Response> SimDialogue::judged(const kube::Request& request, const Result<kube::Response>& answer) {
+Result<kube::Response> SimDialogue::judged(const kube::Request& request, Result<kube::Response> answer) {
   if (!answer) {
     refusals_.on_disconnect(clock_.mono());
     return answer;
   }
+  outage_.correct(request, *answer, answer->body != World::proxy_page);
   if (const Target target = parse_target(request.target).value(); answer->status < 300 && target.resource == claims_)
     allowed_.insert(target.is_watch() ? "get" : verb_of(request.method, target));
   if (auto refusal = refusals_.on_answer(request, *answer, clock_.mono())) return std::move(refusal->error);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kondctl/dialogue/dialogue.hpp"
+#include "kube/client/proxy_outage.hpp"
 #include "kube/client/transient_refusals.hpp"
 #include "kube/values/resource.hpp"
 #include "tests/sim/process.hpp"
@@ -51,7 +52,7 @@ class SimDialogue {
   void send(const kondctl::DialogueStep::Sending& sending);
   void open_watch(const kube::Request& request);
   /// Does to an answer what kondctl's client does.
-  [[nodiscard]] Result<kube::Response> judged(const kube::Request& request, const Result<kube::Response>& answer);
+  [[nodiscard]] Result<kube::Response> judged(const kube::Request& request, Result<kube::Response> answer);
   void show(const Commit& commit);
   void end_watch(Duration delay, std::optional<Error> error);
   void wake_at(std::optional<MonoTime> time);
@@ -67,6 +68,7 @@ class SimDialogue {
   kube::NamespacedName claim_;
   Resume resume_;
   Watch watch_;
+  kube::ProxyOutage outage_;
   kube::TransientRefusals refusals_;
   std::set<std::string> allowed_;
   std::optional<MonoTime> waking_;

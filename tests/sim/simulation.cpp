@@ -53,6 +53,7 @@ std::string gist(const ObjectPtr& object) {
 
 void Simulation::serve() {
   ApiModel& api = world_.api();
+  if (scenario_.large_versions) api.use_large_revisions(world_.rng().chance(333));
   world_.serve(kind_.declaration, {finality, immutability});
   api.serve({.resource = {"events.k8s.io", "v1", "events"}, .kind = "Event", .selectable = {}, .rules = {}});
   oracle_.believes = [this](const std::string& uid) {
@@ -304,6 +305,7 @@ Outcome Simulation::run() {
   disturb(chaos_, Trouble::crashes, Trouble::limit, seconds{3});
   if (scenario_.namespaces > 0) disturb(namespaces_.rng(), Trouble::access, Trouble::deleted_namespaces, seconds{12});
   if (scenario_.kubernetes) disturb(chaos_, Trouble::server_restarts, Trouble::foreground_deletions, seconds{12});
+  if (scenario_.proxy) disturb(chaos_, Trouble::proxy_outages, Trouble::proxy_outages, seconds{25});
   collect_garbage();
   const Duration turbulence = seconds{scenario_.turbulent_s};
   run_until(turbulence);

@@ -108,6 +108,8 @@ RandomWorld random_world(std::uint64_t seed) {
   if (seed > fixed_seeds && rng.chance(500)) world.kind = more_kinds[rng.between(0, std::ssize(more_kinds) - 1)];
   scenario.kubernetes = seed > fixed_seeds && rng.chance(300);
   if (seed > fixed_seeds && rng.chance(250)) world.kind = several_needs;
+  scenario.proxy = seed > fixed_seeds && rng.chance(300);
+  scenario.large_versions = seed > fixed_seeds && rng.chance(400);
   return world;
 }
 

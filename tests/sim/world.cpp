@@ -168,6 +168,7 @@ void World::send(const std::string& actor, Sending sending, Reply reply) {
 }
 
 std::optional<kube::Response> World::refusal_of(const kube::Request& request) const {
+  if (now_ < hidden_until_) return kube::Response{404, proxy_page, 0, {}};
   if (now_ >= forbids_until_) return std::nullopt;
   const Target target = parse_target(request.target).value();
   return response_of(forbidden(target.resource, target.object.name,

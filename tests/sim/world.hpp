@@ -84,7 +84,10 @@ class World {
   void cut_off(const std::string& actor, Duration length, bool silent);
   /// For so long the API server has not read the roles, and forbids every request from the network.
   void forbid_all(Duration length) { forbids_until_ = now_ + length; }
-  /// Returns the answer of such a server. Returns nothing while it allows requests.
+  /// For so long an access proxy answers every request from the network with 404 and `proxy_page`.
+  void hide_server(Duration length) { hidden_until_ = now_ + length; }
+  static constexpr const char* proxy_page = R"({"kind":"Status","message":"no such cluster","code":404})";
+  /// Returns the answer of such a server or proxy. Returns nothing while it allows requests.
   [[nodiscard]] std::optional<kube::Response> refusal_of(const kube::Request& request) const;
   /// All partitions are over.
   void heal() { partitions_.clear(); }
@@ -117,6 +120,7 @@ class World {
   Duration now_{0};
   Duration server_clock_{0};  // how far it has jumped in all
   Duration forbids_until_{0};
+  Duration hidden_until_{0};
   WallTime latest_wall_{};  // before it was set back
   std::map<Key, std::function<void()>> queue_;
   std::map<std::string, Partition> partitions_;

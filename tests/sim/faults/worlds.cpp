@@ -75,6 +75,15 @@ std::vector<FaultWorld> fault_worlds() {
                           semaphore_kind, "namespaces"));
   worlds.push_back(random({.name = "under kubernetes", .clients = 9, .limit = 1, .lasting = 400, .kubernetes = true},
                           semaphore_kind, "kubernetes"));
+  worlds.push_back(random({.name = "behind a proxy", .limit = 1, .proxy = true}, semaphore_kind, "proxy"));
+  worlds.push_back(random({.name = "large versions",
+                           .clients = 16,
+                           .limit = 8,
+                           .recreate = true,
+                           .storm = true,
+                           .large_versions = true,
+                           .turbulent_s = 20},
+                          semaphore_kind, "versions"));
   worlds.push_back(of_kind("once", {.name = "once", .clients = 10, .recreate = true, .change_limit = true}));
   worlds.push_back(of_kind("pool", {.name = "pool", .clients = 12, .limit = 3, .lasting = 400, .namespaces = 4}));
   worlds.push_back(of_kind(

@@ -1,5 +1,6 @@
 #include "core/model/ledger.hpp"
 
+#include "core/model/tokens.hpp"
 #include "tests/support/objects.hpp"
 
 #include <gtest/gtest.h>
@@ -134,17 +135,39 @@ TEST(LedgerTokens, grow_whatever_grew_before) {
   EXPECT_EQ(token_base({5000, "1", {}}, 0), 5000);
 }
 
-TEST(LedgerTokens, neither_overflow_nor_go_back_at_the_end_of_64_bits) {
+TEST(LedgerTokens, of_large_versions_begin_at_the_first_version_and_then_stay_a_batch_behind) {
+  constexpr std::uint64_t first = 1'752'013'134'641'247'019;
+  constexpr std::int64_t token = 6'363'699'153'068'634'923;
+  const std::string seen = std::to_string(first);
+  EXPECT_EQ(token_base({0, seen, {}}, first), token);
+  EXPECT_EQ(token_base({0, seen, {}}, first + 500), token);
+  EXPECT_EQ(token_base({0, seen, {}}, first + 5000), token + 4000);
+  EXPECT_EQ(token_base({token + 7, std::to_string(first + 400), {}}, first + 500), token + 7);
+  EXPECT_EQ(token_base({token + 7, seen, {}}, first + 5000), token + 4000);
+}
+
+TEST(LedgerTokens, of_large_versions_are_above_those_of_small_ones_and_of_release_0_4_0) {
+  constexpr std::uint64_t last_small = 4'611'686'018'427'387;
+  constexpr std::int64_t stuck_at = 4'611'686'018'427'387'903 + 128;
+  EXPECT_EQ(token_base({0, "1", {}}, last_small), 4'611'686'018'427'387'000);
+  EXPECT_GT(token_base({0, "1", {}}, last_small + 1), stuck_at);
+  EXPECT_TRUE(parse_ledger({{"status", {{"ledger", {{"lastToken", stuck_at}, {"seen", "1"}}}}}}));
+}
+
+TEST(LedgerTokens, end_before_a_batch_would_overflow) {
   constexpr auto most = std::numeric_limits<std::int64_t>::max();
-  for (const std::uint64_t rv : {std::uint64_t{9'223'372'036'854'775}, std::numeric_limits<std::uint64_t>::max()}) {
-    const auto base = token_base({5, "1", {}}, rv);
-    EXPECT_GT(base, 5) << rv;
-    EXPECT_LT(base, most - 1'000'000'000) << rv;
-  }
-  // With a token that was never given there is no next one: nothing is granted.
-  for (const std::int64_t last : {most, most / 2 + 1, std::int64_t{-1}}) {
-    EXPECT_FALSE(parse_ledger({{"status", {{"ledger", {{"lastToken", last}, {"seen", "1"}}}}}})) << last;
-  }
+  const auto fit = [](std::int64_t last, const std::string& version) {
+    auto object = test::Widget{}.object();
+    object["metadata"]["resourceVersion"] = version;
+    return why_no_tokens({last, version, {}}, parse_primitive(std::make_shared<const nlohmann::json>(object)).value())
+        .empty();
+  };
+  EXPECT_TRUE(fit(most - 1000, "4611686018427386903"));
+  EXPECT_EQ(token_base({0, "4611686018427386903", {}}, 4'611'686'018'427'386'903), most - 1000);
+  EXPECT_FALSE(fit(most - 999, "1"));
+  for (const char* version : {"4611686018427386904", "18446744073709551615", "123456789012345678901234567890"})
+    EXPECT_FALSE(fit(5, version)) << version;
+  EXPECT_FALSE(parse_ledger({{"status", {{"ledger", {{"lastToken", -1}, {"seen", "1"}}}}}}));
 }
 
 }  // namespace

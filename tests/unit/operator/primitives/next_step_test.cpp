@@ -18,6 +18,7 @@ const std::vector<Row> rows = {{&Obstacles::resting, Step::rest},
                                {&Obstacles::stopped, Step::say_stopped},
                                {&Obstacles::ledger_unreadable, Step::say_unreadable},
                                {&Obstacles::ledger_dropped, Step::say_dropped},
+                               {&Obstacles::no_tokens, Step::say_no_tokens},
                                {&Obstacles::old_view, Step::renew_view},
                                {&Obstacles::bindings_missing, Step::bind_claims},
                                {&Obstacles::batch_in_flight, Step::wait_for_answers}};
@@ -43,6 +44,8 @@ TEST(NextStep, stores_a_ledger_before_anything_depends_on_it) {
   EXPECT_EQ(next_step(obstacles), Step::store_ledger);
   obstacles.old_view = false;
   EXPECT_EQ(next_step(obstacles), Step::bind_claims) << "the first grant will store it";
+  obstacles.large_version = true;
+  EXPECT_EQ(next_step(obstacles), Step::store_ledger);
 }
 
 TEST(NextStep, finds_out_now_and_then_whether_the_server_stores_a_ledger_again) {

@@ -1,0 +1,54 @@
+#include "core/model/tokens.hpp"
+
+#include "kube/values/resource_version.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <limits>
+
+namespace konductor::core {
+namespace {
+
+constexpr std::uint64_t largest_batch = 1000;  // the schema allows no more pending grants
+constexpr std::uint64_t largest_token = std::numeric_limits<std::int64_t>::max();
+/// The tokens of small versions end here, and so did all tokens up to release 0.4.0.
+constexpr std::uint64_t large_offset = std::uint64_t{1} << 62U;
+constexpr std::uint64_t largest_version = largest_token - large_offset - largest_batch;
+
+std::uint64_t token_floor(const Ledger& ledger, std::uint64_t rv) noexcept {
+  if (!is_large_version(rv)) return rv * largest_batch;
+  // One write records a whole batch. If its tokens ran ahead of the versions, a primitive that is created again could
+  // repeat them. So they stay a batch behind.
+  std::uint64_t version = rv - largest_batch;
+  // Until the first grant, `seen` is the primitive's first version. Each claim is created or bound by a later write.
+  if (ledger.last_token == 0) version = std::clamp(kube::parse_resource_version(ledger.seen).value_or(rv), version, rv);
+  return large_offset + std::min(version, largest_version);
+}
+
+}  // namespace
+
+bool is_large_version(std::uint64_t rv) noexcept {
+  return rv > large_offset / largest_batch;
+}
+
+std::int64_t token_base(const Ledger& ledger, std::uint64_t primitive_rv) noexcept {
+  return std::max(ledger.last_token, static_cast<std::int64_t>(token_floor(ledger, primitive_rv)));
+}
+
+std::string why_no_tokens(const Ledger& ledger, const Primitive& primitive) {
+  // `rv` is 0 if the version has more than 64 bits.
+  if (primitive.rv > largest_version ||
+      primitive.resource_version.size() > std::numeric_limits<std::uint64_t>::digits10)
+    return fmt::format(
+        "nothing is granted, because no fencing token of 64 bits can follow the resourceVersion {}. Use a cluster "
+        "whose resourceVersions are at most {}",
+        primitive.resource_version, largest_version);
+  if (ledger.last_token > static_cast<std::int64_t>(largest_token - largest_batch))
+    return fmt::format(
+        "nothing is granted, because too few fencing tokens of 64 bits are left after status.ledger.lastToken {}. If "
+        "somebody has edited that field, set it back to the largest token that was granted",
+        ledger.last_token);
+  return {};
+}
+
+}  // namespace konductor::core
