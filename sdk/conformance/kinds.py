@@ -3,7 +3,7 @@ import itertools
 import time
 from collections.abc import Callable
 
-from conformance import scenarios
+from conformance import network, scenarios
 from conformance.holder import PATIENCE
 from conformance.scenarios import (
     BUSY,
@@ -83,6 +83,17 @@ def records_no_success_after_a_loss(stage: Stage) -> None:
     stage.world.api.delete(stage.ns, ONCE.claim_plural, stage.claim_of(holder)["metadata"]["name"])
     holder.exits(LOST)
     stage.holds("--key=v1").finish()
+
+
+@scenario_of(ONCE)
+def records_a_success_although_a_proxy_answers_404(stage: Stage) -> None:
+    stage.for_one_holder()
+    proxy = stage.http_proxy()
+    holder = stage.holds("--key=v1", server=proxy.url)
+    proxy.about, proxy.refusals = "/", {"PATCH": iter([network.NO_CLUSTER, network.NO_ROUTE])}
+    holder.finish()
+    assert proxy.refused["PATCH"] == 2
+    assert not stage.start("--wait", "--key=v1").exits(0).lines(), "the work has run again"
 
 
 @scenario_of(RATE_LIMIT)

@@ -37,29 +37,33 @@ def silent(proxy: TcpProxy) -> Iterator[None]:
 
 
 class Refusal(NamedTuple):
-    """An answer of the API server, in its own words."""
+    """An answer of the API server or of a proxy, in its own words. Without a reason it is a plain page."""
 
     code: int
     reason: str
     message: str
 
     def __bytes__(self) -> bytes:
-        body = json.dumps({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure", **self._asdict()})
-        return f"HTTP/1.1 {self.code} {self.reason}\r\nContent-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
+        status = json.dumps({"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure", **self._asdict()})
+        form, body = ("application/json", status) if self.reason else ("text/plain", self.message)
+        return f"HTTP/1.1 {self.code} {self.reason}\r\nContent-Type: {form}\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
 
 
 NOT_LOGGED_IN = Refusal(401, "Unauthorized", "Unauthorized")
 NO_ROLE = Refusal(403, "Forbidden", 'permits.sync.konductor.io is forbidden: User "ci" cannot get resource "permits" in API group "sync.konductor.io"')
 OVER_QUOTA = Refusal(403, "Forbidden", 'permits.sync.konductor.io "q" is forbidden: exceeded quota: claims')
 QUOTA_CONFLICT = Refusal(409, "Conflict", 'Operation cannot be fulfilled on resourcequotas "claims": the object has been modified')
+NO_CLUSTER = Refusal(404, "NotFound", "no such cluster")  # Teleport without an agent
+NO_ROUTE = Refusal(404, "", "404 page not found\n")  # Traefik without an endpoint
 
 
 class HttpProxy(fault_proxy.Proxy):
-    """A scenario sets its members. All but `headers` apply to requests about Permits, by their method."""
+    """A scenario sets its members. All but `headers` apply to requests whose path has `about`, by their method."""
 
     def __init__(self, upstream: object) -> None:
         super().__init__(argparse.Namespace(count_events=False, count_leases=False), fault_proxy.Faults(set(), set(), {}, {}, ""), upstream)
         self.url = ""
+        self.about = "/permits"
         self.loop: asyncio.AbstractEventLoop
         self.refusals: dict[str, Iterator[Refusal]] = {}  # requests pass when it is exhausted
         self.delays: dict[str, float] = {}  # seconds
@@ -75,7 +79,7 @@ class HttpProxy(fault_proxy.Proxy):
         self.loop.call_soon_threadsafe(self.cut)
 
     async def exchange(self, request: fault_proxy.Message, writer: asyncio.StreamWriter, up: object) -> bool:
-        if method := method_on_permits(request):
+        if method := self.method_of(request):
             self.asked[method] += 1
             if refusal := next(self.refusals.get(method, iter(())), None):
                 self.refused[method] += 1
@@ -92,13 +96,13 @@ class HttpProxy(fault_proxy.Proxy):
 
     async def forward(self, request: fault_proxy.Message, up: object) -> fault_proxy.Message:
         answer = await super().forward(request, up)
-        self.forwarded[method_on_permits(request)] += 1
+        self.forwarded[self.method_of(request)] += 1
         for name, value in self.headers().items():
             answer.headers = [pair for pair in answer.headers if pair[0] != name.encode()] + [[name.encode(), f" {value}".encode()]]
         return answer
 
     def fault_of(self, number: int, method: str, path: str) -> fault_proxy.Fault:
-        if "/permits" not in path or method not in self.loses_answer:
+        if self.about not in path or method not in self.loses_answer:
             return fault_proxy.Fault()
         self.loses_answer.remove(method)
         return fault_proxy.Fault(drop_response=True)
@@ -106,10 +110,9 @@ class HttpProxy(fault_proxy.Proxy):
     def log(self, *_: object) -> None:
         pass
 
-
-def method_on_permits(request: fault_proxy.Message) -> str:
-    method, target = request.start.decode().split(" ")[:2]
-    return method if "/permits" in target else ""
+    def method_of(self, request: fault_proxy.Message) -> str:
+        method, target = request.start.decode().split(" ")[:2]
+        return method if self.about in target else ""
 
 
 @contextlib.contextmanager

@@ -245,6 +245,48 @@ def releases_while_a_starting_server_refuses(stage: Stage) -> None:
     assert not stage.claims(), f"{holder} leaves its claim behind"
 
 
+def outlasts_404(holder: Holder, proxy: network.HttpProxy) -> None:
+    """An access proxy has lost the cluster. Its 404 says nothing about the claim or the CRDs."""
+    proxy.about = "/"
+    for refusal in (network.NO_CLUSTER, network.NO_ROUTE):
+        proxy.refused.clear()
+        proxy.restart(refusal)
+        holder.goes_on_until(f"it tries again after {refusal.message!r}", lambda: proxy.refused.total() >= 2)
+    proxy.refusals = {}
+
+
+@of_held_kinds
+def waits_while_a_proxy_answers_404(stage: Stage) -> None:
+    stage.for_one_holder()
+    proxy = stage.http_proxy()
+    first, second = stage.holds(), stage.waits(server=proxy.url)
+    outlasts_404(second, proxy)
+    first.finish()
+    second.works().finish()
+
+
+@of_held_kinds
+def holds_and_releases_while_a_proxy_answers_404(stage: Stage) -> None:
+    stage.for_one_holder()
+    proxy = stage.http_proxy()
+    holder = stage.holds(server=proxy.url)
+    outlasts_404(holder, proxy)
+    proxy.refusals = {method: iter([network.NO_CLUSTER, network.NO_ROUTE]) for method in ("PATCH", "DELETE")}
+    holder.works(after=time.time()).finish()
+    assert not stage.claims(), f"{holder} leaves its claim behind"
+
+
+@of_held_kinds
+def does_not_round_a_token_of_19_digits(stage: Stage) -> None:
+    last = 7 * 10**18  # a double cannot tell it from the next 512 integers
+    stage.for_one_holder()
+    api, where = stage.world.api, (stage.ns, stage.kind.plural, "q")
+    wait_for("it has a ledger", lambda: "ledger" in api.get(*where).get("status", {}), PATIENCE)
+    api.patch(*where, {"status": {"ledger": {"lastToken": last}}}, "status")
+    tokens = [stage.holds().finish().token for _ in range(2)]
+    assert tokens == [last + 1, last + 2], f"the tokens are rounded: {tokens}"
+
+
 @scenario
 def fails_at_once_without_a_right_or_if_admission_refuses(stage: Stage) -> None:
     stage.semaphore(1)

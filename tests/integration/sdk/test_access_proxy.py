@@ -1,0 +1,37 @@
+"""The programs behind an access proxy that answers 404 for a while. sdk/conformance has the same for holders."""
+import contextlib
+
+from conformance import network
+from harness.credentials import Kubeconfig
+from harness.gated_pods import gated_pod, pods_account
+from harness.jobs import Jobs, job, policies
+from harness.kinds import semaphore
+from harness.world import wait_for
+
+
+def test_the_controllers_continue_after_a_404_and_miss_no_crd(world, ns):
+    with contextlib.ExitStack() as stack:
+        def behind_proxy(account, *words):
+            proxy = stack.enter_context(network.http_proxy(world, account))
+            config = Kubeconfig(world)
+            proxy.about, config.cluster["server"] = "/", proxy.url
+            return proxy, stack.enter_context(world.operator(*words, kubeconfig=config.with_token("of-the-proxy")))
+        stack.enter_context(policies(world))
+        programs = [behind_proxy(world.kubeconfig), behind_proxy(world.kubeconfig, "jobs"),
+                    behind_proxy(stack.enter_context(pods_account(world)), "pods")]
+        jobs = Jobs(world, ns)
+        world.api.create(ns, "semaphores", semaphore("q", 1))
+        jobs.create(job("first"))
+        jobs.pod("first")
+        for proxy, _ in programs:
+            proxy.restart(network.NO_ROUTE)
+        world.api.create(ns, "pods", gated_pod("second", "semaphore.sync.konductor.io/q"))
+        for proxy, program in programs:
+            program.says("a proxy in front of the API server answered 404")
+            proxy.refusals = {}
+        is_gated = lambda: world.api.get(ns, "pods", "second")["spec"].get("schedulingGates")
+        wait_for("the Pod asks", lambda: len(world.api.list(ns, "permits")) == 2, 60)
+        assert is_gated() and not world.api.get(ns, "jobs", "first")["spec"]["suspend"]
+        jobs.succeed("first")
+        wait_for("the Pod starts", lambda: not is_gated(), 60)
+        assert not [line for _, program in programs for line in program.lines if "CustomResourceDefinition is not installed" in line]
