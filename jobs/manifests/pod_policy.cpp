@@ -20,6 +20,8 @@ using nlohmann::json;
 
 constexpr std::array written_on_pods = {waiting_annotation, started_annotation, gave_back_annotation, opened_annotation,
                                         token_annotation};
+/// OpenShift's admission sets these at each update of a Pod, whatever the request says, and before any policy looks.
+constexpr std::array written_by_openshift = {"openshift.io/scc", "security.openshift.io/validated-scc-subject-type"};
 constexpr int most_given_words = 4;  // of one Pod
 
 /// CEL: the keys in which two maps or objects differ. So it also covers the fields of later Kubernetes releases.
@@ -28,14 +30,14 @@ std::string changed_keys(const char* before, const char* after) {
 }
 
 json confining_variables() {
-  return json::array({core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
-                      core::named("oldGates", cel_gates("variables.was")),
-                      core::named("gateNames", cel_gates("variables.now")),
-                      core::named("oldNotes", "variables.was.metadata.?annotations.orValue({})"),
-                      core::named("notes", "variables.now.metadata.?annotations.orValue({})"),
-                      core::named("given", fmt::format("{}.filter(k, !(k in {}))",
-                                                       changed_keys("variables.oldNotes", "variables.notes"),
-                                                       core::cel_list(written_on_pods)))});
+  return json::array(
+      {core::named("was", "dyn(oldObject)"), core::named("now", "dyn(object)"),
+       core::named("oldGates", cel_gates("variables.was")), core::named("gateNames", cel_gates("variables.now")),
+       core::named("oldNotes", "variables.was.metadata.?annotations.orValue({})"),
+       core::named("notes", "variables.now.metadata.?annotations.orValue({})"),
+       core::named("given", fmt::format("{}.filter(k, !(k in {}) && !(k in {}))",
+                                        changed_keys("variables.oldNotes", "variables.notes"),
+                                        core::cel_list(written_on_pods), core::cel_list(written_by_openshift)))});
 }
 
 json confining_checks() {

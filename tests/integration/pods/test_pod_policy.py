@@ -50,6 +50,9 @@ PATCHES: list[tuple[str, Object, str]] = [
     *((pod, notes(word, value=value), "only its own annotations")
       for word in OF_PEOPLE for pod, value in (("plain", "new"), ("full", "new"), ("full", None))),
     ("plain", notes("item", "until"), "only its own annotations"),
+    ("plain", merged(gates(), nested("metadata.annotations", {
+        "openshift.io/scc": "restricted-v2", "security.openshift.io/validated-scc-subject-type": "serviceaccount"})), ""),
+    ("plain", nested("metadata.annotations", {"openshift.io/required-scc": "privileged"}), "only its own annotations"),
     ("plain", notes("seat"), "only its own annotations"),
     ("plain", nested("metadata.annotations", {"example.com/item": "a"}), "only its own annotations"),
     ("full", nested("metadata.annotations", None), "only its own annotations"),
