@@ -66,6 +66,9 @@ struct Need {
 /// The reason of an Event about a Job that waits and goes on by itself.
 inline constexpr const char* waiting_reason = "Waiting";
 
+/// The reason of an Event about a Job whose start the API server refuses.
+inline constexpr const char* start_refused = "StartRefused";
+
 /// The reason of an Event about a Job whose labels or annotations are wrong.
 inline constexpr const char* invalid_request = "InvalidRequest";
 inline constexpr const char* kueue_comes_first =

@@ -8,6 +8,12 @@
 #include <fmt/format.h>
 
 namespace konductor::jobs {
+namespace {
+
+/// kondctl of other releases reads these words from the waiting_annotation.
+constexpr std::string_view behind_other_gates = "another controller must first remove the scheduling gate ";
+
+}  // namespace
 
 std::optional<Needs> needs_of_idle_pod(const Job& pod) {
   const auto wrong = [](std::string why) { return Needs{{}, {true, invalid_request, std::move(why)}}; };
@@ -54,12 +60,19 @@ std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, 
 }
 
 std::optional<core::PlanEvent> other_gates_event(const Job& pod) {
-  auto others = pod.scheduling_gates;
-  std::erase_if(others, [](const std::string& gate) { return parse_gate_name(gate).has_value(); });
+  auto others = other_gates(pod);
+  for (const std::string& later : pod.type->later_gates) std::erase(others, later);
   if (others.empty()) return std::nullopt;
-  return core::PlanEvent{
-      false, waiting_reason,
-      fmt::format("another controller must first remove the scheduling gate {}", joined(others, " and "))};
+  return core::PlanEvent{false, waiting_reason, std::string(behind_other_gates) + joined(others, " and ")};
+}
+
+void hide_later_gates(Job& pod) {
+  const std::string_view note = pod.annotation(waiting_annotation);
+  if (note.empty() || needs_of_idle_pod(pod)) return;
+  const auto at = note.find(behind_other_gates);
+  const auto named = split_list(at == std::string_view::npos ? "" : note.substr(at + behind_other_gates.size()));
+  for (const std::string& gate : other_gates(pod))
+    if (std::ranges::count(named, gate) == 0) std::erase(pod.scheduling_gates, gate);
 }
 
 std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector<Need>& needs) {

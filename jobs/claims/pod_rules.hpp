@@ -23,9 +23,12 @@ inline constexpr const char* gates_are_final = "Scheduling gates cannot be chang
 /// Returns why the Pod cannot have these needs on these terms, and what to write instead. Empty if it can.
 [[nodiscard]] std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, const Terms& terms);
 
-/// Returns nothing unless the Pod has a gate of another controller. It asks for nothing meanwhile: that controller may
-/// wait for the end of a Pod which waits for the same grant.
+/// Returns nothing unless the Pod has a gate of another controller that is none of WorkloadType::later_gates. It asks
+/// for nothing meanwhile: that controller may wait for the end of a Pod which waits for the same grant.
 [[nodiscard]] std::optional<core::PlanEvent> other_gates_event(const Job& pod);
+/// For readers that do not know the flags of `konductor pods`: takes the later gates from a gated Pod. Those are the
+/// gates of other controllers that its waiting_annotation does not name.
+void hide_later_gates(Job& pod);
 
 /// Returns a Warning if a scheduler may start the Pod only together with others, which may wait for what it holds.
 [[nodiscard]] std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector<Need>& needs);

@@ -14,6 +14,7 @@ konductor_library(jobs_controller
     pod_lists.cpp
     reporter.cpp
     running_pod.cpp
+    start_check.cpp
     termination_check.cpp
     workload_writer.cpp
   HEADERS
@@ -33,6 +34,7 @@ konductor_library(jobs_controller
     pod_lists.hpp
     reporter.hpp
     running_pod.hpp
+    start_check.hpp
     state_timer.hpp
     termination_check.hpp
     workload_writer.hpp

@@ -30,6 +30,8 @@ class ClaimAcquirer {
   /// Puts the Job into its queue, and returns what next_step() needs to know. The Job is due again when it has waited
   /// for long enough to give a claim back.
   Situation update(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
+  /// Lets the Jobs behind this one ask, until its next update().
+  void stand_aside(const std::string& key) { set_demand(key, std::nullopt); }
   /// Call this when the Job asks for nothing any more.
   void leave_queue(const std::string& key, const KnownJob& known);
 

@@ -62,6 +62,7 @@ std::vector<BlockedJobs> JobMachine::blocked_jobs() const {
   for (const auto& [key, known] : view_.jobs()) {
     if (!known.job || !known.job->is_waiting()) continue;
     waiting.push_back({&*known.job, reporter_.obstacle(key), known.awaited_jobs});
+    if (auto refusal = starts_.refusal(key)) waiting.back().refusal = std::move(refusal->message);
     // The server's words name the Job. Without them the Jobs of a namespace that lacks a right have one cause.
     if (const auto refusal = refusals_.find(key); refusal != refusals_.end())
       waiting.back().obstacle = obstacle_of(*known.job, {{true, refusal->second.reason.reason, {}}});
@@ -123,13 +124,15 @@ bool JobMachine::backs_off(const std::string& key, const KnownJob& known, Now no
 void JobMachine::take_step(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
   const Job* job = known.job ? &*known.job : nullptr;
   const auto situation = claims_.update(key, known, needs, now);
-  const auto step = next_step(job, known.claims, needs, situation);
-  core::PlanEvent reason;
-  if (job != nullptr) {
-    if (const auto deadline = deadline_of(*job, needs); deadline && now.server < *deadline)
-      due_.add(key, now.mono + (*deadline - now.server));
-    reason = reporter_.report(*job, needs, explain(*job, known.claims, needs, situation), now);
+  if (starts_.has_withdrawn(key)) {
+    claims_.stand_aside(key);
+    claims_.renew(known, now);  // first, because the step that gives a claim back may be refused for ever
+    if (outbox_.is_busy(key)) return;
   }
+  const auto admitted = starts_.admit(key, known, needs, next_step(job, known.claims, needs, situation), now);
+  if (!admitted) return;
+  const Step& step = *admitted;
+  const auto reason = job == nullptr ? core::PlanEvent{} : report(known, needs, situation, now);
   if (step.kind == Step::Kind::remove) {
     // The reason of a refused claim must outlast it.
     if (job != nullptr && reason.warning && reporter_.annotate(*job, reason, now)) return;
@@ -160,10 +163,25 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
   }
 }
 
+/// Returns why the Job waits, or why it ends.
+core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, const Situation& situation, Now now) {
+  const Job& job = *known.job;
+  if (const auto deadline = deadline_of(job, needs); deadline && now.server < *deadline)
+    due_.add(job.key(), now.mono + (*deadline - now.server));
+  auto explanation = explain(job, known.claims, needs, situation);
+  const auto refusal = starts_.refusal(job.key());
+  if (!refusal || explanation.event.warning || explanation.event.reason == core::done_already)
+    return reporter_.report(job, needs, std::move(explanation), now);
+  refusals_.erase(job.key());
+  reporter_.report_refusal(job, *refusal, now);
+  return *refusal;
+}
+
 void JobMachine::forget(const std::string& key) {
   claims_.forget(key);
   termination_.forget(key);
   reporter_.forget(key);
+  starts_.forget(key);
   outbox_.forget(key);
   refusals_.erase(key);
   view_.forget(key);
@@ -215,6 +233,8 @@ void JobMachine::on_failure(const Call& call, const Error& error, Now now) {
     const bool may_pass = error.code == Errc::forbidden || error.code == Errc::unauthorized;
     retry.fail(may_pass ? Error{Errc::unavailable, {}} : error, {settings_.retry_first, settings_.retry_most},
                now.mono);
+    // Admission that refuses the start often refuses each write of the Job. People have been told of it.
+    if (is_refused_write(error) && starts_.has_withdrawn(call.job)) return;
     reporter_.log_warning(error.detail);
   }
   const bool helps_to_wait = is_old || is_retryable(error.code);

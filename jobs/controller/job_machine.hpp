@@ -3,6 +3,7 @@
 #include "jobs/controller/claim_acquirer.hpp"
 #include "jobs/controller/next_step.hpp"
 #include "jobs/controller/reporter.hpp"
+#include "jobs/controller/start_check.hpp"
 #include "jobs/controller/termination_check.hpp"
 #include "jobs/controller/workload_writer.hpp"
 #include "kube/client/view_event.hpp"
@@ -62,6 +63,7 @@ class JobMachine {
   void reconcile(const std::string& key, kube::Now now);
   bool backs_off(const std::string& key, const KnownJob& known, kube::Now now);
   void take_step(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
+  core::PlanEvent report(const KnownJob& known, const Needs& needs, const Situation& situation, kube::Now now);
   void on_failure(const Call& call, const Error& error, kube::Now now);
   void forget(const std::string& key);
 
@@ -72,7 +74,8 @@ class JobMachine {
   Reporter reporter_{{settings_, view_, outbox_, due_}};
   ClaimAcquirer claims_{{settings_, view_, outbox_, due_}};
   TerminationCheck termination_{{settings_, view_, outbox_, due_}};
-  WorkloadWriter workloads_{{view_, outbox_, claims_, termination_, reporter_}};
+  StartCheck starts_{{settings_, view_, outbox_, due_}};
+  WorkloadWriter workloads_{{view_, outbox_, claims_, termination_, reporter_, starts_}};
   std::map<std::string, Refusal> refusals_;  // by the keys of the Jobs
   bool leading_ = false;
 };

@@ -22,6 +22,8 @@ struct JobSettings {
   kube::Duration tidy_after = std::chrono::seconds{1};
   /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
   kube::Duration give_back_after = core::brief_wait;
+  /// A Job waits at most this long for the dry run of an older Job. A slow webhook must not stop all namespaces.
+  kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may lack a primitive this long after it was written.
   kube::Duration watch_lag = std::chrono::milliseconds{500};
   kube::Duration warn_after = std::chrono::seconds{30};  // of a name that does not exist, or a silent operator

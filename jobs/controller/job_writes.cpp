@@ -7,6 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <cstdint>
+#include <limits>
 #include <utility>
 
 namespace konductor::jobs {
@@ -20,7 +22,7 @@ void add_to_list(std::string& list, const std::string& item) {
 
 kube::Request patch_job(const Job& job, json patch, std::string_view subresource = {}) {
   patch["metadata"]["uid"] = job.uid;
-  patch["metadata"]["resourceVersion"] = job.resource_version;
+  if (!job.resource_version.empty()) patch["metadata"]["resourceVersion"] = job.resource_version;
   return kube::merge_patch(job.type->resource, job.name, patch, subresource);
 }
 
@@ -88,16 +90,17 @@ json grant_annotations(const std::vector<KeptClaim>& claims, std::string tokens 
   return annotations;
 }
 
-}  // namespace
-
 kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, kube::WallTime now) {
   json patch;
-  patch["spec"]["schedulingGates"] = nullptr;
+  json& left = patch["spec"]["schedulingGates"];
+  for (const std::string& gate : other_gates(pod)) left.push_back({{"name", gate}});
   json& annotations = patch["metadata"]["annotations"] = start_marks(pod, claims);
   annotations[opened_annotation] = kube::to_rfc3339_micro(now);
   annotations.update(grant_annotations(claims, std::string(pod.is_of_job ? pod.annotation(token_annotation) : "")));
   return patch_job(pod, std::move(patch));
 }
+
+}  // namespace
 
 kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms) {
   json patch = letting_go(job);
@@ -110,6 +113,28 @@ kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, co
   // By default the Job controller replaces a Pod that is still terminating, and both would work under one claim.
   if (!terms.keeps_replacement_policy) patch["spec"]["podReplacementPolicy"] = "Failed";
   return patch_job(job, std::move(patch));
+}
+
+kube::Request start_workload(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms,
+                             kube::WallTime now) {
+  return job.type->is_pod() ? open_gates(job, claims, now) : start_job(job, claims, terms);
+}
+
+kube::Request dry_run_of_start(Job job, const Needs& needs, kube::WallTime now) {
+  // The claims grant no value, because a policy may accept only real ones.
+  std::vector<KeptClaim> claims;
+  for (const Need& need : needs.all) {
+    if (need.kind->mode == core::Mode::observed) continue;
+    KeptClaim& kept = claims.emplace_back();
+    kept.kind = need.kind;
+    kept.claim.metadata.uid = "00000000-0000-0000-0000-000000000000";
+    kept.claim.status.token = std::numeric_limits<std::int64_t>::max();
+    if (need.kind->mode == core::Mode::granted) kept.claim.status.phase = core::Phase::granted;
+  }
+  job.resource_version.clear();
+  auto request = start_workload(job, claims, needs.terms, now);
+  request.target += "?dryRun=All";
+  return request;
 }
 
 kube::Request hold_job(const Job& job) {

@@ -15,8 +15,12 @@ namespace konductor::jobs {
 /// Lets the Job controller create the Job's Pods. In the same write the Job gets the started_annotation, and its Pods
 /// the token and the values of its grants.
 [[nodiscard]] kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms = {});
-/// Removes the scheduling gates of a Pod that has no others than Konductor's, and writes the same annotations.
-[[nodiscard]] kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, kube::WallTime now);
+/// Returns start_job(). For a Pod it removes Konductor's scheduling gates, and writes the same annotations.
+[[nodiscard]] kube::Request start_workload(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms,
+                                           kube::WallTime now);
+/// Asks whether the API server would accept start_workload(), with made-up claims. It alone applies to any version of
+/// the Job, because a new Job gets its first status at the same time.
+[[nodiscard]] kube::Request dry_run_of_start(Job job, const Needs& needs, kube::WallTime now);
 /// Suspends a Job whose run is over, and removes its running_annotation. Kueue alone suspends the Jobs in its queues.
 [[nodiscard]] kube::Request hold_job(const Job& job);
 

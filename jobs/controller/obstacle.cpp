@@ -51,18 +51,20 @@ std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting) {
   std::set<std::pair<std::string_view, std::string_view>> awaitable;
   for (const auto& one : waiting)
     if (one.job->type->is_native()) awaitable.emplace(one.job->name.ns, one.job->name.name);
-  std::map<Obstacle, std::vector<const Job*>> groups;
+  std::map<Obstacle, std::vector<const WaitingJob*>> groups;
   for (const auto& one : waiting) {
     if (!one.obstacle) continue;
     const auto waits_too = [&](const std::string& name) { return awaitable.contains({one.job->name.ns, name}); };
     if (one.obstacle->cause != Obstacle::closed || std::ranges::none_of(one.awaited, waits_too))
-      groups[*one.obstacle].push_back(one.job);
+      groups[*one.obstacle].push_back(&one);
   }
   std::vector<BlockedJobs> all;
   for (const auto& [obstacle, jobs] : groups) {
-    const Job& first =
-        *std::ranges::min(jobs, {}, [](const Job* job) { return std::tuple(waiting_since(*job), job->name.name); });
-    all.push_back({obstacle, jobs.size(), waiting_since(first)});
+    const WaitingJob* longest = std::ranges::min(
+        jobs, {}, [](const WaitingJob* one) { return std::tuple(waiting_since(*one->job), one->job->name.name); });
+    const Job& first = *longest->job;
+    all.push_back(
+        {obstacle, jobs.size(), waiting_since(first), obstacle.reason == start_refused ? longest->refusal : ""});
     if (!obstacle.kind.empty()) continue;
     all.back().obstacle.kind = first.type->kind;
     all.back().obstacle.object = first.name;

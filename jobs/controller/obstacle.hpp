@@ -40,13 +40,15 @@ struct WaitingJob {
   const Job* job = nullptr;
   std::optional<Obstacle> obstacle = {};
   std::span<const std::string> awaited = {};  // names of the Jobs that its own primitive waits for
+  std::string refusal = {};                   // of its start
 };
 
 /// One cause, and the Jobs that it keeps waiting.
 struct BlockedJobs {
   Obstacle obstacle;  // always names an object: the Job that has waited longest, if no other
   std::size_t jobs = 0;
-  kube::WallTime since{};  // when the longest of these waits began
+  kube::WallTime since{};    // when the longest of these waits began
+  std::string refusal = {};  // of that Job's start, if that is the cause
 };
 
 /// Returns each cause once. A Job that only waits for another waiting Job is no cause, and is left out.

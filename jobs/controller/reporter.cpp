@@ -6,12 +6,16 @@
 #include "kube/values/text.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 
 namespace konductor::jobs {
 namespace {
 
 using core::PlanEvent;
+
+constexpr auto refusal_pause = std::chrono::seconds{10};    // at least, between two writes about a refused start
+constexpr auto refusal_refresh = std::chrono::minutes{20};  // by default the API server keeps an Event for an hour
 
 /// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
 std::string place_in_line(const JobView& view, const KnownJob& known) {
@@ -71,6 +75,20 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
   return explanation.event;
 }
 
+/// If the annotation is refused too, `kondctl why` needs an Event that names the Job's present resourceVersion.
+void Reporter::report_refusal(const Job& job, const PlanEvent& refusal, kube::Now now) {
+  PerJob& known = jobs_[job.key()];
+  // The server's words name the Job. Without them the refused Jobs of a namespace have one cause.
+  known.obstacle = obstacle_of(job, {{true, refusal.reason, {}}});
+  if (job.annotation(waiting_annotation) == annotation_text(refusal)) return;
+  std::string state = job.resource_version + refusal.message;
+  if (now.mono < known.refusal_published + (state == known.refused_state ? refusal_refresh : refusal_pause)) return;
+  known.published.erase(refusal.reason + refusal.message);
+  if (!publish(job.key(), refusal, now)) return;
+  known.refused_state = std::move(state);
+  known.refusal_published = now.mono;
+}
+
 /// The other Jobs of a cycle see no change of their own when it begins or ends. So this wakes them.
 void Reporter::note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle) {
   if (of.cycle == cycle) return;
@@ -119,7 +137,12 @@ bool Reporter::annotate(const Job& job, const PlanEvent& reason, kube::Now now) 
     use_.due.add(job.key(), not_before);
     return false;
   }
-  Call call = job_write_call(use_.view, job);
+  // A second leader may not know of the refusal. The two must not overwrite each other without a pause.
+  const bool is_refusal = reason.reason == start_refused;
+  if (is_refusal && now.mono < jobs_[job.key()].refusal_annotated + refusal_pause) return false;
+  Call call = job_write_call(use_.view, job, [this, is_refusal, key = job.key()](kube::Now then) {
+    if (is_refusal) jobs_[key].refusal_annotated = then.mono;
+  });
   call.lane = Call::Lane::annotation;
   use_.outbox.send(std::move(call), annotate_waiting(job, text));
   return true;

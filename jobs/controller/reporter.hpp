@@ -36,6 +36,8 @@ class Reporter {
 
   /// Publishes the Events about this state of the Job. Returns the reason why it waits.
   core::PlanEvent report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now);
+  /// Takes the place of report() for a Job whose start is refused.
+  void report_refusal(const Job& job, const core::PlanEvent& refusal, kube::Now now);
   /// Publishes an Event, unless it was published before. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
   /// Writes the reason into the waiting_annotation, or removes that. Returns whether it has sent a request.
@@ -53,6 +55,9 @@ class Reporter {
     std::set<std::string> published;  // reasons and messages of Events
     std::optional<Obstacle> obstacle;
     std::vector<kube::NamespacedName> cycle;  // the Jobs through which it waits for itself
+    std::string refused_state;  // the Job's resourceVersion and the message, at the last Event about a refused start
+    kube::MonoTime refusal_published = kube::MonoTime::min();
+    kube::MonoTime refusal_annotated = kube::MonoTime::min();
   };
 
   void note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle);

@@ -3,6 +3,8 @@
 #include "jobs/controller/job_calls.hpp"
 #include "jobs/controller/job_writes.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <utility>
 
 namespace konductor::jobs {
@@ -14,8 +16,14 @@ void WorkloadWriter::start(const Job& job, const std::vector<KeptClaim>& claims,
   const auto announce = [this, key = job.key()](kube::Now then) {
     if (const auto* known = use_.view.find(key)) use_.reporter.publish(key, start_event(known->claims), then);
   };
-  use_.outbox.send(job_write_call(use_.view, job, announce),
-                   job.type->is_pod() ? open_gates(job, claims, now.server) : start_job(job, claims, terms));
+  Call call = job_write_call(use_.view, job, announce);
+  call.take = [this, key = job.key(), take = call.take](Result<nlohmann::json> answer,
+                                                        kube::Now then) -> Result<Answered> {
+    if (answer || !is_refused_write(answer.error())) return take(std::move(answer), then);
+    use_.starts.on_refused_start(key, answer.error(), then.mono);
+    return Answered::undecided;
+  };
+  use_.outbox.send(std::move(call), start_workload(job, claims, terms, now.server));
 }
 
 void WorkloadWriter::hold(const Job& job) {

@@ -2,6 +2,7 @@
 
 #include "jobs/controller/claim_acquirer.hpp"
 #include "jobs/controller/reporter.hpp"
+#include "jobs/controller/start_check.hpp"
 #include "jobs/controller/termination_check.hpp"
 
 #include <vector>
@@ -17,6 +18,7 @@ class WorkloadWriter {
     ClaimAcquirer& claims;
     TerminationCheck& termination;
     Reporter& reporter;
+    StartCheck& starts;
   };
   explicit WorkloadWriter(const Uses& uses) : use_(uses) {}
 

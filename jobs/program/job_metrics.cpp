@@ -1,6 +1,7 @@
 #include "jobs/program/job_metrics.hpp"
 
 #include "core/drivers/exposition.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -13,11 +14,12 @@ namespace {
 
 /// So many causes have a series of their own in each metric. All others share series without kind, namespace and name.
 constexpr std::size_t most_causes = 1000;
+constexpr std::size_t longest_quote = 300;  // bytes
 
 void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers& numbers) {
   std::map<std::string, std::int64_t> blocked;  // by labels
   std::map<std::string, std::int64_t> closed;
-  for (const auto& [obstacle, jobs, since] : numbers.blocked) {
+  for (const auto& [obstacle, jobs, since, refusal] : numbers.blocked) {
     const bool is_closed = obstacle.cause == Obstacle::closed;
     const bool has_room = (is_closed ? closed : blocked).size() < most_causes;
     const auto shown = [has_room](const std::string& text) { return has_room ? core::escaped(text) : std::string{}; };
@@ -27,8 +29,9 @@ void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers
       const std::int64_t waited = std::chrono::duration_cast<std::chrono::seconds>(numbers.now - since).count();
       closed[labels] = std::max(closed[labels], waited);
     } else {
-      blocked[fmt::format(R"({},cause="{}",reason="{}")", labels, obstacle.cause, core::escaped(obstacle.reason))] +=
-          static_cast<std::int64_t>(jobs);
+      auto series = fmt::format(R"({},cause="{}",reason="{}")", labels, obstacle.cause, core::escaped(obstacle.reason));
+      if (!refusal.empty()) series += fmt::format(R"(,message="{}")", shown(kube::one_line(refusal, longest_quote)));
+      blocked[series] += static_cast<std::int64_t>(jobs);
     }
   }
   const auto add = [&](std::string_view word, std::string_view help, const std::map<std::string, std::int64_t>& all) {

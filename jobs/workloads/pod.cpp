@@ -43,6 +43,12 @@ std::optional<GateName> parse_gate_name(std::string_view gate) {
   return GateName{gate.substr(0, at > 0 ? at - 1 : 0), gate.substr(at + std::string_view(prefix).size())};
 }
 
+std::vector<std::string> other_gates(const Job& pod) {
+  auto others = pod.scheduling_gates;
+  std::erase_if(others, [](const std::string& gate) { return parse_gate_name(gate).has_value(); });
+  return others;
+}
+
 std::vector<std::string> uids_to_hold(const Job& pod) {
   std::vector<std::string> uids;
   if (pod.has_annotation(until_annotation)) return uids;

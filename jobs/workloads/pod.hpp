@@ -38,6 +38,9 @@ struct GateName {
 /// Returns nothing for a gate of another controller.
 [[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
 
+/// Returns the Pod's scheduling gates of other controllers.
+[[nodiscard]] std::vector<std::string> other_gates(const Job& pod);
+
 /// Returns the UIDs of the claims that the Pod was started with, and holds until it has ended.
 [[nodiscard]] std::vector<std::string> uids_to_hold(const Job& pod);
 

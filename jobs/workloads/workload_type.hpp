@@ -63,10 +63,11 @@ struct WorkloadType {
   std::vector<Sign> finished;   // any of them: it creates no more Pods
   std::vector<Sign> succeeded;  // any of them; empty: it never counts as a success
   Pods pods;
-  std::vector<std::string> skip_if_label;  // an object with one of these labels is a child, and its parent asks
-  std::vector<Sign> required;              // all of them, or the object cannot wait; all are fields
-  bool can_restart = false;                // a finished object can run again
-  bool started_by_kueue = true;            // false: Kueue's label on the object is for its Pods
+  std::vector<std::string> skip_if_label;     // an object with one of these labels is a child, and its parent asks
+  std::vector<Sign> required;                 // all of them, or the object cannot wait; all are fields
+  bool can_restart = false;                   // a finished object can run again
+  bool started_by_kueue = true;               // false: Kueue's label on the object is for its Pods
+  std::vector<std::string> later_gates = {};  // only for Pods: scheduling gates that other controllers open after ours
 
   /// Only a batch/v1 Job has a Pod template that this program writes, and can be ended by a
   /// write of its status.

@@ -259,7 +259,10 @@ Result<void> run_controller(const Options& options, core::PluginRegistry& regist
   const auto warn = [](const std::string& sentence) { spdlog::warn("{}", sentence); };
   core::decide_in_children(registry, {.warn = warn, .elapsed = kube::mono_now, .output = log.plugin_output()});
   if (options.task == Task::run) return App(options, registry).run(environment);
-  if (options.task == Task::pods) types.assign(1, jobs::pod_type());
+  if (options.task == Task::pods) {
+    types.assign(1, jobs::pod_type());
+    types.front().later_gates = options.later_gates;
+  }
   return jobs::run_jobs(options, {registry.kinds(), std::move(types), options.workload_files, options.allow_unconfined},
                         environment);
 }

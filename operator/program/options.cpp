@@ -1,13 +1,18 @@
 #include "operator/program/options.hpp"
 
 #include "core/observe/resolved_need.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "jobs/workloads/workload_table.hpp"
 #include "kube/client/elector.hpp"
 #include "kube/config/pasted_content.hpp"
+#include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <fmt/format.h>
 #include <string>
@@ -42,6 +47,20 @@ Result<void> read(const char* flag, const std::string& text, Duration& into) {
   const auto parsed = kube::parse_duration(text);
   if (!parsed) return wrong(std::string(flag) + ": " + parsed.error().detail);
   into = *parsed;
+  return {};
+}
+
+/// Returns an empty text if the list has only names of other controllers' scheduling gates.
+std::string why_not_other_gates(const std::string& list) {
+  const auto is_of_name = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '/';
+  };
+  for (const std::string& name : jobs::split_list(list)) {
+    if (jobs::parse_gate_name(name) || !std::ranges::all_of(name, is_of_name))
+      return fmt::format(
+          "{} is not the name of another controller's scheduling gate. Copy it from the Pod's spec.schedulingGates",
+          kube::quoted(name));
+  }
   return {};
 }
 
@@ -173,6 +192,15 @@ void add_pods(CLI::App& app, Options& options, const CLI::Option* metrics) {
   });
   pods->add_flag("--allow-unconfined", options.allow_unconfined,
                  "Start even if no admission policy confines this user's right to patch Pods");
+  const auto take_gates = [&options](const std::vector<std::string>& lists) {
+    options.later_gates = jobs::split_list(jobs::joined(lists));
+  };
+  pods->add_option_function<std::vector<std::string>>(
+          "--later-gates", take_gates,
+          "Scheduling gates that other controllers open only after Konductor's, with commas; may be repeated")
+      ->type_name("LIST")
+      ->allow_extra_args(false)
+      ->check(why_not_other_gates);
 }
 
 void add_stage(CLI::App& app, Options& options) {

@@ -33,6 +33,7 @@ struct Options : core::ControllerOptions {
   std::vector<std::string> workloads;       // each is a list of built-in types, as it was typed
   std::vector<std::string> workload_files;  // paths of files with more types
   bool allow_unconfined = false;            // for Task::pods
+  std::vector<std::string> later_gates;     // for Task::pods
   // For Task::manifests: print these, and not the CRDs and roles.
   std::optional<core::GuardLevel> guards;
   std::optional<jobs::JobManifests> jobs;

@@ -262,6 +262,7 @@ kube::Response ApiModel::patch(const Call& call) {
   }
   if (after == before) return answer(200, shown(before, call.request));
   if (!same_content(before, after)) after["metadata"]["generation"] = before["metadata"].value("generation", 1) + 1;
+  if (call.target.parameter("dryRun") == "All") return answer(200, shown(after, call.request));
   commit(call.store, call.target.object, std::move(after), call.actor);
   return answer(200, shown(*found->second, call.request));
 }

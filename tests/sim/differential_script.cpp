@@ -48,7 +48,7 @@ class Script {
 
   void step() {
     const std::string name(1, static_cast<char>('a' + rng_.between(0, 3)));
-    switch (rng_.between(0, 7)) {
+    switch (rng_.between(0, 8)) {
       case 0:
       case 1: return play(name, kube::create(things, ns, object(name)));
       case 2:
@@ -57,6 +57,11 @@ class Script {
       case 3: return play(name, kube::get(things, {ns, name}));
       case 4: return play("", list());
       case 5: return play(name, kube::merge_patch(things, {ns, name}, patch(name), "status"));
+      case 6: {
+        auto dry_run = kube::merge_patch(things, {ns, name}, patch(name));
+        dry_run.target += "?dryRun=All";
+        return play(name, dry_run);
+      }
       default: return play(name, kube::merge_patch(things, {ns, name}, patch(name)));
     }
   }

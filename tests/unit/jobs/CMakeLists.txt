@@ -15,6 +15,7 @@ konductor_test(NAME unit_jobs
     explanation_test.cpp
     replicas_test.cpp
     several_needs_test.cpp
+    start_check_test.cpp
     workload_table_test.cpp
     workloads_test.cpp
     pods_test.cpp

@@ -119,8 +119,8 @@ void JobBench::answer(const jobs::Outgoing& to, const json& object) {
   machine.on_answer(to.id, kube::Response{.status = 200, .body = object.dump(), .date = {}}, now);
 }
 
-void JobBench::refuse(const jobs::Outgoing& to, int status, const std::string& reason) {
-  const json words = {{"kind", "Status"}, {"reason", reason}, {"message", "no"}, {"details", {{"name", "x"}}}};
+void JobBench::refuse(const jobs::Outgoing& to, int status, const std::string& reason, const std::string& message) {
+  const json words = {{"kind", "Status"}, {"reason", reason}, {"message", message}, {"details", {{"name", "x"}}}};
   machine.on_answer(to.id, kube::Response{.status = status, .body = words.dump(), .date = {}}, now);
 }
 
@@ -145,7 +145,10 @@ std::vector<jobs::Outgoing> JobBench::work() {
   std::vector<jobs::Outgoing> sent;
   for (bool again = true; std::exchange(again, false);) {
     for (auto& out : machine.work(now)) {
-      if (take_note(out)) {
+      if (passes_dry_runs && is_dry_run(out)) {
+        answer(out, json::object());
+        again = true;
+      } else if (take_note(out)) {
         again = true;
       } else if (about(out) == "POST events") {
         const auto event = body(out);
@@ -177,6 +180,10 @@ std::string about(const jobs::Outgoing& out) {
   const auto start = path.find(marker);
   const auto what = start == std::string::npos ? path : path.substr(start + marker.size());
   return std::string(kube::to_string(out.request.method)) + " " + what;
+}
+
+bool is_dry_run(const jobs::Outgoing& out) {
+  return out.request.target.ends_with("dryRun=All");
 }
 
 json body(const jobs::Outgoing& out) {

@@ -70,7 +70,7 @@ class JobBench {
   void name_space(const std::string& name, const Annotations& labels = {});
 
   void answer(const jobs::Outgoing& to, const nlohmann::json& object);
-  void refuse(const jobs::Outgoing& to, int status, const std::string& reason);
+  void refuse(const jobs::Outgoing& to, int status, const std::string& reason, const std::string& message = "no");
   /// Answers a list of Pods.
   void pods(const jobs::Outgoing& to, int running);
 
@@ -84,6 +84,7 @@ class JobBench {
   std::vector<std::string> events;  // "Warning Reason: message"
   kube::Now now{kube::MonoTime{std::chrono::seconds{50}}, kube::WallTime{std::chrono::seconds{3000}}};
   std::vector<std::string> notes;  // the values that the waiting_annotation got
+  bool passes_dry_runs = true;     // work() answers them too
 
  private:
   bool take_note(const jobs::Outgoing& out);
@@ -93,6 +94,7 @@ class JobBench {
 
 /// "PATCH jobs/nightly", "POST tickets", "GET pods": what a request is about.
 std::string about(const jobs::Outgoing& out);
+bool is_dry_run(const jobs::Outgoing& out);
 nlohmann::json body(const jobs::Outgoing& out);
 
 }  // namespace konductor::test

@@ -70,7 +70,7 @@ struct OwnPrimitive : testing::Test {
   std::vector<std::string> causes() {
     bench.work();
     std::vector<std::string> all;
-    for (const auto& [obstacle, count, since] : bench.machine.blocked_jobs())
+    for (const auto& [obstacle, count, since, refusal] : bench.machine.blocked_jobs())
       all.push_back(std::string(obstacle.cause) + " " + obstacle.kind + "/" + obstacle.object.name + " " +
                     std::to_string(count));
     return all;

@@ -129,6 +129,18 @@ TEST(GatedPod, asks_only_after_other_controllers) {
   EXPECT_FALSE(made["metadata"].contains("ownerReferences"));
 }
 
+TEST(GatedPod, does_not_wait_for_a_later_gate_and_leaves_it_closed) {
+  auto type = jobs::pod_type();
+  type.later_gates = {"Last"};
+  const auto all = kinds();
+  const auto last = *jobs::parse_job(pod({"Last", gate}), type);
+  EXPECT_EQ(jobs::needs_of(last, all).all.size(), 1U);
+  EXPECT_EQ(json::parse(jobs::start_workload(last, {}, {}, {}).body)["spec"].dump(),
+            R"({"schedulingGates":[{"name":"Last"}]})");
+  EXPECT_THAT(jobs::needs_of(*jobs::parse_job(pod({"Last", "First", gate}), type), all).event.message,
+              testing::EndsWith("gate First"));
+}
+
 TEST(GatedPod, gets_its_token_behind_that_of_its_job_in_the_write_that_opens_the_gate) {
   for (const auto& [label, tokens] : {std::pair("app", "7"), std::pair("batch.kubernetes.io/controller-uid", "3,7")}) {
     json object = pod({gate}, {{"token", "3"}});
@@ -289,6 +301,7 @@ TEST(GatedPod, has_not_lost_a_claim_that_is_only_not_listed_yet) {
 
 TEST(GatedPod, costs_a_new_leader_no_write) {
   PodBench bench(pod({gate}, {{"waiting", "Waiting: widget w: Because"}}), {claim("Pending")});
+  bench.passes_dry_runs = false;
   EXPECT_TRUE(bench.work().empty());
   EXPECT_THAT(bench.events, IsEmpty());
   EXPECT_THAT(bench.notes, IsEmpty());

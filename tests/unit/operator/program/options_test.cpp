@@ -98,6 +98,15 @@ TEST(Options, of_the_program_for_pods_have_their_own_port_and_flag) {
   EXPECT_FALSE(parse({"manifests", "--pods", "--jobs=role"}));
 }
 
+TEST(Options, take_later_gates_of_other_controllers_only) {
+  EXPECT_THAT(parse({"pods", "--later-gates", " Quota, example.com/a,\n", "--later-gates=b"})->later_gates,
+              testing::ElementsAre("Quota", "example.com/a", "b"));
+  EXPECT_TRUE(parse({"pods", "--later-gates", ""})->later_gates.empty());
+  for (const char* list : {"a;b", "example.com/*", "a,widget.sync.konductor.io/w"})
+    EXPECT_THAT(parse({"pods", "--later-gates", list}).error().detail, testing::HasSubstr("spec.schedulingGates"));
+  EXPECT_FALSE(parse({"jobs", "--later-gates=a"}));
+}
+
 TEST(Options, take_folders_of_plugins) {
   const auto options = parse({"--plugin-dir", "/a", "--trust-plugin-dir=/open", "--plugin-dir=/b"});
   ASSERT_TRUE(options);
