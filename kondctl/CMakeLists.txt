@@ -220,6 +220,7 @@ konductor_library(kondctl_views
     why/graph/owner_links.cpp
     why/graph/pod_facts.cpp
     why/graph/primitive_node.cpp
+    why/graph/refused_starts.cpp
     why/graph/rollouts.cpp
     why/graph/snapshot.cpp
     why/graph/source.cpp
@@ -257,6 +258,7 @@ konductor_library(kondctl_views
     why/graph/owner_links.hpp
     why/graph/pod_facts.hpp
     why/graph/primitive_node.hpp
+    why/graph/refused_starts.hpp
     why/graph/rollouts.hpp
     why/graph/snapshot.hpp
     why/graph/source.hpp

@@ -1,5 +1,6 @@
 #include "kondctl/why/advice/findings.hpp"
 
+#include "jobs/claims/needs.hpp"
 #include "kondctl/why/advice/circles.hpp"
 #include "kondctl/why/advice/prospects.hpp"
 #include "kondctl/why/advice/queue_cures.hpp"
@@ -189,7 +190,8 @@ std::optional<Finding> circle_in(const Graph& graph, const Reach& reach) {
 bool cannot_work(const Node& node, kube::WallTime now) {
   if (!node.cause || node.cause->from > now) return false;
   const std::string& reason = node.cause->reason;
-  return reason == not_running_reason || reason == no_pod_reason || reason == sidecar_reason || reason == "Suspended";
+  return reason == not_running_reason || reason == no_pod_reason || reason == sidecar_reason || reason == "Suspended" ||
+         reason == jobs::start_refused;
 }
 
 /// Returns how to get past each holder that cannot work, with the node that is to blame.

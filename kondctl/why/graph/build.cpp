@@ -9,6 +9,7 @@
 #include "kondctl/why/graph/need_links.hpp"
 #include "kondctl/why/graph/owner_links.hpp"
 #include "kondctl/why/graph/primitive_node.hpp"
+#include "kondctl/why/graph/refused_starts.hpp"
 #include "kondctl/why/graph/rollouts.hpp"
 #include "kondctl/why/graph/wait_links.hpp"
 #include "kondctl/why/graph/work_signs.hpp"
@@ -75,6 +76,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
     add_waits(graph, cluster, name, facts);
     if (facts.gated) add_gated_pod(graph, cluster, *facts.gated, firsts);
   });
+  judge_refused_starts(graph, cluster);
   judge_gate_holders(graph, cluster);
   judge_uncounted_pods(graph, cluster);
   for (NodeId id = 0; id < stored; ++id)

@@ -2,6 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "jobs/workloads/workload_rows.hpp"
@@ -131,7 +132,8 @@ DeploymentFacts read_deployment(const json& object) {
 }
 
 RefusalFacts read_refusal(const json& event) {
-  return {text_at(event, "involvedObject.uid"), text_at(event, "message"), time_at(event, "lastTimestamp")};
+  return {text_at(event, "involvedObject.uid"), text_at(event, "message"), time_at(event, "lastTimestamp"),
+          text_at(event, "involvedObject.resourceVersion")};
 }
 
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
@@ -154,6 +156,7 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
                                            const Catalogue& catalogue) {
   auto job = jobs::parse_job(object, type);
   if (!job) return std::nullopt;
+  if (type.is_pod()) jobs::hide_later_gates(*job);
   auto needs = jobs::needs_of(*job, catalogue.kinds);
   // Other tools keep whole manifests in annotations, and the inventory has every workload that exists.
   std::erase_if(job->annotations, [](const auto& one) {

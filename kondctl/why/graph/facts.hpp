@@ -48,11 +48,12 @@ struct WorkloadFacts {
   std::vector<std::string> containers = {};  // the names in its template
 };
 
-/// An Event that says why the API server has refused a Pod of a workload.
+/// An Event that says why the API server has refused a Pod of a workload, or its start.
 struct RefusalFacts {
   std::string uid;  // of the workload
   std::string message;
   std::optional<kube::WallTime> time;
+  std::string resource_version;  // of the workload at that time
 };
 
 struct DeploymentFacts {

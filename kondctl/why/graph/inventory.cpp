@@ -71,6 +71,9 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   const auto* workload = std::get_if<WorkloadFacts>(&*facts);
   if (workload != nullptr && workload->lacks_pod_since && !workload->job.is_held && !workload->job.is_over())
     listings_.try_emplace(refusal_source(scope));
+  if ((pod != nullptr && pod->gated) ||
+      (workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty()))
+    listings_.try_emplace(refusal_source(scope, Of::refused_starts));
   objects.insert_or_assign(known, name, std::move(*facts));
   return true;
 }
@@ -82,7 +85,8 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
     case Of::claims: return read_claim(*event.object, *source.kind, catalogue_);
     case Of::workloads: return read_workload(*event.object, *source.type, catalogue_);
     case Of::deployments: return read_deployment(*event.object);
-    case Of::refusals: return read_refusal(*event.object);
+    case Of::refusals:
+    case Of::refused_starts: return read_refusal(*event.object);
     default: return pods_.read(*event.object);
   }
 }
@@ -156,6 +160,7 @@ std::vector<std::string> Inventory::gaps() const {
       std::ranges::none_of(listings_, [](const auto& one) { return one.first.kind != nullptr && !one.second.refusal; });
   for (const auto& [source, listing] : listings_) {
     const bool is_optional = source.of == Of::election || source.of == Of::refusals ||
+                             source.of == Of::refused_starts ||
                              (source.type != nullptr && !source.type->is_batch_job());
     if (!listing.refusal || listing.refusal->code == Errc::not_installed || is_optional || source.ns != home_) continue;
     if (listing.refusal->code != Errc::forbidden) {

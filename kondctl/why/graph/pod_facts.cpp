@@ -2,6 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
@@ -136,13 +137,18 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   if (facts.has_ended() || (!has_gates && opened_at.empty())) return;
   auto read = read_workload(pod, jobs::pod_type(), catalogue);
   if (!read) return;
-  if (has_gates) {
-    if (read->job.suspended || read->needs.event.warning)
-      facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
+  if (read->job.suspended || (opened_at.empty() && read->needs.event.warning)) {
+    facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
     const jobs::Terms& terms = read->needs.terms;
     facts.opened = OpenedPod{*since, terms.holds_until_ready, terms.ready_timeout.has_value(), read->job.is_ready,
                              std::ssize(jobs::uids_to_hold(read->job))};
+    if (!has_gates) return;
+    facts.trouble =
+        Cause{not_running_reason,
+              fmt::format("has had its turn, and waits until another controller removes the scheduling gate {}",
+                          kube::one_line(jobs::joined(read->job.scheduling_gates, " and "))),
+              {hint("Ask that controller why. The Pod's Events may say it", about(pod, "describe pod"))}};
   }
 }
 

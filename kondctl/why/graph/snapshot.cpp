@@ -53,6 +53,14 @@ const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
       listed_in(inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
 }
 
+std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Of of) const {
+  std::unordered_map<std::string_view, const RefusalFacts*> refusals;
+  inventory.each<RefusalFacts>(of, [&](const auto&, const auto&, const RefusalFacts& one) {
+    if (const RefusalFacts*& newest = refusals[one.uid]; newest == nullptr || newest->time < one.time) newest = &one;
+  });
+  return refusals;
+}
+
 bool Snapshot::sees_whole_pods(const std::string& ns) const {
   return inventory.listing_of(Source::Of::pods, pods(), ns) != nullptr;
 }

@@ -5,6 +5,8 @@
 
 #include <chrono>
 #include <functional>
+#include <string_view>
+#include <unordered_map>
 
 namespace konductor::kondctl {
 
@@ -21,6 +23,8 @@ struct Snapshot {
   [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
+  /// Returns the newest Event of these sources for each workload, by its UID.
+  [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(Source::Of of) const;
   /// Returns whether each_pod() has the Pods of this namespace that are running.
   [[nodiscard]] bool sees_whole_pods(const std::string& ns) const;
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/source.hpp"
 
 #include "core/manifests/rbac.hpp"
+#include "jobs/claims/needs.hpp"
 #include "kube/client/election_record.hpp"
 
 #include <algorithm>
@@ -35,8 +36,8 @@ Source deployment_source(const std::string& ns) {
   return {Of::deployments, {"apps", "v1", "deployments"}, ns};
 }
 
-Source refusal_source(const std::string& ns) {
-  return {Of::refusals, {"", "v1", "events"}, ns};
+Source refusal_source(const std::string& ns, Of of) {
+  return {of, {"", "v1", "events"}, ns};
 }
 
 std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
@@ -60,6 +61,7 @@ kube::WatchSettings watch_of(const Source& source) {
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
   if (source.of == Of::refusals) watch.field_selector = "reason=FailedCreate";
+  if (source.of == Of::refused_starts) watch.field_selector = std::string("reason=") + jobs::start_refused;
   if (source.of == Of::pending_pods) watch.field_selector = "status.phase=Pending";
   if (source.of == Of::pod_metadata) {
     watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";

@@ -28,11 +28,12 @@ struct Source {
     primitives,
     claims,
     workloads,
-    deployments,   // only if one of them has a gated Pod
-    refusals,      // Events about Pods that were not created; only if a Job has no Pod
-    pods,          // all Pods, whole
-    pod_metadata,  // of the Pods that have not ended
-    pending_pods   // whole, because their init containers may wait
+    deployments,     // only if one of them has a gated Pod
+    refusals,        // Events about Pods that were not created; only if a Job has no Pod
+    refused_starts,  // Events about them; only if a Job or a gated Pod waits
+    pods,            // all Pods, whole
+    pod_metadata,    // of the Pods that have not ended
+    pending_pods     // whole, because their init containers may wait
   };
   Of of = Of::primitives;
   kube::Resource resource;
@@ -51,7 +52,7 @@ struct Source {
 [[nodiscard]] Source workload_source(const jobs::WorkloadType& type, const std::string& ns);
 [[nodiscard]] Source pod_source(const std::string& ns, Source::Of of = Source::Of::pods);
 [[nodiscard]] Source deployment_source(const std::string& ns);
-[[nodiscard]] Source refusal_source(const std::string& ns);
+[[nodiscard]] Source refusal_source(const std::string& ns, Source::Of of = Source::Of::refusals);
 
 /// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
 enum class Pods { whole, in_part };

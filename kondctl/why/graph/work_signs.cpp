@@ -116,10 +116,7 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
       if (const auto id = graph.ids.find(id_of(worker)); id != graph.ids.end())
         pods[id->second].push_back({pod, &facts});
   });
-  std::unordered_map<std::string_view, const RefusalFacts*> refusals;  // the newest, by the UID of the workload
-  cluster.inventory.each<RefusalFacts>(Source::Of::refusals, [&](const auto&, const auto&, const RefusalFacts& one) {
-    if (const RefusalFacts*& newest = refusals[one.uid]; newest == nullptr || newest->time < one.time) newest = &one;
-  });
+  const auto refusals = cluster.newest_refusals(Source::Of::refusals);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
     if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) continue;

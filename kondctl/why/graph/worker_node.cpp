@@ -91,7 +91,10 @@ Cause why_gated(const WorkloadFacts& facts, const ObjectRef& ref, const std::str
   return {other_gate_reason,
           fact,
           {owners_decision("Ask that controller why. Only if there is none, remove its scheduling gate",
-                           fmt::format("{} -p {}", kubectl_command("patch", ref), shell_word(patch)))}};
+                           fmt::format("{} -p {}", kubectl_command("patch", ref), shell_word(patch))),
+           hint(fmt::format("If that controller waits for Konductor, start `konductor pods` with --later-gates "
+                            "{} (in the chart: pods.laterGates)",
+                            shell_word(*other)))}};
 }
 
 const char* state_of(const PodFacts& pod) {

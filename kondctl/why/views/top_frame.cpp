@@ -93,7 +93,7 @@ class Frame {
     for (std::size_t i = 0; i < std::min(alerts.size(), most_alerts); ++i)
       lines.push_back(in(Colour::bad, "! " + alerts[i].cause.message));
     // Workloads with these causes are in no queue.
-    for (const char* reason : {"InvalidRequest", other_gate_reason}) {
+    for (const char* reason : {"InvalidRequest", "StartRefused", other_gate_reason}) {
       const auto has_it = [reason](const Node& node) {
         return node.since && node.cause && node.cause->reason == reason;
       };

@@ -1,19 +1,24 @@
 """Pods behind scheduling gates, with the role and the policy of `konductor pods`. The tests play the kubelet."""
+import contextlib
+import json
+import re
+
 import pytest
 from harness import kinds
 from harness.gated_pods import gated_pod, opening_gates
 from harness.gates import gate
-from harness.jobs import NODE, Jobs, job, node_exists
+from harness.jobs import NODE, Jobs, job, node_exists, starting_jobs
 from harness.pods import pod_exists
 from harness.teams import ALL
 from harness.world import wait_for
 
 OURS, WAIT = "sync.konductor.io/", "sync.konductor.io/wait"
+LATER = "LastQuotaGate"
 
 
 class Pods:
-    def __init__(self, world, ns):
-        self.api, self.ns = world.api, ns
+    def __init__(self, world, ns, process=None):
+        self.api, self.ns, self.process = world.api, ns, process
 
     def primitive(self, kind, name, **spec):
         self.api.create(self.ns, kind.plural, kind.primitive(name, **spec))
@@ -50,9 +55,9 @@ class Pods:
 
 @pytest.fixture
 def pods(world, ns, operator):
-    with opening_gates(world) as process:
+    with opening_gates(world, "--later-gates", LATER) as process:
         pod_exists(world, ns)
-        yield Pods(world, ns)
+        yield Pods(world, ns, process)
         assert not [line for line in process.lines if "forbidden" in line and f"{ns}/" in line]
 
 
@@ -165,3 +170,79 @@ def test_a_lease_does_not_preempt_a_gated_pod(world, ns, pods):
     pods.create("urgent", "lease/x", priority="100")
     pods.waits("urgent", "Waiting")
     assert pods.holders("leaserequests") == ["pod/holder"]
+
+
+def until_why_says(world, ns, target, *words):
+    wait_for(f"why {target} says {words}", lambda: all(map(world.kondctl("why", target, "-n", ns).stdout.__contains__, words)))
+
+
+@contextlib.contextmanager
+def refusing(world, ns, target, allowed):
+    """A policy refuses each update of TYPE/NAME for which the expression is false."""
+    rule = {"apiGroups": ["", "batch"], "apiVersions": ["v1"], "resources": ["pods", "jobs"], "operations": ["UPDATE"],
+            "resourceNames": [target.split("/")[1]]}
+    policy = {"matchConstraints": {"resourceRules": [rule], "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}},
+              "validations": [{"expression": f"({allowed}) && !object.metadata.?labels.?probe.hasValue()", "message": "not in a freeze"}]}
+    both = "\n".join(json.dumps({"apiVersion": "admissionregistration.k8s.io/v1", "kind": f"ValidatingAdmissionPolicy{kind}",
+                                 "metadata": {"name": ns}, "spec": spec})
+                     for kind, spec in (("", policy), ("Binding", {"policyName": ns, "validationActions": ["Deny"]})))
+    world.kubectl("create", "-f", "-", input=both)
+    try:
+        wait_for("the policy applies", lambda: "freeze" in world.kubectl("label", target, "probe=1", "-n", ns, "--dry-run=server", check=False).stderr)
+        yield
+    finally:
+        world.kubectl("delete", "-f", "-", input=both)
+
+
+def test_a_pod_that_may_not_start_asks_for_nothing(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "q")
+    world.api.create(ns, "pods", gated_pod("full", f"semaphore.{OURS}q", annotations={"a": "x" * (256 * 1024 - 10)}))
+    pods.create("next", "semaphore/q")
+    pods.opens("next")
+    until_why_says(world, ns, "pod/full", "pod/full cannot start", "Too long")
+    assert [one["spec"]["holder"] for one in world.api.list(ns, "permits")] == ["pod/next"]
+    assert re.search(r'_pods_blocked\{.*name="full".*reason="StartRefused",message=".*Too long.*"\} 1', pods.process.probe("/metrics")[1])
+    world.kubectl("annotate", "pod/full", "a-", "-n", ns)
+    pods.end("next")
+    pods.opens("full")
+
+
+def test_a_refused_pod_that_cannot_be_marked_holds_until_it_is_gone(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "q")
+    pods.create("first", "semaphore/q")
+    pods.opens("first")
+    for name in ("refused", "next"):
+        pods.create(name, "semaphore/q")
+        pods.waits(name, "Waiting: semaphore q")
+    with refusing(world, ns, "pod/refused", "false"):
+        pods.end("first")
+        until_why_says(world, ns, "pod/next", "pod/refused cannot start", "not in a freeze", "kubectl delete pod refused")
+        assert pods.holders() == ["pod/refused"]
+        world.api.delete(ns, "pods", "refused")
+        pods.opens("next")
+
+
+def test_a_job_whose_start_is_refused_gives_its_permit_back(world):
+    with starting_jobs(world) as jobs:
+        jobs.create(job("first"))
+        jobs.pod("first")
+        for name in ("refused", "next"):
+            jobs.create(job(name))
+            jobs.until_event(name, "Waiting")
+        with refusing(world, jobs.ns, "job/refused", "object.spec.suspend"):
+            jobs.succeed("first")
+            jobs.pod("next")
+            until_why_says(world, jobs.ns, "job/refused", "job/refused cannot start", "not in a freeze")
+        jobs.succeed("next")
+        jobs.pod("refused")
+
+
+def test_a_later_gate_stays_and_does_not_keep_a_pod_from_asking(world, ns, pods):
+    pods.primitive(kinds.SEMAPHORE, "q")
+    pods.create("first", LATER, "semaphore/q")
+    wait_for("only the later gate is left", lambda: world.api.get(ns, "pods", "first")["spec"]["schedulingGates"] == [{"name": LATER}])
+    pods.create("next", LATER, "semaphore/q")
+    pods.create("other", LATER, "example.com/unlisted", "semaphore/q")
+    until_why_says(world, ns, "pod/next", "pod/first has had its turn", LATER)
+    until_why_says(world, ns, "pod/other", "--later-gates", "remove the scheduling gate example.com/unlisted")
+    assert pods.holders() == ["pod/first"]

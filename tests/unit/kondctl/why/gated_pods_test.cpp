@@ -65,6 +65,11 @@ TEST(GatedPod, without_a_claim_is_listed_with_its_cause_and_cure) {
       {{"widget.konductor.io/db"}, {}, "InvalidRequest", "create the Pod again"},
       {{db_gate}, {{"size", "many"}}, "InvalidRequest", "kubectl edit pod p -n team"},
       {{db_gate, "example.com/quota"}, {}, "OtherGate", R"("$patch":"delete","name":"example.com/quota")"},
+      {{db_gate, "last", "first"},
+       {{"waiting", "Waiting: another controller must first remove the scheduling gate first"}},
+       "OtherGate",
+       "--later-gates first (in the chart: pods.laterGates)"},
+      {{db_gate}, {{"waiting", "StartRefused: no security context constraint"}}, "StartRefused", "openshift.io/scc"},
       {{db_gate}, {{"stop", "true"}}, "Suspended", "annotate pod p -n team sync.konductor.io/stop-"},
       {{db_gate},
        {{"waiting", "NeedsRenewal: widget db has a TTL"}},
@@ -84,6 +89,29 @@ TEST(GatedPod, without_a_claim_is_listed_with_its_cause_and_cure) {
     const Graph graph = world.graph();
     EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "pod/p\n") << one.words;
   }
+}
+
+TEST(GatedPod, has_its_refused_start_quoted_from_an_event_until_it_changes_or_asks_again) {
+  GraphWorld world;
+  world.widget("db", 1);
+  json& holder = gated(gate_holder(world, "refused"));
+  gate_waiter(world, "next");
+  for (const char* name : {"refused", "next"})
+    world.refusal(name, "not today")["involvedObject"]["resourceVersion"] = "7";
+  EXPECT_THAT(world.reasons("pod/next"), ElementsAre("StartRefused", "InUse"));
+  EXPECT_THAT(world.why("pod/next"),
+              AllOf(HasSubstr("pod/refused cannot start: not today"), HasSubstr("delete pod refused")));
+  holder["metadata"]["resourceVersion"] = "8";
+  EXPECT_THAT(world.reasons("pod/next"), ElementsAre("NoPodsController"));
+}
+
+TEST(GatedPod, is_blamed_for_a_later_gate_only_after_its_turn) {
+  GraphWorld world;
+  world.widget("db", 1);
+  gated(gate_holder(world, "first"), {"last"})["status"]["conditions"][0]["reason"] = "SchedulingGated";
+  annotate(gated(gate_waiter(world, "next"), {"last"}), {{"waiting", "Waiting: widget db: full"}});
+  EXPECT_THAT(world.reasons("pod/next"), ElementsAre("PodNotRunning", "InUse"));
+  EXPECT_THAT(world.why("pod/next"), AllOf(HasSubstr("pod/first has had its turn"), HasSubstr("scheduling gate last")));
 }
 
 TEST(GatedPod, of_another_controller_is_in_top_only_if_it_has_our_gate_too) {

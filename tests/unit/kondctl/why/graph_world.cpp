@@ -149,7 +149,8 @@ json& GraphWorld::election(const std::string& name, const std::string& renewed) 
 Inventory GraphWorld::inventory() const {
   auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
   Inventory inventory(catalogue(), "team", sources);
-  sources.insert(sources.end(), {deployment_source("team"), refusal_source("team")});
+  sources.insert(sources.end(), {deployment_source("team"), refusal_source("team"),
+                                 refusal_source("team", Source::Of::refused_starts)});
   for (const Source& source : sources) {
     if (!inventory.listings().contains(source)) continue;
     const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {

@@ -1,0 +1,52 @@
+#include "kondctl/why/graph/refused_starts.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <string_view>
+
+namespace konductor::kondctl {
+namespace {
+
+const WorkloadFacts* waiting_workload_at(const Snapshot& cluster, const Node& node) {
+  if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) return nullptr;
+  const PodFacts* pod = cluster.pod_at(node);
+  const auto* facts = pod != nullptr ? pod->gated.get() : std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
+  return facts != nullptr && facts->job.is_waiting() ? facts : nullptr;
+}
+
+Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
+  // OpenShift judges an update of a Pod by the constraints of the user who updates, and of the Pod's service account.
+  const bool is_of_openshift = refusal.find("security context constraint") != std::string_view::npos;
+  return hint(is_of_openshift ? "Let the Pod's service account use the constraint in its annotation openshift.io/scc"
+                              : "Correct what the message names, or ask the owner of that policy or webhook",
+              kubectl_command("describe", ref));
+}
+
+}  // namespace
+
+void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
+  const auto events = cluster.newest_refusals(Source::Of::refused_starts);
+  const std::string head = fmt::format("{}: ", jobs::start_refused);
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    Node& node = graph.nodes[id];
+    const WorkloadFacts* facts = waiting_workload_at(cluster, node);
+    if (facts == nullptr) continue;
+    const std::string_view note = facts->job.annotation(jobs::waiting_annotation);
+    std::string_view refusal = note.starts_with(head) ? note.substr(head.size()) : std::string_view{};
+    // Admission may refuse the annotation too. An Event is past once the workload has changed, or is in a queue again.
+    const auto event = events.find(facts->job.uid);
+    const auto is_queued = [&graph](LinkId one) {
+      const Link& link = graph.links[one];
+      return !link.claim.name.empty() && graph.nodes[link.to].kind->mode == core::Mode::granted;
+    };
+    if (event != events.end() && event->second->resource_version == facts->job.resource_version &&
+        std::ranges::none_of(graph.open_links(id, Link::Kind::waits), is_queued))
+      refusal = event->second->message;
+    if (refusal.empty()) continue;
+    node.cause = Cause{jobs::start_refused,
+                       graph.label(id) + " cannot start" + after_colon(refusal),
+                       {how_to_admit(node.ref, refusal)}};
+  }
+}
+
+}  // namespace konductor::kondctl
