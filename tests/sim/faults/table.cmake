@@ -176,6 +176,10 @@ konductor_fault(NAME job_keeps_what_it_has SOURCE jobs/claims/claim_step.cpp WOR
   FINDS "could run, and does not" MEANS "a Job keeps a grant out of order, and deadlocks with a command")
 konductor_fault(NAME pod_frees_before_ready SOURCE jobs/controller/running_pod.cpp WORLD needs BOUND 400
   FINDS "exceeds the limit" MEANS "more Pods start at a time than the Semaphore allows")
+konductor_fault(NAME refused_frees_unmarked SOURCE jobs/controller/start_check.cpp WORLD needs BOUND 200
+  FINDS "without a mark|exceeds the limit" MEANS "a second leader starts a Pod whose permit was given back")
+konductor_fault(NAME refused_asks_again SOURCE jobs/controller/start_check.cpp WORLD needs BOUND 400
+  FINDS "while its start is refused" MEANS "a Pod that admission never starts takes a day's rate")
 konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORLD needs BOUND 200
   FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
 konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200

@@ -111,6 +111,15 @@ void add_pods(Rng rng, Cast& cast) {
   }
 }
 
+void add_refusals(Rng rng, Cast& cast) {
+  if (!cast.has_faults || rng.chance(500)) return;
+  for (Work& work : cast.works) {
+    if (!(work.is_job || work.is_pod) || rng.chance(500)) continue;
+    work.refusal = Refusal{rng.chance(300) ? Duration{0} : rng.between(Duration{0}, seconds{2}),
+                           rng.between(seconds{1}, seconds{rng.chance(500) ? 20 : 400}), rng.chance(400)};
+  }
+}
+
 nlohmann::json keyed_spec(const Object& object, const char* when_busy) {
   nlohmann::json per_key = {{"permits", 1}, {"whenBusy", when_busy}};
   if (object.takes_turns) per_key["order"] = "Turns";
@@ -170,6 +179,7 @@ Cast draw_cast(Rng& rng) {
     cast.works.emplace_back(draw_work(rng, cast.objects, latest)).name = "w" + std::to_string(left);
   add_quotas(Rng(rng).fork(), cast);  // from a copy, so that it shifts no later draw
   add_pods(Rng(rng).fork().fork(), cast);
+  add_refusals(Rng(rng).fork().fork().fork(), cast);
   return cast;
 }
 
@@ -193,6 +203,10 @@ std::string story_of(const Cast& cast) {
                          work.name, work.priority);
     for (const Use& use : work.uses)
       story += fmt::format(" {}={}{}", cast.objects[use.object].name, use.units, use.key);
+    if (const auto& refusal = work.refusal) {
+      story += fmt::format("; {} refused after {} for {}", refusal->of_each_write ? "each write" : "start",
+                           kube::to_string(refusal->begins), kube::to_string(refusal->lasts));
+    }
     story += fmt::format("; created {}, started {}, superseded {}, ended {} {}\n", at(work.created), at(work.started),
                          at(work.superseded), at(work.ended), work.failure);
   }

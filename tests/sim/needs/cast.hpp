@@ -42,6 +42,7 @@ struct ClaimLife {
   std::string given = {};
   bool is_done_already = false;
   bool is_deleted = false;
+  bool was_freed_unmarked = false;  // its program deleted it while a second leader could start the work with it
 };
 
 struct Object {
@@ -74,6 +75,13 @@ struct Use {
   std::vector<WallTime> charges = {};  // when each grant was published that nobody has reported as unused
 };
 
+/// For a while admission refuses the start of a Job or Pod.
+struct Refusal {
+  Duration begins{0};  // after the creation
+  Duration lasts{0};
+  bool of_each_write = false;  // also of annotations, as on OpenShift
+};
+
 /// A Job, a gated Pod or a `kondctl run --with`, and what became of it.
 struct Work {
   std::string name;
@@ -84,6 +92,7 @@ struct Work {
   std::int64_t priority = 0;
   Duration arrives{0};
   Duration takes{0};
+  std::optional<Refusal> refusal;
 
   std::optional<WallTime> created;  // for a command: when its first claim was
   std::optional<WallTime> started;
@@ -91,6 +100,10 @@ struct Work {
   std::optional<WallTime> ended;
   bool is_done_already = false;
   std::string failure;  // why a command gave up, or that a Pod was deleted
+
+  [[nodiscard]] bool is_refused(WallTime at) const {
+    return refusal && created && at >= *created + refusal->begins && at < *created + refusal->begins + refusal->lasts;
+  }
 };
 
 struct Cast {

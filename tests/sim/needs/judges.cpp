@@ -93,6 +93,25 @@ void judge_waste(const Cast& cast, const Object& object, const Users& users, Bro
   }
 }
 
+void judge_refusal(const Object& object, const Work& work, Broken& broken) {
+  constexpr auto longest_outage = std::chrono::minutes{4};
+  constexpr int leaders = 2;  // each learns of a refusal by itself
+  int grants = 0;
+  for (const auto& [uid, claim] : object.claims) {
+    if (!claim.name.ends_with("/" + work.name)) continue;
+    if (claim.was_freed_unmarked)
+      broken.push_back(fmt::format("{} has freed {} without a mark", work.name, object.name));
+    if (work.is_refused(claim.asked) && work.is_refused(*work.created))
+      broken.push_back(fmt::format("{} asks for {}, and could never start", work.name, object.name));
+    if (!work.is_refused(claim.granted)) continue;
+    if (object.sort == Sort::rate && ++grants > leaders)
+      broken.push_back(fmt::format("{} uses up {} while its start is refused", work.name, object.name));
+    const WallTime latest = claim.granted + longest_outage;
+    if (work.uses.size() == 1 && !work.refusal->of_each_write && work.is_refused(latest) && claim.ended > latest)
+      broken.push_back(fmt::format("{} keeps {} while its start is refused", work.name, object.name));
+  }
+}
+
 WallTime second_of(const Work& work) {
   return std::chrono::floor<seconds>(work.created.value_or(WallTime{}));
 }
@@ -151,6 +170,8 @@ std::vector<std::string> broken_promises(const Cast& cast) {
         if (object.displaces() && one.use.key == other.use.key) judge_order(cast, object, one.work, other.work, broken);
   }
   for (const Work& work : cast.works) judge_end(cast, work, broken);
+  for (const Work& work : cast.works)
+    for (const Use& use : work.uses) judge_refusal(cast.objects[use.object], work, broken);
   return broken;
 }
 

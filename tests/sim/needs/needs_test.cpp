@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <iostream>
+
 namespace konductor::sim::needs {
 namespace {
 
@@ -19,8 +21,11 @@ TEST(SeveralNeeds, keep_all_promises_in_random_worlds) {
 /// Returns whether the judges find this promise broken. `first_seed` only saves time, as long as the draws stay.
 bool is_found(const Typo& typo, const std::string& promise, std::uint64_t first_seed) {
   for (std::uint64_t seed = first_seed; seed < first_seed + 1000; ++seed) {
-    for (const std::string& violation : play(seed, false, typo).violations)
-      if (violation.find(promise) != std::string::npos) return true;
+    for (const std::string& violation : play(seed, false, typo).violations) {
+      if (violation.find(promise) == std::string::npos) continue;
+      if (seed != first_seed) std::cout << "the first seed for " << typo.written << " is now " << seed << "\n";
+      return true;
+    }
   }
   return false;
 }
@@ -31,7 +36,7 @@ TEST(SeveralNeeds, judges_notice_a_quota_that_is_not_applied) {
   EXPECT_TRUE(is_found({R"("limit":1})", R"("limit":2})"}, "exceeds its key's rate", 7));
   EXPECT_TRUE(is_found({R"("permits":0)", R"("permits":1)"}, "for a paused key", 30));
   EXPECT_TRUE(is_found({R"("permits":2})", R"("permits":1})"}, "has room for it", 30));
-  EXPECT_TRUE(is_found({"Turns", "Age"}, "skips a turn", 198));
+  EXPECT_TRUE(is_found({"Turns", "Age"}, "skips a turn", 470));
   EXPECT_TRUE(is_found({"Rotate", "First"}, "skips a free item", 32));
   EXPECT_TRUE(is_found({R"("parallel":2)", R"("parallel":3)"}, "exceeds the limit", 1));
   EXPECT_TRUE(is_found({R"("parallel":2)", R"("parallel":1)"}, "has room for it", 1));

@@ -85,9 +85,9 @@ void note_grants(const Commit& commit, Object& object) {
 class Play {
  public:
   Play(std::uint64_t seed, Typo typo) : world_(seed), cast_(draw_cast(world_.rng())), typo_(std::move(typo)) {
-    world_.api().serve(
-        {.resource = job_type(), .kind = "Job", .status_subresource = true, .selectable = {}, .rules = {}});
     for (Object& object : cast_.objects) create(object);
+    serve_workloads(job_type(), "Job");
+    serve_workloads(jobs::pod_type().resource, "Pod");
     world_.api().observe([this](const Commit& commit) { on_commit(commit); });
     for (auto& one : operators_) one.start();
     jobs_.emplace(world_, kinds_, jobs::workload_types());
@@ -115,6 +115,21 @@ class Play {
   }
 
  private:
+  void serve_workloads(const kube::Resource& resource, const std::string& kind) {
+    const UpdateRule admission = [this](const json& before, const json& after) {
+      const Work& work = work_called(kube::text_at(before, "metadata.name"));
+      if (!work.is_refused(world_.wall())) return "";
+      const bool changes =
+          before["spec"] != after["spec"] || (work.refusal->of_each_write && before["metadata"] != after["metadata"]);
+      return changes ? "not now" : "";
+    };
+    world_.api().serve({.resource = resource,
+                        .kind = kind,
+                        .status_subresource = true,
+                        .selectable = {"status.phase"},
+                        .rules = {admission}});
+  }
+
   void create(Object& object) {
     const auto& kind = object.kind();
     if (std::ranges::count(kinds_, kind.word(), &core::KindDeclaration::word) == 0) {
@@ -179,14 +194,20 @@ class Play {
     world_.after(turbulent, [this] { world_.faults() = {}; });
     for (auto left = rng.between(1, 6); left > 0; --left)
       world_.after(rng.between(Duration{0}, turbulent), [this] { crash_one(); });
+    if (!has_refusals()) return;
+    second_jobs_.emplace(world_, kinds_, jobs::workload_types());
+    world_.after(turbulent, [this] { second_jobs_.reset(); });
   }
 
+  [[nodiscard]] bool has_refusals() const {
+    return std::ranges::any_of(cast_.works, [](const Work& work) { return work.refusal.has_value(); });
+  }
   [[nodiscard]] bool has_pods() const { return std::ranges::any_of(cast_.works, &Work::is_pod); }
 
   /// `konductor pods` crashes, a second one leads beside it, and people delete Pods that wait or run.
   void plan_faults_of_pods() {
     Rng& rng = world_.rng();
-    if (rng.chance(500)) pods_[1].emplace(world_, kinds_, jobs::pod_types());
+    if (rng.chance(500) || has_refusals()) pods_[1].emplace(world_, kinds_, jobs::pod_types());
     world_.after(turbulent, [this] { pods_[1].reset(); });
     for (auto left = rng.between(0, 3); left > 0; --left) {
       const Duration at = rng.between(Duration{0}, turbulent);
@@ -226,6 +247,7 @@ class Play {
     for (auto& one : operators_) one.on_commit(commit);
     for (auto& one : runs_) one.on_commit(commit);
     if (jobs_) jobs_->on_commit(commit);
+    if (second_jobs_) second_jobs_->on_commit(commit);
     for (auto& one : pods_)
       if (one) one->on_commit(commit);
     if (commit.resource == jobs::pod_type().resource && commit.after)
@@ -283,6 +305,8 @@ class Play {
     }
     Work& work = work_called(claim.spec.holder.substr(claim.spec.holder.find('/') + 1));
     if (!work.created) work.created = commit.when;
+    if (!commit.after && core::holds(status.phase) && (commit.actor == "jobs" || commit.actor == "pods"))
+      life.was_freed_unmarked = may_start_with(work, claim);
     if (!commit.before || !commit.after || kube::text_at(*commit.before, "status.phase") == to_string(status.phase))
       return;
     if (is_superseded(claim) && !work.superseded) work.superseded = commit.when;
@@ -295,6 +319,14 @@ class Play {
     ++outcome_.grants;
   }
 
+  [[nodiscard]] bool may_start_with(const Work& work, const core::Claim& claim) const {
+    const auto& type = work.is_pod ? jobs::pod_type() : jobs::workload_types().front();
+    const auto stored = world_.api().find(type.resource, {home, work.name});
+    if (!stored) return false;
+    const auto job = jobs::parse_job(*stored, type).value();
+    return job.is_waiting() && job.annotation(jobs::started_annotation).find(claim.metadata.uid) == std::string::npos;
+  }
+
   Work& work_called(const std::string& name) { return *std::ranges::find(cast_.works, name, &Work::name); }
   Object& object_called(const std::string& name) { return *std::ranges::find(cast_.objects, name, &Object::name); }
 
@@ -304,6 +336,7 @@ class Play {
   std::vector<core::KindDeclaration> kinds_;
   std::deque<SimOperator> operators_;  // one for each kind
   std::optional<SimJobs> jobs_;
+  std::optional<SimJobs> second_jobs_;  // leads at the same time
   std::array<std::optional<SimJobs>, 2> pods_;
   std::deque<SimRun> runs_;
   Outcome outcome_;
