@@ -149,7 +149,8 @@ void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
   const auto seen = answer ? view_of_claim(*answer, *held_.kind) : answer.error();
   if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict)) {
     release_.problem = seen.error().detail;
-    return state_.plan(release_.slot, {Ask::refresh, seen.error()});
+    // The outcome is lost with the claim, so it cannot wait for as long as the server asks.
+    return release_.slot.plan(Ask::refresh, state_.now.mono + state_.delay.next());
   }
   if (!seen) return on_report_failed(seen.error());
   const core::Claim& claim = seen->claim;

@@ -47,7 +47,8 @@ void Renewals::on_failure(const Error& error, HoldState& state) {
                            error.detail));
   }
   problem_ = error;
-  const Duration most = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
+  // Whatever pause the server asks for, several attempts must come before the work is told to stop.
+  const Duration most = std::max<Duration>(std::min((lost_at_ - now) / 4, ttl_ / 20), std::chrono::milliseconds{10});
   slot_.plan(Ask::renew, now + std::min(state.delay.next(error), most));
 }
 

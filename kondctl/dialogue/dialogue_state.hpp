@@ -5,6 +5,7 @@
 #include "kondctl/dialogue/retry_delay.hpp"
 #include "kondctl/dialogue/watch_turn.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -43,7 +44,10 @@ struct DialogueState {
   }
   void note(std::string text) { step.notes.push_back(std::move(text)); }
 
-  void plan(RequestSlot& slot, const NextAsk& next) {
+  void plan(RequestSlot& slot, NextAsk next) {
+    // An overloaded server asks for up to 32 s. By then the claim may have expired, or the time to delete it is over.
+    if (next.after && (next.ask == Ask::renew || next.ask == Ask::withdraw))
+      next.after->retry_after_s = std::min(next.after->retry_after_s, 1);
     slot.plan(next.ask, next.after ? now.mono + delay.next(*next.after) : now.mono);
   }
   /// Watches one object from this resourceVersion on, unless a watch runs already or watches are forbidden.

@@ -32,6 +32,8 @@ RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
       repeat_timer_(session.io.get_executor()),
       stall_timer_(session.io.get_executor()) {
   renewals_->retry_transient_refusals();
+  session.client->adapt_to_overload();
+  renewals_->take_precedence_over(*session.client);
   boost::asio::co_spawn(session.io, session.client->log_in(MonoTime::max()), [this](const std::exception_ptr&) {
     is_logged_in_ = true;
     advance();

@@ -1,6 +1,7 @@
 konductor_library(kube_client
   SOURCES
     answer_limit.cpp
+    concurrency_limit.cpp
     election_record.cpp
     elector.cpp
     pacer.cpp
@@ -12,6 +13,7 @@ konductor_library(kube_client
   HEADERS
     answer_limit.hpp
     clock.hpp
+    concurrency_limit.hpp
     election_record.hpp
     elector.hpp
     exact_time.hpp

@@ -36,7 +36,8 @@ Duration Backoff::next(double jitter, Duration at_least) {
   const Duration half = step / 2;
   const Duration delay = half + Duration{static_cast<Duration::rep>(part * static_cast<double>((step - half).count()))};
   next_ = step > most_ / 2 ? most_ : step * 2;
-  return std::max(delay, at_least);
+  // Clients that were refused together are asked for the same pause, and must not come back together.
+  return std::max(delay, std::chrono::duration_cast<Duration>(at_least * (1 + part / 2)));
 }
 
 }  // namespace konductor::kube

@@ -72,7 +72,7 @@ ConnectionPool::ConnectionPool(asio::any_io_executor executor, std::shared_ptr<c
     : executor_(std::move(executor)),
       server_(std::move(server)),
       names_(executor_),
-      most_(std::max<std::size_t>(most, 1)) {}
+      limit_(std::max<std::size_t>(most, 1)) {}
 
 asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::borrow(MonoTime until) {
   const auto self = shared_from_this();
@@ -97,8 +97,9 @@ asio::awaitable<Result<ConnectionPool::Loan>> ConnectionPool::take_in_turn(Waite
     if (cancellation.cancelled() != asio::cancellation_type::none) break;
   }
   if (!is_late) co_return Error{Errc::cancelled, server_->origin + ": given up"};
-  const auto why = lent_count_ >= most_ ? "all " + std::to_string(most_) + " connections stayed busy"
-                                        : std::string("no connection could be opened in time");
+  const auto why = lent_count_ >= limit_.at(mono_now())
+                       ? "all " + std::to_string(lent_count_) + " connections stayed busy"
+                       : std::string("no connection could be opened in time");
   co_return Error{Errc::timeout, server_->origin + ": " + why};
 }
 
@@ -112,6 +113,10 @@ ConnectionPool::Loan ConnectionPool::extra(bool takes_idle) {
 void ConnectionPool::prepare() {
   if (closed_ || !idle_.empty() || opening_ > 0) return;
   start_opening(nullptr, mono_now() + prepare_time);
+}
+
+void ConnectionPool::adapt_to(const Response& answer) {
+  limit_.on_answer(answer, lent_count_, mono_now());
 }
 
 void ConnectionPool::use(std::shared_ptr<const Server> server) {
@@ -130,7 +135,7 @@ void ConnectionPool::close() {
 std::optional<ConnectionPool::Loan> ConnectionPool::take_idle(bool counted) {
   const auto oldest = mono_now() - max_idle;
   std::erase_if(idle_, [oldest](const Idle& idle) { return idle.since < oldest || !idle.connection->usable(); });
-  if (closed_ || idle_.empty() || (counted && lent_count_ >= most_)) return std::nullopt;
+  if (closed_ || idle_.empty() || (counted && lent_count_ >= limit_.at(mono_now()))) return std::nullopt;
   Idle idle = std::move(idle_.back());
   idle_.pop_back();
   Loan loan(shared_from_this(), std::move(idle.connection), counted);
@@ -145,7 +150,7 @@ void ConnectionPool::wake_first() {
 void ConnectionPool::open_more() {
   bool takes_prepared = preparing_ != nullptr;
   for (const auto& waiter : waiters_) {
-    if (closed_ || opening_ >= most_opening || lent_count_ + opening_ >= most_) return;
+    if (closed_ || opening_ >= most_opening || lent_count_ + opening_ >= limit_.at(mono_now())) return;
     if (std::exchange(takes_prepared, false)) continue;
     if (std::exchange(waiter->has_opening, true)) continue;
     waiter->timer.expires_at(waiter->until + late_answer);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kube/client/clock.hpp"
+#include "kube/client/concurrency_limit.hpp"
 #include "kube/http/connection.hpp"
 #include "kube/http/name_lookup.hpp"
 #include "kube/values/error.hpp"
@@ -59,6 +60,8 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   /// Opens a connection for a later request, unless one is idle or being opened. If that fails, the later request opens
   /// one by itself, and reports the error.
   void prepare();
+  /// Lends fewer connections for a while if the answer says that the server is overloaded.
+  void adapt_to(const Response& answer);
   [[nodiscard]] NameLookup& names() { return names_; }
   /// New connections go to `server`: the same server, perhaps with other credentials. Older connections are closed when
   /// their work is done.
@@ -87,7 +90,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   boost::asio::any_io_executor executor_;
   std::shared_ptr<const Server> server_;
   NameLookup names_;
-  std::size_t most_;
+  ConcurrencyLimit limit_;
   std::size_t lent_count_ = 0;
   std::size_t opening_ = 0;
   bool closed_ = false;

@@ -191,6 +191,7 @@ class HttpTransport::Impl {
 
   void use(std::shared_ptr<const Server> server) { pool_->use(std::move(server)); }
   void prepare() { pool_->prepare(); }
+  void adapt_to(const Response& answer) { pool_->adapt_to(answer); }
   void close() { pool_->close(); }
 
   // `self` keeps this object alive until the call is over.
@@ -334,6 +335,10 @@ asio::awaitable<Result<void>> HttpTransport::stream(const Request& request, std:
 
 void HttpTransport::prepare() {
   impl_->prepare();
+}
+
+void HttpTransport::adapt_to(const Response& answer) {
+  impl_->adapt_to(answer);
 }
 
 void HttpTransport::use(std::shared_ptr<const Server> server) {

@@ -78,6 +78,9 @@ class HttpTransport {
   /// cannot be opened, only the later request reports that.
   void prepare();
 
+  /// Sends fewer requests at a time if the answer says that the server is overloaded: see ConcurrencyLimit.
+  void adapt_to(const Response& answer);
+
   /// Replaces the credentials for new connections; `server` has the same address. Requests under way keep the old ones.
   void use(std::shared_ptr<const Server> server);
 

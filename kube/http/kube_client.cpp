@@ -53,9 +53,10 @@ bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
   return error.code == Errc::bad_config && credentials_->renew(used, Credentials::Refusal::of_server);
 }
 
-/// Takes from an answer what is not for the caller alone: the server's time and its warnings.
+/// Takes from an answer what is not for the caller alone: the server's time, its load and its warnings.
 void KubeClient::learn(const Response& response, MonoTime sent) {
   clock_.learn(response.date, sent, mono_now());
+  if (adapting_ != nullptr) adapting_->adapt_to(response);
   if (!hear_warning_) return;
   for (const std::string& warning : response.warnings) hear_warning_(warning);
 }

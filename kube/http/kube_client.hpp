@@ -59,6 +59,12 @@ class KubeClient {
   /// refusal; controllers try again in any case.
   void retry_transient_refusals() { refusals_.emplace(); }
 
+  /// From now on this client sends fewer requests at a time after a 429.
+  void adapt_to_overload() { adapting_ = transport_.get(); }
+  /// From now on a 429 for this client slows down `other`, which must outlive its calls. This is for renewals: they
+  /// must not wait, and other requests make room for them.
+  void take_precedence_over(KubeClient& other) { adapting_ = other.transport_.get(); }
+
   /// Reads both clocks.
   [[nodiscard]] Now now();
   /// Like now(), for those who create claims: see kube::with_exact_time().
@@ -81,6 +87,7 @@ class KubeClient {
 
   std::unique_ptr<HttpTransport> transport_;
   std::shared_ptr<Credentials> credentials_;  // shared by all siblings
+  HttpTransport* adapting_ = nullptr;         // slows down after a 429; may be null
   ServerClock clock_;
   std::optional<TransientRefusals> refusals_;
   std::function<void(const std::string& text)> hear_warning_;  // may be empty

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
 	"sync"
@@ -44,13 +45,19 @@ func NewClient(config *rest.Config, namespace string) (*Client, error) {
 	config = rest.CopyConfig(config)
 	config.QPS, config.RateLimiter, config.Timeout = -1, nil, 0
 	config.Wrap(newProxyOutage().wrap)
-	api, err := dynamic.NewForConfig(config)
+	shared := newThrottle()
+	connect := func(forRenewals bool) (dynamic.Interface, error) {
+		own := rest.CopyConfig(config)
+		own.Wrap(func(next http.RoundTripper) http.RoundTripper { return throttledTransport{next, shared, forRenewals} })
+		return dynamic.NewForConfig(own)
+	}
+	api, err := connect(false)
 	if err != nil {
 		return nil, fmt.Errorf("creating a client for Konductor: %w", err)
 	}
 	// With HTTP/2, client-go keeps using a dead connection for 45 seconds. With HTTP/1.1, a timeout closes it.
 	config.NextProtos = []string{"http/1.1"}
-	renewals, err := dynamic.NewForConfig(config)
+	renewals, err := connect(true)
 	if err != nil {
 		return nil, fmt.Errorf("creating a client for Konductor's renewals: %w", err)
 	}

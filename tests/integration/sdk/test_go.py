@@ -7,6 +7,7 @@ from harness import go_sdk
 from harness.guards import guarded
 from harness.kinds import RATE_LIMIT, semaphore
 from harness.pages import commands_of, first_block
+from harness.seats import three_seats
 from harness.world import ROOT
 
 PAGE = ROOT / "docs/sdk/go.md"
@@ -27,12 +28,19 @@ def run_go_tests(world, *flags):
 
 @pytest.mark.waits
 def test_go_sdk_on_a_cluster(world, operator):
-    run_go_tests(world, "-test.skip=^Test(Long|WithoutOperator)")
+    run_go_tests(world, "-test.skip=^Test(Long|ThreeSeats|WithoutOperator)")
 
 
 @pytest.mark.long
 def test_go_sdk_over_a_long_time(world, operator):
     run_go_tests(world, "-test.run=^TestLong")
+
+
+@pytest.mark.long
+@pytest.mark.alone
+def test_go_sdk_with_three_seats(world, operator):
+    with three_seats(world):
+        run_go_tests(world, "-test.run=^TestThreeSeats")
 
 
 @pytest.mark.long

@@ -298,6 +298,20 @@ TEST(HoldMachine, tries_to_renew_whatever_the_server_says) {
   }
 }
 
+TEST(HoldMachine, renews_and_releases_sooner_than_an_overloaded_server_asks) {
+  HoldWorld world;
+  json busy = status_of(429, "TooManyRequests", "not now");
+  busy["details"]["retryAfterSeconds"] = 32;
+  world.at(seconds{1}, [&] { world.refusals["PATCH"] = world.refusals["DELETE"] = busy; });
+  world.at(seconds{40}, [&] {
+    EXPECT_GE(world.count("PATCH"), 6);
+    world.give_back(seconds{10});
+  });
+  world.at(seconds{41}, [&] { world.refusals.clear(); });
+  world.run();
+  EXPECT_TRUE(world.claim.is_null());
+}
+
 TEST(HoldMachine, gives_back_through_faults_for_as_long_as_it_is_told_to) {
   HoldWorld world;
   world.at(seconds{1}, [&] {

@@ -27,6 +27,7 @@ konductor_test(NAME unit_kube
 konductor_test(NAME unit_client
   SOURCES
     client/backoff_test.cpp
+    client/concurrency_limit_test.cpp
     client/elector_property_test.cpp
     client/elector_test.cpp
     client/exact_time_test.cpp

@@ -52,3 +52,24 @@ func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
 		w.wantClaims("permits", 0)
 	}
 }
+
+func TestThreeSeatsServeFortyHolders(t *testing.T) {
+	w := newWorld(t)
+	w.create(home, "Semaphore", `"permits": 40, "ttl": "15s"`)
+	semaphore := w.user().Semaphore(w.name)
+	var grants atomic.Int32
+	isOver := make(chan struct{})
+	w.must(inParallel(40, func() error {
+		return semaphore.Do(w.ctx, 1, func(ctx context.Context, _ *konductor.Held) error {
+			if grants.Add(1) == 40 {
+				time.AfterFunc(16*time.Second, func() { close(isOver) })
+			}
+			select {
+			case <-isOver:
+			case <-ctx.Done():
+			}
+			return ctx.Err()
+		})
+	}))
+	w.wantClaims("permits", 0)
+}

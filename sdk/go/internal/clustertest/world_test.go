@@ -1,6 +1,6 @@
 // Package clustertest tests the SDK on a real API server with an operator and the guards.
-// tests/integration/sdk/test_go.py starts them, and runs these tests. Only `make verify` runs TestLong* and
-// TestWithoutOperator*. The tests of same_rules_test.go also run on the fake, which needs no cluster.
+// tests/integration/sdk/test_go.py starts them, and runs these tests. Only `make verify` runs TestLong*, TestThreeSeats*
+// and TestWithoutOperator*. The tests of same_rules_test.go also run on the fake, which needs no cluster.
 package clustertest
 
 import (

@@ -30,8 +30,12 @@ TEST(Backoff, starts_again_after_a_reset) {
 
 TEST(Backoff, never_waits_less_than_the_server_asked) {
   Backoff backoff(100ms, 1s);
-  EXPECT_EQ(backoff.next(0.9, 7s), 7s);
+  EXPECT_EQ(backoff.next(0, 7s), 7s);
   EXPECT_EQ(backoff.next(0, 1ms), 100ms);
+}
+
+TEST(Backoff, spreads_clients_that_were_asked_for_the_same_pause) {
+  EXPECT_EQ(Backoff(100ms, 1s).next(0.5, 4s), 5s);
 }
 
 TEST(RequestedPause, is_kept_up_to_half_a_minute) {

@@ -1,0 +1,117 @@
+package konductor
+
+import (
+	"context"
+	"math"
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+)
+
+const longestRetryAfter = 30 // seconds
+
+// A concurrencyLimit is how many requests may be in flight. The zero value allows any number. Each 429 halves the
+// number. After the pause that the API server has asked for, it grows by one each second.
+type concurrencyLimit struct {
+	lowest    int
+	growsFrom time.Time
+}
+
+func (l concurrencyLimit) at(now time.Time) int {
+	if l.lowest == 0 {
+		return math.MaxInt
+	}
+	return l.lowest + int(max(now.Sub(l.growsFrom), 0)/time.Second)
+}
+
+func (l concurrencyLimit) halved(inFlight, retryAfter int, now time.Time) concurrencyLimit {
+	pause := time.Duration(min(max(retryAfter, 0), longestRetryAfter)) * time.Second
+	return concurrencyLimit{max(min(l.at(now), inFlight)/2, 1), now.Add(pause)}
+}
+
+// A throttle keeps the requests of a client within its concurrencyLimit.
+type throttle struct {
+	first chan struct{} // full while a request is first in line
+	freed chan struct{} // wakes that request
+
+	mu       sync.Mutex
+	limit    concurrencyLimit
+	inFlight int
+}
+
+func newThrottle() *throttle {
+	return &throttle{first: make(chan struct{}, 1), freed: make(chan struct{}, 1)}
+}
+
+// enter waits for the caller's turn. It also returns when ctx ends; the request then fails by itself.
+func (t *throttle) enter(ctx context.Context) (leave func()) {
+	select {
+	case t.first <- struct{}{}:
+		defer func() { <-t.first }()
+	case <-ctx.Done():
+		return func() {}
+	}
+	for !t.tryEnter() {
+		select {
+		case <-t.freed:
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+			return func() {}
+		}
+	}
+	return t.leave
+}
+
+func (t *throttle) tryEnter() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	hasRoom := t.inFlight < t.limit.at(time.Now())
+	if hasRoom {
+		t.inFlight++
+	}
+	return hasRoom
+}
+
+func (t *throttle) leave() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.inFlight--
+	select {
+	case t.freed <- struct{}{}:
+	default:
+	}
+}
+
+func (t *throttle) slowDown(retryAfter int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.limit = t.limit.halved(t.inFlight, retryAfter, time.Now())
+}
+
+// A throttledTransport lies below client-go, which repeats a request after a 429 without telling its caller.
+// Renewals never wait in it, but their 429s slow down all other requests.
+type throttledTransport struct {
+	next        http.RoundTripper
+	throttle    *throttle
+	forRenewals bool
+}
+
+func (t throttledTransport) WrappedRoundTripper() http.RoundTripper { return t.next }
+
+func (t throttledTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+	if !t.forRenewals {
+		defer t.throttle.enter(request.Context())()
+	}
+	response, err := t.next.RoundTrip(request)
+	if err != nil || response.StatusCode != http.StatusTooManyRequests {
+		return response, err
+	}
+	retryAfter, _ := strconv.Atoi(response.Header.Get("Retry-After"))
+	t.throttle.slowDown(retryAfter)
+	// client-go would sleep past the deadline of a renewal, a report or a release. These have their own back-off.
+	if request.Method == http.MethodPatch || request.Method == http.MethodDelete {
+		response.Header.Del("Retry-After")
+	}
+	return response, nil
+}

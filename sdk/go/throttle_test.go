@@ -1,0 +1,25 @@
+package konductor
+
+import (
+	"math"
+	"testing"
+	"time"
+)
+
+func TestConcurrencyHalvesAtEach429AndGrowsAfterThePause(t *testing.T) {
+	now := time.Unix(1000, 0)
+	var unlimited concurrencyLimit
+	once := unlimited.halved(16, 2, now)
+	for name, c := range map[string]struct{ got, want int }{
+		"without a 429":    {unlimited.at(now), math.MaxInt},
+		"during the pause": {once.at(now.Add(2 * time.Second)), 8},
+		"after the pause":  {once.at(now.Add(5 * time.Second)), 11},
+		"second 429":       {once.halved(15, 2, now).at(now), 4},
+		"never zero":       {once.halved(0, 2, now).at(now), 1},
+		"pause of an hour": {unlimited.halved(2, 3600, now).at(now.Add(31 * time.Second)), 2},
+	} {
+		if c.got != c.want {
+			t.Errorf("%s: got %d, want %d", name, c.got, c.want)
+		}
+	}
+}
