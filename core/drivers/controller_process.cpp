@@ -5,16 +5,21 @@
 #include "core/manifests/rbac.hpp"
 #include "kube/http/config_loader.hpp"
 #include "kube/os/background.hpp"
+#include "kube/os/clock.hpp"
 #include "kube/os/process.hpp"
 
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <exception>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::core {
@@ -38,6 +43,8 @@ kube::ElectorSettings election_settings(const ControllerOptions& options, const 
   settings.lease_duration = options.lease_duration;
   settings.renew_deadline = options.renew_deadline;
   settings.retry_period = options.retry_period;
+  // The documented restore restarts only the operator. The other programs start nothing that it has not granted.
+  settings.accepts_bump = process.lock != lock_name;
   return settings;
 }
 
@@ -60,12 +67,20 @@ Result<void> ControllerProcess::run(const kube::Environment& environment) {
   auto client = kube::KubeClient::create(context_.get_executor(), *access, environment, transport);
   if (!client) return client.error();
   client_ = std::move(*client);
+  client_->adapt_to_overload();
+  // The lock has connections of its own. So its renewal never waits behind other requests.
+  election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
+  election_client_->take_precedence_over(*client_);
   spdlog::info("API server {}", client_->origin());
   if (options_.metrics_address != "off") {
     const auto served = serve_probes();
     if (!served) return served.error();
   }
-  if (options_.leader_elect) start_election(*access);
+  if (options_.leader_elect) {
+    start_election(*access);
+  } else {
+    kube::run_in_background(executor(), compare_versions());
+  }
   asio::signal_set signals(context_, SIGTERM, SIGINT);
   signals.async_wait([this](const boost::system::error_code& error, int) {
     if (!error) shut_down();
@@ -92,14 +107,14 @@ Result<void> ControllerProcess::serve_probes() {
 }
 
 void ControllerProcess::start_election(const kube::ClusterAccess& access) {
-  // The lock has connections of its own. So its renewal never waits behind other requests.
-  election_client_ = client_->sibling(context_.get_executor(), connections_of_lock);
   const auto settings = election_settings(options_, access, settings_);
+  lock_namespace_ = settings.ns;
   spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
   const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {
+    on_restore(elector_->elector().restore());
     // The lock can still name this process after it has stopped leading.
     const std::string& holder = elector_->elector().holder();
-    const bool other_leads = !leading && !holder.empty() && holder != identity;
+    const bool other_leads = !leading && !holder.empty() && holder != identity && restore_ == kube::Restore::none;
     if (!problem.empty()) {
       spdlog::warn("election: {}", problem);
     } else {
@@ -115,12 +130,61 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   });
 }
 
+/// Runs until the event loop ends. Each program may list Pods, and a list of one name reads only one key.
+asio::awaitable<void> ControllerProcess::compare_versions() {
+  constexpr kube::Duration deadline = std::chrono::seconds{10};
+  kube::ListOptions one_name;
+  one_name.field_selector = "metadata.name=" + settings_.lock;
+  one_name.metadata_only = true;
+  const kube::Request request = kube::list({"", "v1", "pods"}, lock_namespace, one_name);
+  kube::ListVersions versions;
+  kube::BootTimer timer(executor());
+  while (!stopping_) {
+    const auto list = co_await election_client_->send(request, deadline);
+    versions.observe(list);
+    on_restore(versions.restore());
+    timer.expires_after(std::chrono::seconds{kube::ListVersions::seconds_between_lists});
+    co_await timer.async_wait(asio::use_awaitable);
+  }
+}
+
+void ControllerProcess::on_restore(kube::Restore restore) {
+  if (std::exchange(restore_, restore) == restore) return;
+  if (restore == kube::Restore::none) {
+    spdlog::info("the resourceVersions of the API server are up to date again");
+  } else {
+    spdlog::log(restore == kube::Restore::proven ? spdlog::level::err : spdlog::level::warn, "{}", restore_problem());
+  }
+  if (restore == kube::Restore::acknowledged) asio::post(context_, [this] { shut_down(); });
+  nudge();
+}
+
+std::string ControllerProcess::restore_problem() const {
+  switch (restore_) {
+    case kube::Restore::none: return {};
+    case kube::Restore::suspected:
+      return "paused until the API server shows that its resourceVersions have not gone back";
+    case kube::Restore::acknowledged:
+      return "the restore of etcd is acknowledged. This process exits to drop its caches, and must be started again";
+    case kube::Restore::proven: break;
+  }
+  const std::string resume = elector_ ? fmt::format("run `kubectl -n {} annotate leases.coordination.k8s.io {} {}-`",
+                                                    lock_namespace_, settings_.lock, kube::restored_annotation)
+                                      : "restart this process";
+  return fmt::format(
+      "etcd was restored from a backup: its resourceVersions went back. This process grants and starts nothing, "
+      "because work that etcd has forgotten may still run. Stop that work, wait for the longest TTL in use, and then "
+      "{}. See docs/troubleshooting.md#etcd-was-restored",
+      resume);
+}
+
 bool ControllerProcess::may_lead() const {
-  return !stopping_ && (elector_ == nullptr || elector_->leading());
+  return !stopping_ && restore_ == kube::Restore::none && (elector_ == nullptr || elector_->leading());
 }
 
 std::vector<std::string> ControllerProcess::connection_problems() const {
   std::vector<std::string> problems;
+  if (restore_ != kube::Restore::none) problems.push_back(restore_problem());
   if (auto delay = client_->delay(); !delay.empty()) problems.push_back(std::move(delay));
   if (elector_ && !elector_->elector().problem().empty())
     problems.push_back("election: " + elector_->elector().problem());
@@ -138,6 +202,9 @@ kube::ProbeAnswer ControllerProcess::answer(std::string_view path) const {
   append_head(text, "konductor_log_dropped_lines_total", "counter",
               "Lines of the log that were dropped, because its reader was too slow");
   text += "konductor_log_dropped_lines_total " + std::to_string(dropped_log_lines()) + "\n";
+  append_head(text, "konductor_etcd_restored", "gauge",
+              "1 if this process has stopped, because etcd was restored from a backup");
+  text += fmt::format("konductor_etcd_restored {:d}\n", restore_ == kube::Restore::proven);
   return {200, std::move(text), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
@@ -155,7 +222,7 @@ void ControllerProcess::shut_down() {
 
 void ControllerProcess::finish() {
   client_->close();
-  if (election_client_) election_client_->close();
+  election_client_->close();
   context_.stop();
 }
 

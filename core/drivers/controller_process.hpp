@@ -3,6 +3,7 @@
 #include "core/drivers/controller_options.hpp"
 #include "core/model/plugin_origin.hpp"
 #include "kube/client/pacer.hpp"
+#include "kube/client/restore_signs.hpp"
 #include "kube/config/kubeconfig.hpp"
 #include "kube/http/elector_driver.hpp"
 #include "kube/http/kube_client.hpp"
@@ -11,6 +12,7 @@
 #include "kube/values/error.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 
 #include <cstddef>
@@ -40,7 +42,8 @@ class ControllerProcess {
   ControllerProcess(const ControllerProcess&) = delete;
   ControllerProcess& operator=(const ControllerProcess&) = delete;
 
-  /// Runs until SIGTERM or SIGINT. Returns an error if the process cannot start. Call this once.
+  /// Runs until SIGTERM or SIGINT, or until a person acknowledges a restore of etcd. Returns an error if the process
+  /// cannot start. Call this once.
   Result<void> run(const kube::Environment& environment);
 
  protected:
@@ -63,9 +66,11 @@ class ControllerProcess {
   [[nodiscard]] kube::KubeClient& client() const { return *client_; }
   /// Limits the requests of the whole process, except those of the election.
   [[nodiscard]] kube::Pacer& pacer() { return pacer_; }
-  /// Returns whether this process may write objects now. Without --leader-elect it may do so until the shutdown.
+  /// Returns whether this process may write objects now. Without --leader-elect only the shutdown and a possible
+  /// restore of etcd forbid that.
   [[nodiscard]] bool may_lead() const;
-  /// Returns why requests are delayed, and why the last request of the election failed. Empty if all is well.
+  /// Returns what is known of a restore, why requests are delayed, and why the last request of the election failed.
+  /// Empty if all is well.
   [[nodiscard]] std::vector<std::string> connection_problems() const;
   /// Shuts down, and lets run() return this error.
   void refuse_start(Error error);
@@ -73,6 +78,9 @@ class ControllerProcess {
  private:
   Result<void> serve_probes();
   void start_election(const kube::ClusterAccess& access);
+  boost::asio::awaitable<void> compare_versions();
+  void on_restore(kube::Restore restore);
+  [[nodiscard]] std::string restore_problem() const;
   [[nodiscard]] kube::ProbeAnswer answer(std::string_view path) const;
   void shut_down();
   void finish();
@@ -82,9 +90,11 @@ class ControllerProcess {
   boost::asio::io_context context_{1};  // the members below refer to it
   kube::Pacer pacer_;
   std::unique_ptr<kube::KubeClient> client_;
-  std::unique_ptr<kube::KubeClient> election_client_;
-  std::unique_ptr<kube::ElectorDriver> elector_;  // null: this process leads without an election
+  std::unique_ptr<kube::KubeClient> election_client_;  // also for compare_versions()
+  std::unique_ptr<kube::ElectorDriver> elector_;       // null: this process leads without an election
   std::unique_ptr<kube::ProbeServer> probes_;
+  std::string lock_namespace_;  // empty without an election
+  kube::Restore restore_ = kube::Restore::none;
   Result<void> outcome_;
   bool stopping_ = false;
 };

@@ -21,6 +21,7 @@ kube::WatchSettings users_pace() {
   kube::WatchSettings pace;
   pace.retry_most = std::chrono::seconds{2};
   pace.poll_every = std::chrono::seconds{1};
+  pace.lists_after_outage = true;
   return pace;
 }
 

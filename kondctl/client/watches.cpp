@@ -15,6 +15,7 @@ namespace konductor::kondctl {
 
 kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer) {
   settings.retry_most = std::chrono::seconds{2};  // short, because a user looks on
+  settings.lists_after_outage = true;
   auto driver = std::make_shared<kube::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
                                                     std::move(consumer));
   if (has_stopped_) driver->stop();

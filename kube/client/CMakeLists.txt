@@ -7,6 +7,7 @@ konductor_library(kube_client
     pacer.cpp
     paged_list.cpp
     proxy_outage.cpp
+    restore_signs.cpp
     retry.cpp
     transient_refusals.cpp
     watch_machine.cpp
@@ -20,6 +21,7 @@ konductor_library(kube_client
     pacer.hpp
     paged_list.hpp
     proxy_outage.hpp
+    restore_signs.hpp
     retry.hpp
     store.hpp
     transient_refusals.hpp

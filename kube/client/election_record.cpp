@@ -53,12 +53,15 @@ ElectionRecord::ElectionRecord(NamespacedName lease, const Candidate& own, Durat
       identity_(own.identity),
       signature_(own.identity + "/" + own.version),
       plugins_(own.plugins),
-      duration_(duration) {}
+      duration_(duration),
+      versions_(own.accepts_bump) {}
 
 void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
   const std::string_view version = text_at(lease, "metadata.resourceVersion");
   if (version != version_) unchanged_since_ = now;
   version_ = version;
+  is_annotated_ = !annotation_at(lease, restored_annotation).empty();
+  versions_.observe(version, is_annotated_);
   holder_ = text_at(lease, "spec.holderIdentity");
   const std::int64_t transitions = integer_at(lease, "spec.leaseTransitions").value_or(0);
   transitions_ = std::clamp<std::int64_t>(transitions, 0, most_transitions);
@@ -68,6 +71,10 @@ void ElectionRecord::observe(const nlohmann::json& lease, MonoTime now) {
 
 MonoTime ElectionRecord::free_at() const {
   return unchanged_since_ + std::max(duration_, claimed_);
+}
+
+bool ElectionRecord::must_annotate() const {
+  return !is_annotated_ && (restore() == Restore::suspected || restore() == Restore::proven);
 }
 
 std::string ElectionRecord::doing(const std::string& verb) const {
@@ -80,6 +87,7 @@ Request ElectionRecord::get() const {
 
 Request ElectionRecord::create(WallTime now) {
   version_.clear();
+  is_annotated_ = false;
   nlohmann::json spec = next_spec(now);
   spec["acquireTime"] = spec["renewTime"];
   spec["leaseTransitions"] = 0;
@@ -109,6 +117,11 @@ Request ElectionRecord::release(WallTime now) {
   return patch(spec);
 }
 
+Request ElectionRecord::annotate(WallTime now) {
+  written_ = std::max(now, written_);
+  return patch(nlohmann::json::object());
+}
+
 /// Returns the fields that each write of a holder sets. The renewTime grows by at least a microsecond, because a patch
 /// that changes nothing makes no new resourceVersion. Others recognize a renewal by its new resourceVersion.
 nlohmann::json ElectionRecord::next_spec(WallTime now) {
@@ -121,6 +134,8 @@ nlohmann::json ElectionRecord::next_spec(WallTime now) {
 nlohmann::json ElectionRecord::annotations() const {
   nlohmann::json all = {{leader_annotation, signature_}};
   if (!plugins_.empty()) all[plugins_annotation] = signature_ + " " + plugins_;
+  if (must_annotate()) all[restored_annotation] = to_rfc3339(written_);
+  if (is_annotated_ && restore() == Restore::none) all[restored_annotation] = nullptr;
   return all;
 }
 

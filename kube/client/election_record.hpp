@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kube/client/clock.hpp"
+#include "kube/client/restore_signs.hpp"
 #include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -25,7 +26,8 @@ inline constexpr const char* plugins_annotation = "sync.konductor.io/plugins";
 struct Candidate {
   std::string identity;
   std::string version;
-  std::string plugins;  // may be empty
+  std::string plugins;        // may be empty
+  bool accepts_bump = false;  // see LeaseVersions
 };
 
 /// Returns the resource of the Lease.
@@ -45,6 +47,9 @@ class ElectionRecord {
   /// Returns when the Lease is free if its holder does not renew it. That is the holder's lease duration, or ours if it
   /// is longer, after this process saw the last change.
   [[nodiscard]] MonoTime free_at() const;
+  [[nodiscard]] Restore restore() const { return versions_.restore(); }
+  /// Returns whether the Lease lacks restored_annotation, although it should have it. Each write then adds it.
+  [[nodiscard]] bool must_annotate() const;
 
   /// Returns a text for messages, for example "get leases.coordination.k8s.io konductor/operator".
   [[nodiscard]] std::string doing(const std::string& verb) const;
@@ -55,6 +60,8 @@ class ElectionRecord {
   [[nodiscard]] Request take_over(WallTime now);
   [[nodiscard]] Request renew(WallTime now);
   [[nodiscard]] Request release(WallTime now);
+  /// Writes only the annotations, under the same condition.
+  [[nodiscard]] Request annotate(WallTime now);
 
  private:
   nlohmann::json next_spec(WallTime now);
@@ -66,7 +73,9 @@ class ElectionRecord {
   std::string signature_;  // value of leader_annotation
   std::string plugins_;
   Duration duration_;
-  WallTime written_{};  // the last renewTime that this process wrote
+  LeaseVersions versions_;
+  bool is_annotated_ = false;  // the Lease has restored_annotation
+  WallTime written_{};         // the last renewTime that this process wrote
   std::string version_;
   std::string holder_;
   std::int64_t transitions_ = 0;

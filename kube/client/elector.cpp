@@ -18,11 +18,16 @@ namespace {
 /// its lock.
 constexpr Duration longest_pause = std::chrono::seconds{2};
 
+bool is_shutting_down(Elector::State state) {
+  return state == Elector::State::recalling || state == Elector::State::releasing || state == Elector::State::done;
+}
+
 }  // namespace
 
 Elector::Elector(ElectorSettings settings)
     : settings_(std::move(settings)),
-      record_({settings_.ns, settings_.name}, {settings_.identity, settings_.version, settings_.plugins},
+      record_({settings_.ns, settings_.name},
+              {settings_.identity, settings_.version, settings_.plugins, settings_.accepts_bump},
               settings_.lease_duration) {}
 
 Elector::Action Elector::resume(const Event& event, Now now) {
@@ -37,6 +42,8 @@ Elector::Action Elector::on(const Started&, Now now) {
 
 Elector::Action Elector::on(const Answered& event, Now now) {
   const Result<nlohmann::json> record = take_answer(event.answer, now.mono);
+  const bool is_halted = restore() != Restore::none && !is_shutting_down(state_);
+  if (is_halted && (record || state_ == State::acquiring)) return on_restore(now);
   switch (state_) {
     case State::reading: return on_read(record, now);
     case State::acquiring: return on_acquired(record, now);
@@ -60,8 +67,7 @@ Elector::Action Elector::on(const WaitOver&, Now now) {
 
 Elector::Action Elector::on(const Shutdown&, Now now) {
   leading_ = false;
-  const bool ending = state_ == State::recalling || state_ == State::releasing || state_ == State::done;
-  if (ending || !perhaps_ours_) return finish();
+  if (is_shutting_down(state_) || !perhaps_ours_) return finish();
   // The server may have executed the abandoned request.
   return state_ == State::leading ? release(now) : read(State::recalling, now);
 }
@@ -124,6 +130,15 @@ Elector::Action Elector::on_checked(const Result<nlohmann::json>& record, Now no
   return contend(now);
 }
 
+/// The annotation is written with the older resourceVersion as its precondition. So it is stored only if etcd really
+/// has this version, and never because an API server lags.
+Elector::Action Elector::on_restore(Now now) {
+  leading_ = false;
+  if (record_.must_annotate() && state_ != State::acquiring)
+    return write(State::acquiring, "annotate", record_.annotate(now.server), now);
+  return wait(State::waiting, now.mono + settings_.retry_period);
+}
+
 Elector::Action Elector::on_recalled(const Result<nlohmann::json>& record, Now now) {
   return record && perhaps_ours_ ? release(now) : finish();
 }
@@ -157,6 +172,9 @@ Elector::Action Elector::step_down(Now now) {
 /// After a failed renewal this process still leads until its deadline, unless the Lease was deleted.
 Elector::Action Elector::on_failed_renewal(const Error& error, Now now) {
   if (!leading_ || error.code == Errc::not_found) return step_down(now);
+  // A refusal costs the server little, and a seat may be free at any moment.
+  if (error.code == Errc::too_many_requests)
+    return wait(State::leading, std::min(now.mono + settings_.retry_period / 2, deadline()));
   const MonoTime last_try = deadline() - settings_.retry_period;
   return wait(State::leading, std::min(now.mono + pause_after(error), now.mono < last_try ? last_try : deadline()));
 }

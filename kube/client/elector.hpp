@@ -30,6 +30,7 @@ struct ElectorSettings {
   Duration retry_period = std::chrono::seconds{1};        // below renew_deadline; also between two renewals
   Duration look_period = std::chrono::milliseconds{500};  // how often a standby reads the Lease
   std::string plugins = {};                               // for people, see plugins_annotation
+  bool accepts_bump = false;                              // see LeaseVersions
 };
 
 /// Leader election with a coordination.k8s.io/v1 Lease. It does no I/O: a driver carries out one action at a time, and
@@ -65,8 +66,8 @@ class Elector {
   enum class State {
     start,
     reading,    // a GET is in flight, to see whether the Lease is free
-    acquiring,  // a create, or a patch that takes over the Lease, is in flight
-    waiting,    // another process leads, or the server failed
+    acquiring,  // a create, or a patch that takes over or annotates the Lease, is in flight
+    waiting,    // another process leads, the server failed, or etcd was restored
     leading,    // between two renewals
     renewing,   // a renewal is in flight; still leading
     checking,   // a GET is in flight, because a renewal met a conflict; still leading
@@ -89,6 +90,8 @@ class Elector {
   [[nodiscard]] const std::string& holder() const { return record_.holder(); }
   /// Returns why the last request failed. Empty: it succeeded, or its failure was normal, for example a conflict.
   [[nodiscard]] const std::string& problem() const { return problem_; }
+  /// This process leads only while the result is Restore::none.
+  [[nodiscard]] Restore restore() const { return record_.restore(); }
 
  private:
   Action on(const Started& event, Now now);
@@ -102,6 +105,8 @@ class Elector {
   Action on_checked(const Result<nlohmann::json>& record, Now now);
   Action on_recalled(const Result<nlohmann::json>& record, Now now);
   Action on_released(const Result<nlohmann::json>& record, Now now);
+
+  Action on_restore(Now now);
 
   Action contend(Now now);
   Action lead(Now now);

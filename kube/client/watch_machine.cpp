@@ -186,6 +186,7 @@ WatchMachine::Step WatchMachine::on(const StreamEnded& event, const Moment& mome
   const bool was_cut = event.error && is_retryable(event.error->code);
   if (lasted && was_cut) return go_on();
   if (event.error) {
+    if (settings_.lists_after_outage && !stream_opened_) list_next_ = true;
     Error error = *event.error;
     error.detail = doing("watch") + ": " + error.detail;
     return on_failed_stream(error, moment);

@@ -36,6 +36,9 @@ struct WatchSettings {
   Duration poll_every{0};
   /// With poll_every: the one object that the field selector names. If the server forbids the list, a GET reads it.
   std::string object_name = {};
+  /// Lists again after the server could not be reached. If etcd was restored meanwhile, the server would accept a watch
+  /// from a version of its future, and send nothing.
+  bool lists_after_outage = false;
 };
 
 /// Lists, then watches, for ever. Keeps a consumer's view of one resource type up to date, whatever happens to

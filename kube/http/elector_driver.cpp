@@ -27,7 +27,9 @@ bool ElectorDriver::leading() const {
 
 Elector::Action ElectorDriver::resume(const Elector::Event& event) {
   Elector::Action action = elector_.resume(event, client_.now());
-  if (elector_.leading() != was_leading_ || elector_.problem() != last_problem_) {
+  if (elector_.leading() != was_leading_ || elector_.problem() != last_problem_ ||
+      elector_.restore() != last_restore_) {
+    last_restore_ = elector_.restore();
     was_leading_ = elector_.leading();
     last_problem_ = elector_.problem();
     on_change_(was_leading_, last_problem_);

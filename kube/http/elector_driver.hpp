@@ -16,7 +16,8 @@ namespace konductor::kube {
 /// Drives a kube::Elector: sends its requests and waits for its deadlines. The client must outlive it.
 class ElectorDriver {
  public:
-  /// Called when `leading` changes, or Elector::problem(), which says why the last request failed (empty: it did not).
+  /// Called when `leading` changes, or Elector::restore(), or Elector::problem(), which says why the last request
+  /// failed (empty: it did not).
   using OnChange = std::function<void(bool leading, const std::string& problem)>;
 
   ElectorDriver(boost::asio::any_io_executor executor, KubeClient& client, ElectorSettings settings,
@@ -48,6 +49,7 @@ class ElectorDriver {
   boost::asio::cancellation_signal cancel_;
   bool was_leading_ = false;
   std::string last_problem_;
+  Restore last_restore_ = Restore::none;
   bool stop_asked_ = false;
   bool shutting_down_ = false;  // the elector knows that it has to stop
 };

@@ -1,6 +1,8 @@
 #include "kondctl/why/graph/leadership.hpp"
 
 #include "kondctl/dialogue/advice.hpp"
+#include "kube/client/restore_signs.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -17,6 +19,7 @@ Election parse_election(const nlohmann::json& lease) {
   // The leader and kondctl both know the server's time only to a second.
   constexpr std::int64_t slack_s = 2;
   constexpr std::int64_t longest_s = 3600;
+  if (!kube::annotation_at(lease, kube::restored_annotation).empty()) return {.is_restored = true};
   const auto renewed = kube::parse_rfc3339(kube::text_at(lease, "spec.renewTime"));
   if (!renewed) return {};
   if (kube::text_at(lease, "spec.holderIdentity").empty()) return {*renewed};
@@ -27,6 +30,10 @@ Election parse_election(const nlohmann::json& lease) {
 Leadership leadership_by(const kube::NamespacedName& lease, const Result<Election>& election, kube::WallTime seen) {
   const std::string name = "leases.coordination.k8s.io " + kube::to_string(lease);
   if (election) {
+    if (election->is_restored)
+      return {State::vacant, fmt::format("etcd was restored from a backup, and {} waits for an administrator: see "
+                                         "docs/troubleshooting.md#etcd-was-restored",
+                                         name)};
     if (seen <= election->ends) return {State::leads};
     if (election->renewed == kube::WallTime{}) return {State::vacant, "nobody holds " + name};
     return {State::vacant, fmt::format("{} was last written at {}", name, kube::to_rfc3339(election->renewed))};

@@ -13,7 +13,8 @@ namespace konductor::kondctl {
 /// The Lease of a leader election.
 struct Election {
   kube::WallTime renewed{};
-  kube::WallTime ends{};  // its holder leads until then; the epoch if it has none
+  kube::WallTime ends{};     // its holder leads until then; the epoch if it has none
+  bool is_restored = false;  // its program has stopped, because etcd was restored
 };
 [[nodiscard]] Election parse_election(const nlohmann::json& lease);
 

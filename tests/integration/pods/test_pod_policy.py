@@ -117,7 +117,8 @@ def test_without_the_policy_the_program_starts_only_by_a_flag(world: World) -> N
     with world.operator("pods", "--allow-unconfined") as program:
         program.says("warn", "--allow-unconfined")
         unlabelled = {name for name in program.metrics() if "{" not in name}  # an earlier test's Pod may still be blocked
-        assert unlabelled == {"konductor_log_dropped_lines_total", *(f"konductor_pods_{word}" for word in ("waiting", "holding", "leading", "synced"))}
+        assert unlabelled == {"konductor_log_dropped_lines_total", "konductor_etcd_restored",
+                              *(f"konductor_pods_{word}" for word in ("waiting", "holding", "leading", "synced"))}
 
 
 @pytest.mark.long

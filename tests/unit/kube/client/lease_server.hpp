@@ -38,6 +38,14 @@ class LeaseServer {
 
   void remove() { record_ = nullptr; }
 
+  void remove_annotation(const std::string& key) {
+    record_["metadata"]["annotations"].erase(key);
+    commit(200);
+  }
+
+  /// So many writes of other objects.
+  void advance(std::uint64_t versions) { last_version_ += versions; }
+
   [[nodiscard]] const nlohmann::json& spec() const { return record_["spec"]; }
   [[nodiscard]] const nlohmann::json& annotations() const { return record_["metadata"]["annotations"]; }
   [[nodiscard]] std::string version() const { return record_["metadata"]["resourceVersion"].get<std::string>(); }

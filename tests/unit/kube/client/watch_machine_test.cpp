@@ -384,5 +384,17 @@ TEST_F(WatchMachineTest, backs_off_and_lists_after_an_event_out_of_turn) {
   }
 }
 
+TEST_F(WatchMachineTest, lists_after_an_outage_and_follows_versions_that_went_back) {
+  WatchSettings careful = settings();
+  careful.lists_after_outage = true;
+  machine = WatchMachine(careful);
+  start_watching();
+  cut();
+  EXPECT_EQ(resume(WatchMachine::WaitOver{}), watch_from("5")) << "a cut is no outage";
+  cut();
+  EXPECT_EQ(resume(WatchMachine::WaitOver{}), first_list);
+  EXPECT_EQ(list(page("3", {"x"})), watch_from("3"));
+}
+
 }  // namespace
 }  // namespace konductor::kube::test
