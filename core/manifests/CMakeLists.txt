@@ -10,6 +10,7 @@ konductor_library(core_manifests
     ledger_schema.cpp
     namespace_fields.cpp
     plugin_objects.cpp
+    portable_enums.cpp
     rbac.cpp
     role_rules.cpp
     schema_parts.cpp
@@ -26,6 +27,7 @@ konductor_library(core_manifests
     ledger_schema.hpp
     namespace_fields.hpp
     plugin_objects.hpp
+    portable_enums.hpp
     rbac.hpp
     role_rules.hpp
     schema_parts.hpp

@@ -3,6 +3,7 @@
 #include "core/manifests/crd.hpp"
 #include "core/manifests/deletion_hints.hpp"
 #include "core/manifests/plugin_objects.hpp"
+#include "core/manifests/portable_enums.hpp"
 #include "core/manifests/rbac.hpp"
 #include "core/manifests/yaml_printer.hpp"
 #include "jobs/manifests/hint_parts.hpp"
@@ -27,8 +28,8 @@ namespace {
 std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclaration> kinds) {
   std::vector<nlohmann::json> objects;
   for (const auto& kind : core::sorted_by_name(kinds)) {
-    objects.push_back(core::primitive_crd(kind));
-    if (kind.mode != core::Mode::observed) objects.push_back(core::claim_crd(kind));
+    objects.push_back(core::with_portable_enums(core::primitive_crd(kind)));
+    if (kind.mode != core::Mode::observed) objects.push_back(core::with_portable_enums(core::claim_crd(kind)));
   }
   for (const auto& own : core::by_plugin(kinds)) {
     core::append_objects(objects, core::plugin_roles(own));

@@ -56,6 +56,7 @@ konductor_test(NAME unit_host
     manifests/served_schema_test.cpp
     loader/sink_test.cpp
     manifests/words_test.cpp
+    manifests/portable_enums_test.cpp
   APART
     loader/counted_kind_test.cpp
     loader/wire_test.cpp

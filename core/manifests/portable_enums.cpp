@@ -1,0 +1,67 @@
+#include "core/manifests/portable_enums.hpp"
+
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace konductor::core {
+namespace {
+
+using nlohmann::json;
+
+std::string as_literal_pattern(const std::string& text) {
+  constexpr std::string_view special = R"(\.+*?()|[]{}^$)";
+  std::string pattern;
+  for (const char c : text) {
+    if (special.find(c) != std::string_view::npos) pattern += '\\';
+    pattern += c;
+  }
+  return pattern;
+}
+
+void replace_enum_by_pattern(json& schema) {
+  std::vector<std::string> values;
+  std::vector<std::string> patterns;
+  std::size_t longest = 0;
+  for (const json& value : schema["enum"]) {
+    if (!value.is_string()) continue;
+    values.push_back(value.get<std::string>());
+    patterns.push_back(as_literal_pattern(values.back()));
+    longest = std::max(longest, values.back().size());
+  }
+  schema.erase("enum");
+  schema["pattern"] = fmt::format("^({})$", fmt::join(patterns, "|"));
+  schema.emplace("maxLength", longest);  // the API server estimates the cost of CEL rules by it
+  // `kubectl explain` shows no pattern.
+  const std::string description(kube::text_at(schema, "description"));
+  schema["description"] =
+      fmt::format("{}{}Values: {}.", description, description.empty() ? "" : " ", fmt::join(values, ", "));
+}
+
+void replace_bare_enums(json& schema) {
+  const auto loses_quotes = [](const json& value) { return value == "=" || value == "<<"; };
+  const json* values = kube::member(schema, "enum");
+  if (values != nullptr && kube::text_at(schema, "type") == "string" && !schema.contains("pattern") &&
+      std::ranges::any_of(*values, loses_quotes))
+    replace_enum_by_pattern(schema);
+  for (const char* keyword : {"items", "additionalProperties"})
+    if (schema.contains(keyword)) replace_bare_enums(schema[keyword]);
+  if (schema.contains("properties"))
+    for (json& property : schema["properties"]) replace_bare_enums(property);
+}
+
+}  // namespace
+
+json with_portable_enums(json crd) {
+  for (json& version : crd["spec"]["versions"]) replace_bare_enums(version["schema"]["openAPIV3Schema"]);
+  return crd;
+}
+
+}  // namespace konductor::core
