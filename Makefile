@@ -83,8 +83,8 @@ image: build ## container images of the release build, without a shell: build/ko
 	@packaging/spdx build/konductor-image.tar
 	@cd build && sha256sum konductor-image.* >SHA256SUMS
 
-manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs,pods, WORKLOADS=LIST
-	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)'
+manifests: ## build/install.yaml, everything for `kubectl apply --server-side`, and build/crds.yaml; REGISTRY=HOST/PATH of your image, GUARDS=warn, WITH=jobs,pods, WORKLOADS=LIST, HINTS=off
+	@packaging/manifests build '$(REGISTRY)' '$(GUARDS)' '$(WITH)' '$(WORKLOADS)' '$(HINTS)'
 
 package: $(if $(ARCH)$(PLUGIN),,build) ## Debian packages and RPMs of all parts, an archive that runs from any directory, and the wheel for Python, in build/packages; ARCH=arm64; PLUGIN=NAME: only that plugin
 	$(if $(and $(ARCH),$(PLUGIN)),$(error PLUGIN builds only for this machine. make package ARCH=$(ARCH) builds all packages))

@@ -87,6 +87,14 @@ std::string may_start(const char* group, const char* plural) {
                      plural);
 }
 
+std::string has_key_like_ours() {
+  return "(object.kind == 'CronJob' ? "
+         "[dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : "
+         "dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)])"
+         ".exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || "
+         "o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))";
+}
+
 json hint(const std::string& all_is_well, const std::string& message) {
   return {{"expression", all_is_well}, {"messageExpression", message}};
 }

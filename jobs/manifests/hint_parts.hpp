@@ -27,6 +27,10 @@ nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, 
 /// the type is on. `group` and `plural` are expressions.
 std::string may_start(const char* group, const char* plural);
 
+/// CEL for a match condition: the key of a label or annotation has the word "konductor", on the object or on its Job
+/// or Pod template. After a match the API server evaluates every check and every message, which most objects can skip.
+std::string has_key_like_ours();
+
 /// Returns a validation. Both texts are expressions.
 nlohmann::json hint(const std::string& all_is_well, const std::string& message);
 

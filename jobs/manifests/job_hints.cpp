@@ -111,9 +111,9 @@ json hints() {
 
 std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
   // Controllers change Jobs all the time, and nobody would read their warnings.
-  const json is_new = core::named("is-new-or-labelled-again",
-                                  "oldObject == null || object.kind == 'CronJob' || "
-                                  "object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})");
+  constexpr const char* is_new =
+      "oldObject == null || object.kind == 'CronJob' || "
+      "object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})";
   // A child has the labels of its parent, whose author was warned.
   Keys of_children;
   for (const auto& type : built_in_types())
@@ -121,9 +121,13 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
       of_children.insert(fmt::format("!(object.kind == {} && {}.exists(l, l in object.metadata.?labels.orValue({{}})))",
                                      core::cel_text(type.kind), core::cel_list(type.skip_if_label)));
     }
-  const json is_no_child = core::named("is-no-child", fmt::format("{}", fmt::join(of_children, " && ")));
+  // The API server evaluates all match conditions of a policy, but stops early within one.
+  const json may_be_wrong = core::named(
+      "is-new-and-names-konductor-and-is-no-child",
+      fmt::format("({}) && ({} || {}) && {}", is_new, has_key_like_ours(),
+                  cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})"), fmt::join(of_children, " && ")));
   return hint_policy(hints_policy, {{"matchConstraints", workload_rules(built_in_types())},
-                                    {"matchConditions", json::array({is_new, is_no_child})},
+                                    {"matchConditions", json::array({may_be_wrong})},
                                     {"variables", with_key_variables(kinds, hint_variables())},
                                     {"validations", hints()}});
 }

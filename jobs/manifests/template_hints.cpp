@@ -170,9 +170,13 @@ std::vector<json> template_hints() {
       if (!mistake.exact_warning.empty()) checks.back()["messageExpression"] = mistake.exact_warning;
     }
   }
+  // The types of frameworks have labels in many more places.
+  const json may_be_wrong = core::named("is-of-a-framework-or-names-konductor",
+                                        "!(request.resource.group in ['', 'apps', 'batch']) || " + has_key_like_ours());
   auto objects = core::with_binding(templates_policy,
                                     {{"failurePolicy", "Ignore"},
                                      {"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                                     {"matchConditions", json::array({may_be_wrong})},
                                      {"validations", std::move(checks)}},
                                     "Warn");
   return without_pods_of_templates(std::move(objects));

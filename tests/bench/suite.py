@@ -10,6 +10,7 @@ import footprint
 import gated
 import gathering
 from harness.world import BUILD, ROOT
+import hints
 import keys
 import latency
 import machine
@@ -57,6 +58,7 @@ SCENARIOS = {
     "gated": gated.handoff,
     "gated-crowd": gated.crowd,
     "finished": finished.finished,
+    "hints": hints.hints,
     "rates": rates.rates,
     "scale": scale.scale,
     "peers": peers.peers,

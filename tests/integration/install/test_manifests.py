@@ -1,8 +1,10 @@
 """What people install from besides Helm: `make manifests`, and kustomize with its components."""
+import json
 import re
 
 import pytest
-from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, objects
+from harness.gates import gate
+from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, loaded, objects
 from harness.samples import by_name, pod_monitor
 from harness.world import ROOT, World
 
@@ -24,7 +26,7 @@ def test_the_registry_is_one_value_of_install_yaml(world: World) -> None:
 
 def test_each_wrong_value_of_install_yaml_is_refused(world: World) -> None:
     for values in (("https://registry.example.com",), ("registry.example.com/",), ("two words",), ("", "deny"), ("", "", "cronjobs"),
-                   ("", "", "pods", "workflow"), ("", "", "jobs,pod"),
+                   ("", "", "pods", "workflow"), ("", "", "jobs,pod"), ("", "", "", "", "never"),
                    ("", "", "", "workflow"), ("", "", "jobs", "rayjob"), ("", "", "jobs", "*"), ("", "", "jobs", "../suspension")):
         refused = world.run(str(ROOT / "packaging/manifests"), str(world.dir / "refused"), *values, check=False)
         assert refused.returncode == 2 and values[-1] in refused.stderr and not (world.dir / "refused").exists(), refused
@@ -41,6 +43,26 @@ def test_components_change_what_their_names_say(world: World) -> None:
 def test_jobs_and_pods_are_components_and_values_of_install_yaml(world: World) -> None:
     for value in ("jobs", "pods", "jobs,pods"):
         assert objects(world, install_yaml(world, component=value)) == objects(world, kustomized(world, *value.split(",")))
+
+
+def test_hints_can_be_left_out(world: World) -> None:
+    everything, without = loaded(install_yaml(world)), loaded(install_yaml(world, hints="off"))
+    assert without == {key: one for key, one in everything.items() if "-hints" not in key[1]} != everything
+    assert loaded(kustomized(world, "no-hints")) == without
+
+
+def test_pyyaml_reads_each_rendering_as_kubectl_does(world: World) -> None:
+    types = [folder.name for folder in (MANIFESTS / "jobs/workloads").iterdir()]
+    components = ("jobs", "pods", "jobs/suspension", "monitoring", "priority-class", *(f"jobs/workloads/{one}" for one in types))
+    for text in (kustomized(world, *components), install_yaml(world, component="jobs,pods", workloads=",".join(types))):
+        lines = world.kubectl("patch", "--local", "--type=merge", "--patch={}", "-o", 'jsonpath={@}{"\\n"}', "-f", "-", input=text).stdout
+        assert [*loaded(text).values()] == [json.loads(line) for line in lines.splitlines()]
+
+
+def test_the_pattern_that_stands_for_an_enum_takes_only_its_values(world: World, ns: str) -> None:
+    for op, status in (("=", 201), ("!=", 201), (">=", 201), ("==", 422), ("=\n", 422), ("", 422)):
+        body = gate("g", {"object": {"apiVersion": "batch/v1", "kind": "Job", "name": "a"}, "field": {"path": "status.ready", "op": op, "value": 1}})
+        assert world.api.request("POST", f"{world.api.path(ns, 'gates')}?dryRun=All", body, expect_ok=False)[0] == status, op
 
 
 def test_the_policy_of_pods_is_applied_before_any_right() -> None:
