@@ -2,6 +2,8 @@
 #
 # One cause is one alert. So rules look at ALERTS of rules above them: keep them in one group, and in this order.
 # Only a leader has the series of objects. max_over_time(…[1m]) keeps an alert firing while another replica takes over.
+# One Prometheus may have several clusters, and may scrape a Pod twice. So each rule keeps the label `cluster`, and takes maxima.
+# Google's managed Prometheus refuses a pattern for the name of a metric.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -13,8 +15,21 @@ spec:
   - name: konductor
     rules:
     # The programs
+    - alert: KonductorEtcdRestored
+      # All three programs have this metric. They then neither lead nor are ready.
+      expr: max by (cluster) (max_over_time(konductor_etcd_restored[1m])) == 1
+      labels: {severity: critical}
+      annotations:
+        summary: etcd was restored from a backup, so Konductor grants and starts nothing. Work that etcd has forgotten may still run.
+        description: When that work has ended, remove the annotation sync.konductor.io/restored from the Leases of the leader elections.
+        runbook: docs/troubleshooting.md#etcd-was-restored
     - alert: KonductorNoLeader
-      expr: sum(konductor_leading) != 1 or absent(konductor_leading)
+      # Leaders are counted within each scrape job. A cluster that is no longer scraped is remembered for a day.
+      expr: |-
+        max by (cluster) (present_over_time(konductor_leading[1d]))
+        unless max by (cluster) (sum by (cluster, job) (max by (cluster, job, instance, pod) (konductor_leading))) == 1
+        unless on (cluster) ALERTS{alertname="KonductorEtcdRestored"}
+        or on () absent(konductor_leading)
       for: 1m
       labels: {severity: critical}
       annotations:
@@ -23,8 +38,9 @@ spec:
     - alert: KonductorJobsNoLeader
       # `konductor jobs` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
-        sum(konductor_jobs_leading) != 1
-        or absent(konductor_jobs_leading) and on () present_over_time(konductor_jobs_leading[1d])
+        max by (cluster) (present_over_time(konductor_jobs_leading[1d]))
+        unless max by (cluster) (sum by (cluster, job) (max by (cluster, job, instance, pod) (konductor_jobs_leading))) == 1
+        unless on (cluster) ALERTS{alertname="KonductorEtcdRestored"}
       for: 1m
       labels: {severity: critical}
       annotations:
@@ -33,8 +49,9 @@ spec:
     - alert: KonductorPodsNoLeader
       # `konductor pods` is optional. So this fires only if Prometheus has scraped it within the last day.
       expr: |-
-        sum(konductor_pods_leading) != 1
-        or absent(konductor_pods_leading) and on () present_over_time(konductor_pods_leading[1d])
+        max by (cluster) (present_over_time(konductor_pods_leading[1d]))
+        unless max by (cluster) (sum by (cluster, job) (max by (cluster, job, instance, pod) (konductor_pods_leading))) == 1
+        unless on (cluster) ALERTS{alertname="KonductorEtcdRestored"}
       for: 1m
       labels: {severity: critical}
       annotations:
@@ -43,37 +60,44 @@ spec:
     - alert: KonductorCannotWrite
       # One lost right stops many objects. The alert names one of them, and stays with it.
       expr: |-
-        max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m]))
-          and on (kind, namespace, name) ALERTS{alertname="KonductorCannotWrite"}
-        or on () topk(1, max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m])))
+        max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m]))
+          and on (cluster, kind, namespace, name) ALERTS{alertname="KonductorCannotWrite"}
+        or on (cluster) topk by (cluster) (1, max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="CannotWrite"}[1m])))
       for: 2m
       labels: {severity: critical}
       annotations:
         summary: 'The API server refuses the operator''s writes, so {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} does not serve. The operator''s log says why.'
-        description: 'Objects that are affected: {{ with query "sum(konductor_object_blocked{cause=''CannotWrite''})" }}{{ . | first | value }}{{ end }}.'
+        description: >-
+          Objects that are affected:
+          {{ with printf "sum(max by (kind, namespace, name) (konductor_object_blocked{cause='CannotWrite', cluster=%q}))" $labels.cluster | query -}}
+          {{ . | first | value }}{{ end }}.
         runbook: docs/troubleshooting.md#the-operator-may-not-write
     - alert: KonductorOperatorNotReady
       expr: |-
-        min(konductor_synced) == 0
-        unless on () ALERTS{alertname=~"KonductorNoLeader|KonductorCannotWrite", alertstate="firing"}
+        min by (cluster) (konductor_synced) == 0
+        unless on (cluster) ALERTS{alertname=~"KonductorEtcdRestored|KonductorNoLeader|KonductorCannotWrite", alertstate="firing"}
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: A replica of the operator is not ready. It may lack a right or a CRD. Its /readyz says why.
+        summary: A replica of the operator is not ready. It may lack a permission or a CRD. Its /readyz says why.
         runbook: docs/troubleshooting.md#read-readyz
     - alert: KonductorJobsNotReady
-      expr: min(konductor_jobs_synced) == 0 unless on () ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"}
+      expr: |-
+        min by (cluster) (konductor_jobs_synced) == 0
+        unless on (cluster) ALERTS{alertname=~"KonductorEtcdRestored|KonductorJobsNoLeader", alertstate="firing"}
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: A replica of `konductor jobs` is not ready. It may lack a right. Its /readyz says why.
+        summary: A replica of `konductor jobs` is not ready. It may lack a permission. Its /readyz says why.
         runbook: docs/troubleshooting.md#read-readyz
     - alert: KonductorPodsNotReady
-      expr: min(konductor_pods_synced) == 0 unless on () ALERTS{alertname="KonductorPodsNoLeader", alertstate="firing"}
+      expr: |-
+        min by (cluster) (konductor_pods_synced) == 0
+        unless on (cluster) ALERTS{alertname=~"KonductorEtcdRestored|KonductorPodsNoLeader", alertstate="firing"}
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: A replica of `konductor pods` is not ready. Its admission policy may be gone, or it lacks a right. Its /readyz says why.
+        summary: A replica of `konductor pods` is not ready. Its admission policy may be gone, or it lacks a permission. Its /readyz says why.
         runbook: docs/troubleshooting.md#read-readyz
 
     # Waits that do not end until somebody acts
@@ -81,17 +105,17 @@ spec:
       # The operator counts a claim after ten minutes without a renewal. Some kinds have only that count.
       expr: |-
         (
-          max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="ControllerSilent"}[1m]))
-          or on (kind) max by (kind) (konductor_unattended_claims) > 0
+          max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="ControllerSilent"}[1m]))
+          or on (cluster, kind) max by (cluster, kind) (konductor_unattended_claims) > 0
         )
-        unless on () ALERTS{alertname="KonductorJobsNoLeader", alertstate="firing"}
+        unless on (cluster) ALERTS{alertname=~"KonductorEtcdRestored|KonductorJobsNoLeader", alertstate="firing"}
       for: 1m
       labels: {severity: warning}
       annotations:
         summary: 'Claims on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} keep their places, but their controller is silent. For Jobs this is `konductor jobs`.'
         runbook: docs/troubleshooting.md#konductor-jobs-or-konductor-pods-is-not-running
     - alert: KonductorHolderUnreachable
-      expr: max by (kind, namespace, name) (max_over_time(konductor_object_blocked{cause="HolderUnreachable"}[1m]))
+      expr: max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="HolderUnreachable"}[1m]))
       for: 2m
       labels: {severity: warning}
       annotations:
@@ -99,7 +123,12 @@ spec:
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-holder-is-on-a-lost-node
     - alert: KonductorObjectMissing
-      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(object|jobs|pods)_blocked", cause="NotFound"}[1m]))
+      expr: |-
+        max by (cluster, kind, namespace, name) (
+          max_over_time(konductor_object_blocked{cause="NotFound"}[1m])
+          or max_over_time(konductor_jobs_blocked{cause="NotFound"}[1m])
+          or max_over_time(konductor_pods_blocked{cause="NotFound"}[1m])
+        )
       for: 5m
       labels: {severity: warning}
       annotations:
@@ -109,11 +138,11 @@ spec:
     - alert: KonductorObjectNotReady
       # The reasons in the list come from the installation, and stop many objects. Each gets one alert, which names one object.
       expr: |-
-        max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady",
+        max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady",
           reason!~"PluginQuarantined|PluginUnavailable|LedgerNotStored|StatusRefused|NamespaceUnknown|GrantsWithheld"}[1m]))
-        or max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m]))
-          and on (kind, namespace, name, reason) ALERTS{alertname="KonductorObjectNotReady"}
-        or on (reason) topk by (reason) (1, max by (kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m])))
+        or max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m]))
+          and on (cluster, kind, namespace, name, reason) ALERTS{alertname="KonductorObjectNotReady"}
+        or on (cluster, reason) topk by (cluster, reason) (1, max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m])))
       for: 5m
       labels: {severity: warning}
       annotations:
@@ -121,7 +150,11 @@ spec:
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#an-object-is-not-ready
     - alert: KonductorDeadlock
-      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Deadlock"}[1m]))
+      expr: |-
+        max by (cluster, kind, namespace, name) (
+          max_over_time(konductor_jobs_blocked{cause="Deadlock"}[1m])
+          or max_over_time(konductor_pods_blocked{cause="Deadlock"}[1m])
+        )
       for: 5m
       labels: {severity: warning}
       annotations:
@@ -129,20 +162,39 @@ spec:
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#jobs-wait-for-each-other
     - alert: KonductorDependencyFailed
-      expr: max by (kind, namespace, name) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Failed"}[1m]))
+      expr: |-
+        max by (cluster, kind, namespace, name) (
+          max_over_time(konductor_jobs_blocked{cause="Failed"}[1m])
+          or max_over_time(konductor_pods_blocked{cause="Failed"}[1m])
+        )
       for: 5m
       labels: {severity: warning}
       annotations:
         summary: 'Jobs or Pods wait in vain: {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has failed, or depends on something that has.'
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-job-waits-behind-a-failed-gate
+    - alert: KonductorStartRefused
+      expr: |-
+        max by (cluster, kind, namespace, name, message) (
+          max_over_time(konductor_jobs_blocked{reason="StartRefused"}[1m])
+          or max_over_time(konductor_pods_blocked{reason="StartRefused"}[1m])
+        )
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} cannot start: {{ $labels.message }}'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#the-api-server-refuses-the-start
     - alert: KonductorWorkloadStuck
       expr: |-
-        max by (kind, namespace, name, reason) (max_over_time({__name__=~"konductor_(jobs|pods)_blocked", cause="Other"}[1m]))
-        unless on (kind, namespace, name) max_over_time(konductor_object_blocked{cause=~"CannotWrite|NotReady"}[1m])
-        unless on (reason) (
-          max_over_time({__name__=~"konductor_(jobs|pods)_blocked", reason="NoOperator"}[1m])
-          and on () ALERTS{alertname=~"KonductorNoLeader|KonductorCannotWrite|KonductorOperatorNotReady"}
+        max by (cluster, kind, namespace, name, reason) (
+          max_over_time(konductor_jobs_blocked{cause="Other", reason!="StartRefused"}[1m])
+          or max_over_time(konductor_pods_blocked{cause="Other", reason!="StartRefused"}[1m])
+        )
+        unless on (cluster, kind, namespace, name) max_over_time(konductor_object_blocked{cause=~"CannotWrite|NotReady"}[1m])
+        unless on (cluster, reason) (
+          (max_over_time(konductor_jobs_blocked{reason="NoOperator"}[1m]) or max_over_time(konductor_pods_blocked{reason="NoOperator"}[1m]))
+          and on (cluster) ALERTS{alertname=~"KonductorEtcdRestored|KonductorNoLeader|KonductorCannotWrite|KonductorOperatorNotReady"}
         )
       for: 5m
       labels: {severity: warning}
@@ -151,7 +203,7 @@ spec:
         description: 'kondctl status --waiting -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-job-does-not-start
     - alert: KonductorHolderNotRenewed
-      expr: sum by (kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
+      expr: max by (cluster, kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
       labels: {severity: warning}
       annotations:
         summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event.'
@@ -163,22 +215,22 @@ spec:
       # Averages, because a place is free for a moment between two holders. A queue is healthy while it moves and its waits are short.
       expr: |-
         (
-          max by (kind, namespace, name) (avg_over_time(konductor_object_utilization[5m])) > 0.9
-            and on (kind) konductor_kind_info{mode="granted"}
-          or max by (kind, namespace, name) (avg_over_time(konductor_object_in_use[5m]))
-            > 0.9 * max by (kind, namespace, name) (konductor_object_limit)
+          max by (cluster, kind, namespace, name) (avg_over_time(konductor_object_utilization[5m])) > 0.9
+            and on (cluster, kind) konductor_kind_info{mode="granted"}
+          or max by (cluster, kind, namespace, name) (avg_over_time(konductor_object_in_use[5m]))
+            > 0.9 * max by (cluster, kind, namespace, name) (konductor_object_limit)
         )
-        and max by (kind, namespace, name) (avg_over_time(konductor_object_waiting[5m])) > 0
+        and max by (cluster, kind, namespace, name) (avg_over_time(konductor_object_waiting[5m])) > 0
         unless (
-          sum by (kind, namespace, name) (increase(konductor_object_grants_total[5m])) > 0
-          and max by (kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[5m])) < 900
+          max by (cluster, kind, namespace, name) (increase(konductor_object_grants_total[5m])) > 0
+          and max by (cluster, kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[5m])) < 900
         )
-        unless on (kind, namespace, name) (
+        unless on (cluster, kind, namespace, name) (
           max_over_time(konductor_object_blocked[1m]) or ALERTS{alertname="KonductorLongWait", alertstate="firing"}
         )
-        or max by (kind, namespace, name) (ALERTS{alertname="KonductorFull", alertstate="firing"})
-          and on (kind, namespace, name) max_over_time(konductor_object_blocked[1m])
-          and on (kind, namespace, name) max_over_time(konductor_object_waiting[1m]) > 0
+        or max by (cluster, kind, namespace, name) (ALERTS{alertname="KonductorFull", alertstate="firing"})
+          and on (cluster, kind, namespace, name) max_over_time(konductor_object_blocked[1m])
+          and on (cluster, kind, namespace, name) max_over_time(konductor_object_waiting[1m]) > 0
       for: 1h
       labels: {severity: warning}
       annotations:
@@ -188,18 +240,20 @@ spec:
     - alert: KonductorLongWait
       # Change 3600 to what is long for you. The offset finds a KonductorFull that fires, or is about to.
       expr: |-
-        max by (kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[1m])) > 3600
-        unless on (kind) konductor_kind_info{mode="observed"}
-        unless on (kind, namespace, name) (
+        max by (cluster, kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[1m])) > 3600
+        unless on (cluster, kind) konductor_kind_info{mode="observed"}
+        unless on (cluster, kind, namespace, name) (
           (
-            max_over_time({__name__=~"konductor_(object|jobs|pods)_blocked"}[1m])
+            max_over_time(konductor_object_blocked[1m])
+            or max_over_time(konductor_jobs_blocked[1m])
+            or max_over_time(konductor_pods_blocked[1m])
             or ALERTS{alertname="KonductorFull", alertstate="firing"}
             or ALERTS{alertname="KonductorFull"} and ALERTS{alertname="KonductorFull"} offset 50m
           )
-          unless on (kind, namespace, name) ALERTS{alertname="KonductorLongWait", alertstate="firing"}
+          unless on (cluster, kind, namespace, name) ALERTS{alertname="KonductorLongWait", alertstate="firing"}
         )
-        or max by (kind, namespace, name) (ALERTS{alertname="KonductorLongWait", alertstate="firing"})
-          and on (kind, namespace, name) {__name__=~"konductor_(jobs|pods)_blocked", cause="NotFound"}
+        or max by (cluster, kind, namespace, name) (ALERTS{alertname="KonductorLongWait", alertstate="firing"})
+          and on (cluster, kind, namespace, name) (konductor_jobs_blocked{cause="NotFound"} or konductor_pods_blocked{cause="NotFound"})
       labels: {severity: warning}
       annotations:
         summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has waited {{ if gt $value 1.0 }}{{ humanizeDuration $value }}{{ else }}too long{{ end }}.'
@@ -208,16 +262,17 @@ spec:
     - alert: KonductorLongClosed
       # Objects without claims, such as Gates, and Jobs or Pods with `after`. Change 86400 to what is long for you.
       expr: |-
-        max by (kind, namespace, name) (
-          max_over_time(konductor_object_oldest_wait_seconds[1m]) and on (kind) konductor_kind_info{mode="observed"}
-          or max_over_time({__name__=~"konductor_(jobs|pods)_dependency_wait_seconds"}[1m])
+        max by (cluster, kind, namespace, name) (
+          max_over_time(konductor_object_oldest_wait_seconds[1m]) and on (cluster, kind) konductor_kind_info{mode="observed"}
+          or max_over_time(konductor_jobs_dependency_wait_seconds[1m])
+          or max_over_time(konductor_pods_dependency_wait_seconds[1m])
         ) > 86400
-        unless on (kind, namespace, name) (
+        unless on (cluster, kind, namespace, name) (
           max_over_time(konductor_object_blocked[1m])
-          unless on (kind, namespace, name) ALERTS{alertname="KonductorLongClosed", alertstate="firing"}
+          unless on (cluster, kind, namespace, name) ALERTS{alertname="KonductorLongClosed", alertstate="firing"}
         )
-        or max by (kind, namespace, name) (ALERTS{alertname="KonductorLongClosed", alertstate="firing"})
-          and on (kind, namespace, name) {__name__=~"konductor_(jobs|pods)_blocked", cause="NotFound"}
+        or max by (cluster, kind, namespace, name) (ALERTS{alertname="KonductorLongClosed", alertstate="firing"})
+          and on (cluster, kind, namespace, name) (konductor_jobs_blocked{cause="NotFound"} or konductor_pods_blocked{cause="NotFound"})
       labels: {severity: warning}
       annotations:
         summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has waited {{ if gt $value 1.0 }}{{ humanizeDuration $value }}{{ else }}too long{{ end }} for its conditions.'

@@ -12,6 +12,15 @@ tests:
   - {expr: 'count(ALERTS{alertname="KonductorNoLeader", alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
   - {expr: 'count(ALERTS{alertname="KonductorNoLeader", alertstate="firing"})', eval_time: 30m, exp_samples: [{value: 1}]}
 
+- name: two replicas lead
+  interval: 1m
+  input_series:
+  - {series: 'konductor_leading{instance="a"}', values: '1+0x10'}
+  - {series: 'konductor_leading{instance="b"}', values: '0+0x5 1+0x5'}
+  promql_expr_test:
+  - {expr: 'count(ALERTS{alertname="KonductorNoLeader", alertstate="firing"})', eval_time: 5m, exp_samples: []}
+  - {expr: 'count(ALERTS{alertname="KonductorNoLeader", alertstate="firing"})', eval_time: 8m, exp_samples: [{value: 1}]}
+
 - name: one is full and claims wait; one is full and nobody waits; one has room; one is paused
   interval: 1m
   input_series:
@@ -94,6 +103,32 @@ tests:
   - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="KonductorCannotWrite", name="q"}', value: 1}]}
   - {expr: *firing, eval_time: 75m, exp_samples: [{labels: '{alertname="KonductorCannotWrite", name="q"}', value: 1}]}
   - {expr: *firing, eval_time: 85m, exp_samples: []}
+  alert_rule_test:
+  - alertname: KonductorCannotWrite
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {severity: critical, kind: S, namespace: "n", name: q}
+      exp_annotations:
+        summary: The API server refuses the operator's writes, so S n/q does not serve. The operator's log says why.
+        description: 'Objects that are affected: 3.'
+        runbook: docs/troubleshooting.md#the-operator-may-not-write
+
+- name: etcd is restored, so all programs stop until somebody lets them resume
+  interval: 1m
+  input_series:
+  - {series: 'konductor_etcd_restored{pod="a"}', values: &restored '0+0x2 1+0x10 0+0x5'}
+  - {series: 'konductor_etcd_restored{pod="b"}', values: *restored}
+  - {series: 'konductor_leading{pod="a"}', values: &stopped '1+0x2 0+0x10 1+0x5'}
+  - {series: 'konductor_synced{pod="a"}', values: *stopped}
+  - {series: 'konductor_jobs_leading{pod="b"}', values: *stopped}
+  - {series: 'konductor_jobs_synced{pod="b"}', values: *stopped}
+  - {series: 'konductor_pods_leading{pod="c"}', values: *stopped}
+  - {series: 'konductor_pods_synced{pod="c"}', values: *stopped}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 2m, exp_samples: []}
+  - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="KonductorEtcdRestored"}', value: 1}]}
+  - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="KonductorEtcdRestored"}', value: 1}]}
+  - {expr: *firing, eval_time: 16m, exp_samples: []}
 
 - name: a replica of the operator and one of `konductor jobs` are not ready
   interval: 1m
@@ -114,16 +149,26 @@ tests:
   - {series: 'konductor_object_blocked{pod="a", kind="S", namespace="n", name="lost", cause="HolderUnreachable"}', values: '1+0x8 stale'}
   - {series: 'konductor_object_blocked{pod="b", kind="S", namespace="n", name="lost", cause="HolderUnreachable"}', values: '_x10 1+0x5'}
   - {series: 'konductor_object_blocked{kind="S", namespace="n", name="typo", cause="NotFound"}', values: '1+0x15'}
-  - {series: 'konductor_jobs_blocked{job="j", kind="S", namespace="n", name="typo", cause="NotFound"}', values: '4+0x15'}
-  - {series: 'konductor_pods_blocked{job="p", kind="S", namespace="n", name="typo", cause="NotFound"}', values: '9+0x15'}
+  - {series: 'konductor_jobs_blocked{kind="S", namespace="n", name="typo", cause="NotFound"}', values: '4+0x15'}
+  - {series: 'konductor_pods_blocked{kind="S", namespace="n", name="typo", cause="NotFound"}', values: '9+0x15'}
   - {series: 'konductor_object_blocked{kind="G", namespace="n", name="bad", cause="NotReady", reason="InvalidSpec"}', values: '1+0x15'}
   - {series: 'konductor_object_blocked{kind="G", namespace="n", name="worse", cause="NotReady", reason="InvalidSpec"}', values: '1+0x15'}
-  - {series: 'konductor_jobs_blocked{job="j", kind="G", namespace="n", name="bad", cause="Other", reason="InvalidSpec"}', values: '1+0x15'}
+  - {series: 'konductor_jobs_blocked{kind="G", namespace="n", name="bad", cause="Other", reason="InvalidSpec"}', values: '1+0x15'}
   - {series: 'konductor_object_blocked{kind="L", namespace="n", name="one", cause="NotReady", reason="PluginQuarantined"}', values: '1+0x15'}
   - {series: 'konductor_object_blocked{kind="L", namespace="n", name="also", cause="NotReady", reason="PluginQuarantined"}', values: '_ 1+0x14'}
-  - {series: 'konductor_pods_blocked{job="p", kind="Pod", namespace="n", name="egg", cause="Deadlock"}', values: '2+0x15'}
-  - {series: 'konductor_jobs_blocked{job="j", kind="G", namespace="n", name="failed", cause="Failed"}', values: '5+0x15'}
-  - {series: 'konductor_jobs_blocked{job="j", kind="Job", namespace="n", name="wrong", cause="Other", reason="InvalidRequest"}', values: '1+0x15'}
+  - {series: 'konductor_pods_blocked{kind="Pod", namespace="n", name="egg", cause="Deadlock"}', values: '2+0x15'}
+  - {series: 'konductor_jobs_blocked{kind="G", namespace="n", name="failed", cause="Failed"}', values: '5+0x15'}
+  - {series: 'konductor_jobs_blocked{kind="Job", namespace="n", name="wrong", cause="Other", reason="InvalidRequest"}', values: '1+0x15'}
+  - {series: 'konductor_pods_blocked{kind="Pod", namespace="n", name="web", cause="Other", reason="StartRefused", message="denied"}', values: '3+0x15'}
+  alert_rule_test:
+  - alertname: KonductorStartRefused
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {severity: warning, kind: Pod, namespace: "n", name: web, message: denied}
+      exp_annotations:
+        summary: 'Pod n/web cannot start: denied'
+        description: kondctl why pod/web -n n
+        runbook: docs/troubleshooting.md#the-api-server-refuses-the-start
   promql_expr_test:
   - {expr: *firing, eval_time: 1m, exp_samples: []}
   - expr: *firing
@@ -136,6 +181,7 @@ tests:
     - {labels: '{alertname="KonductorObjectNotReady", name="one"}', value: 1}
     - {labels: '{alertname="KonductorDeadlock", name="egg"}', value: 1}
     - {labels: '{alertname="KonductorDependencyFailed", name="failed"}', value: 1}
+    - {labels: '{alertname="KonductorStartRefused", name="web"}', value: 1}
     - {labels: '{alertname="KonductorWorkloadStuck", name="wrong"}', value: 1}
   - {expr: *firing, eval_time: 18m, exp_samples: []}
 
