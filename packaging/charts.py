@@ -24,7 +24,7 @@ def replaced(pattern: str, new: str, text: str, where: str) -> str:
 
 def released_values(values: str, registry: str, version: str) -> str:
     where = "values.yaml of the chart"
-    return replaced(r"^(  tag: )dev\b", version, replaced(r"^(registry: )\S+", registry, values, where), where)
+    return replaced(r"^(  tag: )dev\b", version, replaced(r"^(  defaultRegistry: )\S+", registry, values, where), where)
 
 
 def packed(chart: Path, registry: str, version: str) -> bytes:

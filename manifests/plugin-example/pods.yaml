@@ -20,7 +20,11 @@ spec:
         - {name: stage, mountPath: /mnt/konductor/stage, readOnly: true}
         - {name: plugins, mountPath: /mnt/konductor/plugins}
         terminationMessagePolicy: FallbackToLogsOnError
-        securityContext: {runAsUser: 65532, readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+        securityContext:
+          runAsUser: 65532 # for an image that names no user of its own. On OpenShift leave this line out
+          readOnlyRootFilesystem: true
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
       # If the plugin is refused, the rollout stops here, and the former Pods stay.
       - name: check-lantern
         image: konductor.io/konductor:dev

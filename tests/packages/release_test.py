@@ -69,7 +69,7 @@ class Release(unittest.TestCase):
 
     def test_the_charts_values_name_the_images_of_the_release(self) -> None:
         values = released_values((CHART / "values.yaml").read_text(), "registry.example.com/team", "1.2.3")
-        self.assertRegex(values, r"(?m)^registry: registry\.example\.com/team$")
+        self.assertRegex(values, r"(?m)^  defaultRegistry: registry\.example\.com/team$")
         self.assertRegex(values, r"(?m)^  tag: 1\.2\.3\b")
         with self.assertRaisesRegex(ValueError, "values.yaml of the chart has no line"):
             released_values("image: {}", "registry.example.com/team", "1.2.3")

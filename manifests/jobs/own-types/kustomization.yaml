@@ -1,4 +1,4 @@
-# `konductor jobs` reads your own workload types from the ConfigMap konductor-workload-types: docs/install.md.
+# `konductor jobs` reads your own workload types from the ConfigMap konductor-workload-types: docs/operate/settings.md.
 # The component `jobs` must come first.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

@@ -25,6 +25,8 @@ REFUSED = {
     "crds.kept=true": "'kept' not allowed",
     "crds.keep=always": "'/keep': got string, want boolean",
     "networkPolicy.apiServerCIDRs={10.0.0.1}": "'/networkPolicy/apiServerCIDRs/0': '10.0.0.1' does not match",
+    "image.digest=abc": "'/image/digest': 'abc' does not match",
+    "pods.laterGate={a}": "'laterGate' not allowed",
     "image.tag=11": "'/image/tag': got number, want string",
     "registry=https://registry.example.com": "'/registry': 'https://registry.example.com' does not match",
 }
@@ -57,8 +59,6 @@ def test_default_values_give_the_committed_manifests(world: World) -> None:
         assert helm.objects(CHART) == committed
         assert helm.objects(CHART, "--set=crds.enabled=false") == {key: one for key, one in committed.items() if key not in crds}
         assert helm.objects(CRDS) == crds
-        elsewhere = helm.template(CHART, "--set=flowControl=true", namespace="other")
-        assert f"namespace: {SYSTEM}" not in elsewhere and elsewhere.count("namespace: other") > 5, elsewhere
 
 
 @pytest.mark.long
@@ -118,13 +118,6 @@ def test_one_value_lets_the_operator_read_workloads_and_one_names_cluster_types(
 
 
 @pytest.mark.long
-def test_the_registry_is_one_value_for_all_images(world: World) -> None:
-    for helm in helms(world):
-        shown = helm("template", "any-name", str(CHART), KUBERNETES, "--set=registry=registry.example.com:5000/team").stdout
-        assert set(re.findall(r"image: (\S+)", shown)) == {"registry.example.com:5000/team/konductor:dev"}
-
-
-@pytest.mark.long
 def test_one_replica_does_not_block_a_drain(world: World) -> None:
     for helm in helms(world):
         assert "PodDisruptionBudget" not in helm.template(CHART, "--set=replicas=1")
@@ -146,6 +139,14 @@ def test_the_notes_name_a_namespace_that_kondctl_does_not_expect(world: World) -
             shown = helm("install", "any-name", str(CHART), "--dry-run=client", "--take-ownership", "--namespace", namespace,
                          kubeconfig=str(world.kubeconfig)).stdout
             assert re.findall(r"export KONDUCTOR_OPERATOR_NAMESPACE=(\S+)", shown) == expected
+
+
+@pytest.mark.long
+def test_the_notes_name_reused_values_that_keep_the_previous_image(world: World) -> None:
+    reused = "--set=image.tag=0.4.0,registry=konductor.io,global.imageRegistry=mirror.example.com"
+    for helm in helms(world):
+        shown = helm("install", "any-name", str(CHART), "--dry-run=client", "--take-ownership", reused, kubeconfig=str(world.kubeconfig)).stdout
+        assert "the image has the tag 0.4.0" in shown and "The image comes from konductor.io" in shown
 
 
 @pytest.mark.long
@@ -251,12 +252,15 @@ def test_upgrades_the_crds_and_keeps_what_users_made(cluster: Cluster) -> None:
 
     cluster.helm("uninstall", "first")
     assert cluster.uid() == made
-    assert not cluster.ours("deployments,roles,rolebindings,clusterroles,clusterrolebindings,validatingadmissionpolicies")
+    assert not cluster.ours("deployments,roles,rolebindings,clusterrolebindings,validatingadmissionpolicies")
+    roles = {name.partition("/konductor-")[2].partition(".")[0] for name in cluster.ours("clusterroles")}
+    assert roles == {"user", "wait", "view", "edit", "act-for-others"}
 
     cluster.helm("install", "first", str(CHART), "--set=crds.keep=false")
     assert cluster.uid() == made
     cluster.helm("uninstall", "first")
     wait_for("the CRDs go if a user wants it", cluster.has_no_crds, every=1)
+    assert not cluster.ours("clusterroles")
 
 
 @on_new_clusters

@@ -203,9 +203,11 @@ def test_the_chart_has_a_plugins_manifests_and_refuses_wrong_entries(world: Worl
              "plugins[0].manifests=any,plugins[0].replaces=true": "has both replaces and manifests"}
     for helm in helms(world):
         assert objects(world, file.read_text()).items() <= helm.objects(ROOT / CHART, entry, manifests).items()
-        assert helm.template(ROOT / CHART, entry, manifests, "--set=crds.enabled=false").count(KEPT) == 3
+        kept = helm.template(ROOT / CHART, entry, manifests, "--show-only=templates/plugins.yaml").count(KEPT)
+        assert kept == 7, "two CRDs, the role of the kind, and four roles of users"
         assert "runAsUser: 65532" in helm.template(ROOT / CHART, entry)
-        assert "runAsUser: 65532" not in helm.template(ROOT / CHART, entry, "--set=plugins[0].runAsUser=null")
+        for way_out in ("--set=plugins[0].runAsUser=null", "--set=podSecurityContext.runAsUser=7", "--api-versions=security.openshift.io/v1"):
+            assert "runAsUser: 65532" not in helm.template(ROOT / CHART, entry, way_out)
         for values, cause in wrong.items():
             done = helm("template", str(ROOT / CHART), KUBERNETES, entry, f"--set={values}", check=False)
             assert done.returncode != 0 and cause in done.stderr, done.stderr

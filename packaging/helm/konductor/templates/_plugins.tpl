@@ -37,26 +37,17 @@
 {{- end }}
 {{- end }}
 
-{{- /* The last lines of each init container. */ -}}
-{{- define "konductor.stageSettings" -}}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-terminationMessagePolicy: FallbackToLogsOnError
-resources: {{ toJson .Values.resources }}
-securityContext:
-  readOnlyRootFilesystem: true
-  allowPrivilegeEscalation: false
-  capabilities: {drop: [ALL]}
-{{- end }}
-
 {{- /* The image of a plugin may have no program, not even cp. So Konductor's own program runs there. */ -}}
 {{- define "konductor.pluginContainers" -}}
 {{- if .Values.plugins }}
+{{- /* Such an image may name no user either. OpenShift gives each Pod a user, and refuses any other. */}}
+{{- $podHasUser := or (not (empty (.Values.podSecurityContext).runAsUser)) (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
 initContainers:
 - name: stage
   image: {{ include "konductor.image" . }}
   command: [konductor, stage, self, /mnt/konductor/stage]
   volumeMounts: [{name: stage, mountPath: /mnt/konductor/stage}]
-  {{- include "konductor.stageSettings" . | nindent 2 }}
+  {{- include "konductor.containerSettings" . | nindent 2 }}
 {{- range $index, $plugin := .Values.plugins }}
 {{- $volume := include "konductor.pluginVolume" . }}
 - name: plugin-{{ $index }}
@@ -66,8 +57,8 @@ initContainers:
   volumeMounts:
   - {name: stage, mountPath: /mnt/konductor/stage, readOnly: true}
   - {name: {{ $volume }}, mountPath: /mnt/konductor/{{ $volume }}}
-  {{- include "konductor.stageSettings" $ | nindent 2 }}
-  {{- with dig "runAsUser" 65532 $plugin }}
+  {{- include "konductor.containerSettings" $ | nindent 2 }}
+  {{- with dig "runAsUser" (ternary 0 65532 $podHasUser) $plugin }}
     runAsUser: {{ int . }}
   {{- end }}
 {{- end }}
@@ -78,6 +69,6 @@ initContainers:
   {{- include "konductor.pluginFlags" . | indent 2 }}
   volumeMounts:
   {{- include "konductor.pluginMounts" . | indent 2 }}
-  {{- include "konductor.stageSettings" . | nindent 2 }}
+  {{- include "konductor.containerSettings" . | nindent 2 }}
 {{- end }}
 {{- end }}

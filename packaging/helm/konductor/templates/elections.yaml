@@ -4,8 +4,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: konductor-elections
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -16,8 +16,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: konductor-elections
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: konductor-elections}
 subjects:
 - {apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:authenticated"}

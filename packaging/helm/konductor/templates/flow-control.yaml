@@ -1,3 +1,3 @@
 {{- if .Values.flowControl }}
-{{- .Files.Get "files/flow-control.yaml" | replace "namespace: konductor-system" (printf "namespace: %s" .Release.Namespace) }}
+{{- include "konductor.file" (list . "flow-control") }}
 {{- end }}

@@ -1,3 +1,3 @@
 {{- if has .Values.guards (list "refuse" "warn") }}
-{{- .Files.Get (printf "files/guards-%s.yaml" .Values.guards) }}
+{{- include "konductor.file" (list . (printf "guards-%s" .Values.guards)) }}
 {{- end }}

@@ -1,15 +1,17 @@
 {{- if .Values.jobs }}
 {{- /* The objects of manifests/jobs. */ -}}
-{{ .Files.Get "files/jobs-role.yaml" }}
+{{ include "konductor.file" (list . "jobs-role") }}
 {{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
-{{- .Files.Get "files/jobs-suspension.yaml" }}
+{{- include "konductor.file" (list . "jobs-suspension") }}
 {{- end }}
 {{- $workloads := list }}
 {{- range .Values.workloads }}
 {{- $workloads = append $workloads (lower .) | uniq }}
 {{- end }}
+{{- $flags := list }}
 {{- range $workloads }}
-{{- $objects := $.Files.Get (printf "files/workloads/%s.yaml" .) }}
+{{- $flags = append $flags (printf "--workloads=%s" .) }}
+{{- $objects := include "konductor.file" (list $ (printf "workloads/%s" .)) }}
 {{- if not $objects }}
 {{- $known := list }}
 {{- range $path, $_ := $.Files.Glob "files/workloads/*.yaml" }}
@@ -25,8 +27,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: konductor-workload-types
-  namespace: {{ $.Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
 data:
   types.yaml: {{ quote . }}
 {{- end }}
@@ -35,24 +37,24 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: konductor-jobs
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: konductor-jobs
-  labels: {app.kubernetes.io/part-of: konductor}
+  labels: {{ include "konductor.labels" (list $) }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konductor-jobs}
 subjects:
-- {kind: ServiceAccount, name: konductor-jobs, namespace: {{ .Release.Namespace }}}
+- {kind: ServiceAccount, name: konductor-jobs, namespace: {{ quote .Release.Namespace }}}
 ---
 # Gets the rules of each type that is turned on beside Job and JobSet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: konductor-jobs-workloads
-  labels: {app.kubernetes.io/part-of: konductor}
+  labels: {{ include "konductor.labels" (list $) }}
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels: {sync.konductor.io/aggregate-to-jobs-workloads: "true"}
@@ -61,10 +63,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: konductor-jobs-workloads
-  labels: {app.kubernetes.io/part-of: konductor}
+  labels: {{ include "konductor.labels" (list $) }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konductor-jobs-workloads}
 subjects:
-- {kind: ServiceAccount, name: konductor-jobs, namespace: {{ .Release.Namespace }}}
+- {kind: ServiceAccount, name: konductor-jobs, namespace: {{ quote .Release.Namespace }}}
 ---
-{{ include "konductor.starter" (dict "chart" . "program" "jobs" "workloads" $workloads "types" .Values.workloadTypes) }}
+{{ include "konductor.deployment" (dict "chart" . "program" "jobs" "flags" $flags "types" .Values.workloadTypes) }}
 {{- end }}

@@ -16,15 +16,15 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: konductor
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
 spec:
   podSelector:
     matchExpressions:
     - {key: app.kubernetes.io/name, operator: In, values: [konductor, konductor-jobs, konductor-pods]}
   policyTypes: [Ingress, Egress]
   ingress:
-  - ports: [{protocol: TCP, port: 9472}] # metrics. Probes come from the Pod's node, which no policy blocks
+  - ports: [{protocol: TCP, port: {{ $values.metricsPort | default 9472 }}}] # metrics. Probes come from the Pod's node, which no policy blocks
     {{- with $values.metricsFrom }}
     from: {{ toJson . }}
     {{- end }}

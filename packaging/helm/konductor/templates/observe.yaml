@@ -5,10 +5,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: konductor-observes-workloads
-  labels: {app.kubernetes.io/part-of: konductor}
+  labels: {{ include "konductor.labels" (list $) }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konductor-wait}
 subjects:
-- {kind: ServiceAccount, name: konductor, namespace: {{ .Release.Namespace }}}
+- {kind: ServiceAccount, name: konductor, namespace: {{ quote .Release.Namespace }}}
 {{- end }}
 {{- with (.Values.observe).clusterTypes }}
 ---
@@ -16,7 +16,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: konductor-observes-cluster-types
-  labels: {app.kubernetes.io/part-of: konductor, sync.konductor.io/aggregate-to-observer: "true"}
+  labels: {{ include "konductor.labels" (list $ (dict "sync.konductor.io/aggregate-to-observer" "true")) }}
 rules:
 {{- range . }}
 {{- $type := splitn "." 2 . }}

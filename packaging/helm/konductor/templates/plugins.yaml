@@ -12,12 +12,7 @@
 {{- if not (and .kind .metadata) }}
 {{- fail (printf "plugins[%d].manifests must be the text that `konductor manifests --plugin NAME` prints: give it with --set-file" $index) }}
 {{- end }}
-{{- /* With the role konductor-kind-* the operator says on the remaining objects that their plugin is missing. */}}
-{{- if and $.Values.crds.keep (or (eq .kind "CustomResourceDefinition") (hasPrefix "konductor-kind-" .metadata.name)) }}
-{{- $_ := merge .metadata (dict "annotations" (dict "helm.sh/resource-policy" "keep")) }}
-{{- end }}
----
-{{ toYaml . }}
 {{- end }}
 {{- end }}
+{{- include "konductor.objects" (dict "chart" $ "text" (.manifests | default "") "crdsStay" $.Values.crds.keep) }}
 {{- end }}

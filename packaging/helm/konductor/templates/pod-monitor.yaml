@@ -1,6 +1,6 @@
 {{- if .Values.metrics.podMonitor.enabled }}
-{{- $monitor := .Files.Get "files/pod-monitor.yaml" | fromYaml }}
-{{- $_ := set $monitor.metadata "namespace" .Release.Namespace }}
-{{- $_ := merge $monitor.metadata.labels .Values.metrics.podMonitor.labels }}
+{{- $monitor := include "konductor.file" (list . "pod-monitor") | fromYaml }}
+{{- $_ := mergeOverwrite $monitor.metadata.labels (.Values.metrics.podMonitor.labels | default dict) }}
+{{- $_ := mergeOverwrite (first $monitor.spec.podMetricsEndpoints) (.Values.metrics.podMonitor.endpoint | default dict) }}
 {{- toYaml $monitor }}
 {{- end }}

@@ -1,6 +1,10 @@
 {{- if .Values.pods }}
-{{- /* The objects of manifests/pods. The user name in the admission policy has the namespace too. */ -}}
-{{ .Files.Get "files/pods-role.yaml" | replace "konductor-system" .Release.Namespace }}
+{{- /* The objects of manifests/pods. */ -}}
+{{- include "konductor.file" (list . "pods-role") }}
+{{- $flags := list }}
+{{- with and (kindIs "map" .Values.pods) .Values.pods.laterGates }}
+{{- $flags = list (printf "--later-gates=%s" (join "," .)) }}
+{{- end }}
 ---
-{{ include "konductor.starter" (dict "chart" . "program" "pods") }}
+{{ include "konductor.deployment" (dict "chart" . "program" "pods" "flags" $flags) }}
 {{- end }}

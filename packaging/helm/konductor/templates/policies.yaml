@@ -1,1 +1,7 @@
-{{- .Files.Get "files/policies.yaml" }}
+{{- $hints := not (has .Values.hints (list false "off")) }}
+{{- range include "konductor.file" (list . "policies") | splitList "\n---\n" | compact }}
+{{- if or $hints (not (regexMatch "(?m)^  name: konductor-[a-z]+-hints" .)) }}
+---
+{{ . }}
+{{- end }}
+{{- end }}

@@ -1,1 +1,1 @@
-{{- .Files.Get "files/roles.yaml" }}
+{{- include "konductor.file" (list . "roles") }}

@@ -6,8 +6,8 @@ apiVersion: sync.konductor.io/v1
 kind: Semaphore
 metadata:
   name: konductor-test
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-weight: "-1"
@@ -19,50 +19,36 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: konductor-test
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list $) }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-weight: "-1"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: konductor-user}
 subjects:
-- {kind: ServiceAccount, name: default, namespace: {{ .Release.Namespace }}}
+- {kind: ServiceAccount, name: default, namespace: {{ quote .Release.Namespace }}}
 ---
 apiVersion: v1
 kind: Pod
 metadata:
   name: konductor-test
-  namespace: {{ .Release.Namespace }}
-  labels: {app.kubernetes.io/part-of: konductor}
-  annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation # it stays until the next test, for its log
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{ include "konductor.labels" (list . (dict "app.kubernetes.io/name" "konductor-test") .Values.podLabels) }}
+  {{- /* It stays until the next test, for its log. */}}
+  annotations: {{ merge (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation") .Values.podAnnotations | toJson }}
 spec:
   restartPolicy: Never
   automountServiceAccountToken: true
-  {{- with .Values.imagePullSecrets }}
-  imagePullSecrets:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  securityContext:
-    runAsNonRoot: true
-    seccompProfile: {type: RuntimeDefault}
-  containers:
+  {{- include "konductor.podSettings" . | nindent 2 }}
+  containers: # without extraContainers, with which the Pod would never end
   - name: kondctl
     image: {{ include "konductor.image" . }}
-    imagePullPolicy: {{ .Values.image.pullPolicy }}
     command: [kondctl, semaphore, run, konductor-test, --wait, --timeout=2m, --, kondctl, version]
-    terminationMessagePolicy: FallbackToLogsOnError
-    securityContext:
-      readOnlyRootFilesystem: true
-      allowPrivilegeEscalation: false
-      capabilities: {drop: [ALL]}
+    {{- with .Values.extraVolumeMounts }}
+    volumeMounts: {{ toJson . }}
+    {{- end }}
+    {{- include "konductor.containerSettings" . | nindent 4 }}
+  {{- with .Values.extraVolumes }}
+  volumes: {{ toJson . }}
+  {{- end }}

@@ -3,4 +3,7 @@
 {{- if .Values.keep }}
 {{- $crds = $crds | replace "\n  annotations:\n" "\n  annotations:\n    helm.sh/resource-policy: keep\n" }}
 {{- end }}
+{{- range $key, $value := omit (.Values.commonLabels | default dict) "app.kubernetes.io/part-of" }}
+{{- $crds = $crds | replace "\n  labels:\n" (printf "\n  labels:\n    %q: %q\n" $key $value) }}
+{{- end }}
 {{- $crds }}

@@ -1,3 +1,0 @@
-{{- define "konductor.image" -}}
-{{ .Values.registry }}/{{ .Values.image.name }}:{{ .Values.image.tag }}
-{{- end }}
