@@ -1,34 +1,16 @@
 """Each documented way to install gives a new cluster an operator that runs the README's Job, also where every Pod must be restricted."""
 import contextlib
-import os
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-from go_program import go_program
-from harness.pages import commands_of
-from harness.world import ROOT, World
+from harness.typist import Typist, commands_below
+from harness.world import World
 
 SYSTEM = "konductor-system"
 RESTRICTED = "pod-security.kubernetes.io/enforce=restricted"
 
 
-class User:
-    """Types commands in the repository, for a cluster of its own."""
-
-    def __init__(self, world: World, cluster: Path) -> None:
-        self.world = world
-        self.environment = {"KUBECONFIG": str(cluster / "kubeconfig")}
-
-    def installs_helm(self, version: int) -> None:
-        folder = self.world.dir / f"helm{version}"
-        folder.mkdir()
-        (folder / "helm").symlink_to(go_program(ROOT / f"tests/integration/helm{version}"))
-        self.environment["PATH"] = f"{folder}:{os.environ['PATH']}"
-
-    def types(self, command: str) -> str:
-        return self.world.run("bash", "-c", f"cd {ROOT} && {command}", env=self.environment, timeout=300).stdout
-
+class User(Typist):
     def runs_the_first_job(self) -> None:
         self.types("kubectl create rolebinding konductor-user --clusterrole=konductor-user --serviceaccount=default:default")
         self.types("kubectl apply -f docs/examples/first.yaml")
@@ -40,7 +22,7 @@ def new_cluster(world: World) -> Iterator[User]:
     cluster = world.dir / "new-cluster"
     with world.another_cluster(cluster, "--node"):
         world.run(world.cluster, "image", str(world.first_dir / "konductor.tar"), str(world.first_dir / "work.tar"), "--dir", str(cluster))
-        user = User(world, cluster)
+        user = User(world, cluster / "kubeconfig")
         user.types(f"kubectl create namespace {SYSTEM} && kubectl label namespace {SYSTEM} default {RESTRICTED}")
         yield user
 
@@ -57,16 +39,14 @@ def test_install_yaml_is_all_that_a_cluster_needs(world: World) -> None:
 @pytest.mark.long
 @pytest.mark.alone
 def test_the_documented_helm_commands_install_test_upgrade_and_uninstall(world: World) -> None:
-    pages = (ROOT / "docs/install.md").read_text() + (ROOT / "docs/operate/upgrade.md").read_text()
-    install, test, uninstall, upgrade = (
-        command for command in commands_of(pages)
-        if command.startswith("helm ") and "priorityClassName" not in command and "networkPolicy" not in command)  # test_placement has these settings
+    install, test = (command for command in commands_below("install.md", "Install the operator") if command.startswith("helm "))
+    upgrade, uninstall = commands_below("operate/upgrade.md", "Upgrade")[:2], commands_below("operate/uninstall.md", "Uninstall")[:2]
     for version in (3, 4):
         with new_cluster(world) as user:
             user.installs_helm(version)
             user.types(install.replace("--wait", "--wait --timeout=30s"))
             user.runs_the_first_job()
             assert "Succeeded" in user.types(test)
-            user.types(upgrade)
-            user.types(uninstall)
+            user.types(*upgrade)
+            user.types(*uninstall)
             assert user.types("kubectl get semaphore api-quota -o name") and not user.types(f"kubectl -n {SYSTEM} get deployments -o name")

@@ -4,7 +4,14 @@ import re
 
 import pytest
 from harness.gates import gate
-from harness.manifests import EVERYTHING, MANIFESTS, install_yaml, kustomized, loaded, objects
+from harness.manifests import (
+    EVERYTHING,
+    MANIFESTS,
+    install_yaml,
+    kustomized,
+    loaded,
+    objects,
+)
 from harness.samples import by_name, pod_monitor
 from harness.world import ROOT, World
 

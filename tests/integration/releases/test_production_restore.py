@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import datetime
-import os
 import shlex
 import time
 
@@ -10,44 +9,44 @@ import pytest
 from go_program import go_program
 from harness.credentials import Kubeconfig, until_access
 from harness.kinds import permit, reason, semaphore
-from harness.pages import commands_of
+from harness.typist import Typist, commands_below
 from harness.world import ROOT, Operator, World, wait_for
 
-SYSTEM = "konductor-system"
 TTL = 60  # seconds: longer than it takes to restore etcd and to start the API server
 
 
-def documented() -> list[str]:
-    page = (ROOT / "docs/backup.md").read_text()
-    return commands_of(page.partition("\n## Restore etcd\n")[2].partition("\n## ")[0])
+class Administrator(Typist):
+    """Has installed the operator with a private image: by kubectl, or by Helm into a namespace of its own."""
 
-
-class Administrator:
-    """Has a cluster whose operator is installed as documented, and types commands in the repository."""
-
-    def __init__(self, world: World) -> None:
-        self.world, self.api = world, world.api
-        self.environment = {"KUBECONFIG": str(world.kubeconfig), **world.etcd_environment()}
-        self.environment["PATH"] = f"{go_program(ROOT / 'tests/cluster/tools/etcdutl').parent}:{os.environ['PATH']}"
-        self.types("kubectl apply --server-side -f manifests/deploy/operator.yaml")
+    def __init__(self, world: World, with_helm: bool) -> None:
+        super().__init__(world, world.kubeconfig)
+        self.ns = "locks" if with_helm else "konductor-system"
+        self.environment.update(world.etcd_environment())
+        (self.home / "etcdutl").symlink_to(go_program(ROOT / "tests/cluster/tools/etcdutl"))
+        if with_helm:
+            self.installs_helm(4)
+            self.types("helm install konductor packaging/helm/konductor -n locks --create-namespace --take-ownership --force-conflicts "
+                       "--set registry=registry.example.com,replicas=3")
+        else:
+            self.types("sed s,konductor.io/,registry.example.com/, manifests/deploy/operator.yaml | kubectl apply --server-side -f -")
         self.until_the_operator_has_rights()
 
-    def types(self, command: str) -> None:
-        self.world.run("bash", "-c", f"cd {shlex.quote(str(ROOT))} && {command}", env=self.environment, timeout=300)
+    def deployment(self) -> dict:
+        return self.world.api.get(self.ns, "deployments", "konductor")["spec"]
 
     def control(self, action: str, *processes: str) -> None:
         for process in processes:
             self.world.run(self.world.cluster, action, process, "--dir", str(self.world.cluster_dir), timeout=200)
 
     def until_the_operator_has_rights(self) -> None:
-        until_access(self.world, "default", f"system:serviceaccount:{SYSTEM}:konductor", "list", "permits.sync.konductor.io")
+        until_access(self.world, "default", f"system:serviceaccount:{self.ns}:konductor", "list", "permits.sync.konductor.io")
 
     def operator(self) -> Operator:
         """What runs in the Pods of the Deployment: there is no node, so it is a process with the same rights and flags."""
-        token = self.world.kubectl("create", "token", "konductor", "-n", SYSTEM).stdout.strip()
-        container = self.api.get(SYSTEM, "deployments", "konductor")["spec"]["template"]["spec"]["containers"][0]
+        token = self.world.kubectl("create", "token", "konductor", "-n", self.ns).stdout.strip()
+        container = self.deployment()["template"]["spec"]["containers"][0]
         flags = [flag for flag in container["command"][1:] if not flag.startswith("--metrics-address")]
-        return Operator(self.world, *flags, "--leader-elect-namespace", SYSTEM, kubeconfig=Kubeconfig(self.world).with_token(token))
+        return Operator(self.world, *flags, "--leader-elect-namespace", self.ns, kubeconfig=Kubeconfig(self.world).with_token(token))
 
     def restores(self, backup: str, command: str) -> None:
         self.control("stop", "controller-manager", "apiserver", "etcd")
@@ -86,9 +85,10 @@ def does_nothing(operator: Operator) -> None:
         operator.kill()
 
 
-def restored_by_the_steps(world: World) -> None:
-    administrator, permits = Administrator(world), Permits(world)
-    restore, take_rights, *withhold, finish = documented()
+def restored_by_the_steps(world: World, with_helm: bool) -> None:
+    administrator, permits = Administrator(world, with_helm), Permits(world)
+    restore, take_rights, *withhold, finish = commands_below("backup.md", "Restore etcd")
+    installed = administrator.deployment()
     operator = administrator.operator().start()
     try:
         for name, limit in (("full", 2), ("free", 1)):
@@ -136,17 +136,20 @@ def restored_by_the_steps(world: World) -> None:
         assert permits.status("d")["phase"] == "Pending"
 
         administrator.types(finish)
-        container = world.api.get(SYSTEM, "deployments", "konductor")["spec"]["template"]["spec"]["containers"][0]
-        assert not any("withhold" in flag for flag in container["command"]), container["command"]
+        assert administrator.deployment() == installed
+        if with_helm:
+            administrator.types(*commands_below("operate/upgrade.md", "Upgrade")[:2], *commands_below("operate/uninstall.md", "Uninstall")[:2])
+            assert "konductor" not in administrator.types("kubectl get clusterrolebindings -o name")
     finally:
         operator.kill()
 
 
 @pytest.mark.long
 @pytest.mark.waits
-def test_no_limit_is_exceeded_after_etcd_was_restored_by_the_documented_steps(world: World) -> None:
+@pytest.mark.parametrize("with_helm", [False, True], ids=["kubectl", "helm"])
+def test_no_limit_is_exceeded_after_etcd_was_restored_by_the_documented_steps(world: World, with_helm: bool) -> None:
     own = type(world)()  # other tests keep their cluster
     try:
-        restored_by_the_steps(own.up())
+        restored_by_the_steps(own.up(), with_helm)
     finally:
         own.down()
