@@ -2,6 +2,7 @@ konductor_library(jobs_manifests
   SOURCES
     confinement.cpp
     hint_parts.cpp
+    installation.cpp
     job_guards.cpp
     job_hints.cpp
     job_manifests.cpp
@@ -15,6 +16,7 @@ konductor_library(jobs_manifests
   HEADERS
     confinement.hpp
     hint_parts.hpp
+    installation.hpp
     job_guards.hpp
     job_hints.hpp
     job_manifests.hpp

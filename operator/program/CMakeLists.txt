@@ -2,7 +2,6 @@ konductor_library(operator_program
   SOURCES
     app.cpp
     crd_check.cpp
-    installation.cpp
     installation_check.cpp
     kind_runner.cpp
     manifests.cpp
@@ -15,7 +14,6 @@ konductor_library(operator_program
   HEADERS
     app.hpp
     crd_check.hpp
-    installation.hpp
     installation_check.hpp
     kind_runner.hpp
     manifests.hpp

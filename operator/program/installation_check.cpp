@@ -3,7 +3,6 @@
 #include "core/drivers/pacing.hpp"
 #include "core/manifests/crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
-#include "core/manifests/rbac.hpp"
 #include "core/model/event_write.hpp"
 #include "kube/values/response.hpp"
 
@@ -12,7 +11,6 @@
 #include <nlohmann/json.hpp>
 #include <spdlog/spdlog.h>
 
-#include <array>
 #include <chrono>
 
 namespace konductor::engine {
@@ -23,15 +21,6 @@ namespace asio = boost::asio;
 constexpr auto before_first_check = std::chrono::seconds{10};  // an installation may still be applying its objects
 constexpr auto between_checks = std::chrono::minutes{5};
 constexpr auto check_deadline = std::chrono::seconds{10};
-constexpr std::array checked_roles = {core::operators_role, core::workloads_role, core::job_starters_role};
-
-kube::Request list_our_admission(const char* plural, bool metadata_only) {
-  kube::ListOptions options;
-  options.label_selector = "app.kubernetes.io/part-of=konductor";
-  options.limit = 0;
-  options.metadata_only = metadata_only;
-  return kube::list({"admissionregistration.k8s.io", "v1", plural}, "", options);
-}
 
 /// Kubernetes keeps the Events of cluster-scoped objects in the namespace default.
 core::Announcement incomplete_plugin(const core::KindDeclaration& kind, const std::string& why) {
@@ -72,20 +61,20 @@ asio::awaitable<void> InstallationCheck::run() {
   }
 }
 
-asio::awaitable<Result<Installation>> InstallationCheck::read() {
-  Installation installation;
-  for (const char* name : checked_roles) {
-    const auto request = kube::get({"rbac.authorization.k8s.io", "v1", "clusterroles"}, {"", name});
+asio::awaitable<Result<jobs::Installation>> InstallationCheck::read() {
+  jobs::Installation installation;
+  for (const char* name : jobs::checked_roles) {
+    const auto request = jobs::get_cluster_role(name);
     const auto role = co_await send(request, "get a ClusterRole");
     if (!role && role.error().code != Errc::not_found) co_return role.error();
     if (role) installation.add_role(*role);
   }
-  const auto for_policies = list_our_admission("validatingadmissionpolicies", true);
+  const auto for_policies = jobs::list_our_policies();
   const auto policies = co_await send(for_policies, "list admission policies");
   if (!policies) co_return policies.error();
   if (policies->contains("items"))
     for (const auto& policy : policies->at("items")) installation.add_policy(policy);
-  const auto for_bindings = list_our_admission("validatingadmissionpolicybindings", false);
+  const auto for_bindings = jobs::list_our_bindings();
   const auto bindings = co_await send(for_bindings, "list the bindings of admission policies");
   if (!bindings) co_return bindings.error();
   if (bindings->contains("items"))
@@ -93,7 +82,7 @@ asio::awaitable<Result<Installation>> InstallationCheck::read() {
   co_return installation;
 }
 
-asio::awaitable<void> InstallationCheck::report(const Installation& installation) {
+asio::awaitable<void> InstallationCheck::report(const jobs::Installation& installation) {
   for (const auto& kinds : plugins_) {
     const auto why = installation.why_incomplete(kinds);
     if (why.empty()) continue;

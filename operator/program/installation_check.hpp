@@ -1,11 +1,11 @@
 #pragma once
 
 #include "core/model/kind.hpp"
+#include "jobs/manifests/installation.hpp"
 #include "kube/client/pacer.hpp"
 #include "kube/http/kube_client.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/error.hpp"
-#include "operator/program/installation.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -31,8 +31,8 @@ class InstallationCheck {
   void stop();
 
  private:
-  boost::asio::awaitable<Result<Installation>> read();
-  boost::asio::awaitable<void> report(const Installation& installation);
+  boost::asio::awaitable<Result<jobs::Installation>> read();
+  boost::asio::awaitable<void> report(const jobs::Installation& installation);
   boost::asio::awaitable<Result<nlohmann::json>> send(const kube::Request& request, const char* doing);
 
   kube::KubeClient& client_;

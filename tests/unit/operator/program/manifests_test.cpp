@@ -3,11 +3,11 @@
 #include "core/loader/declarations.hpp"
 #include "core/manifests/guards.hpp"
 #include "core/manifests/rbac.hpp"
+#include "jobs/manifests/installation.hpp"
 #include "jobs/manifests/job_manifests.hpp"
 #include "jobs/manifests/job_roles.hpp"
 #include "jobs/manifests/pod_manifests.hpp"
 #include "jobs/workloads/workload_table.hpp"
-#include "operator/program/installation.hpp"
 #include "tests/unit/core/lamp.hpp"
 
 #include <gmock/gmock.h>
@@ -111,7 +111,7 @@ TEST(Installation, says_what_a_plugin_lacks) {
       {{roles_of_others, standing}, "its rights in konductor-user, konductor-jobs", "off"},
   };
   for (const auto& [objects, lacks, level] : cases) {
-    Installation installation;
+    jobs::Installation installation;
     for (const auto& some : objects) {
       for (const json& one : some) {
         if (one["kind"] == "ClusterRole") installation.add_role(one);

@@ -1,0 +1,61 @@
+#pragma once
+
+#include "core/manifests/guards.hpp"
+#include "core/manifests/rbac.hpp"
+#include "core/model/kind.hpp"
+#include "kube/values/request.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <array>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace konductor::jobs {
+
+inline constexpr std::array checked_roles = {core::operators_role, core::workloads_role, core::job_starters_role};
+
+// The requests for the objects of an Installation.
+[[nodiscard]] kube::Request get_cluster_role(const std::string& name);
+[[nodiscard]] kube::Request list_our_policies();
+[[nodiscard]] kube::Request list_our_bindings();
+
+using Right = std::array<std::string, 4>;  // API group, resource, verb, and the object's name or ""
+[[nodiscard]] std::set<Right> rights_of(const nlohmann::json& role);
+
+/// The roles and admission policies of Konductor that a cluster has.
+class Installation {
+ public:
+  /// A role that was not added lacks nothing: the installation has no `konductor jobs`, or has roles of its own.
+  void add_role(const nlohmann::json& role);
+  void add_policy(const nlohmann::json& policy);
+  void add_binding(const nlohmann::json& binding);
+
+  /// Returns a sentence with what one plugin lacks, and the command that adds it. Empty if it lacks nothing. It needs
+  /// guards only if Konductor's own kinds have them. `kinds` is an element of core::by_plugin().
+  [[nodiscard]] std::string why_incomplete(std::span<const core::KindDeclaration> kinds) const;
+  /// Returns the command that installs the manifests of this kind's plugin, with the guards that the cluster has.
+  [[nodiscard]] std::string apply_command(const core::KindDeclaration& kind) const;
+
+  /// Returns the names of the roles that lack a rule for one plugin.
+  [[nodiscard]] std::vector<std::string> short_roles(std::span<const core::KindDeclaration> kinds) const;
+  /// Takes policies and their bindings, and returns the names of those that the cluster lacks. Hints are optional.
+  [[nodiscard]] std::set<std::string> absent(const std::vector<nlohmann::json>& objects) const;
+  /// Returns whether a policy and a binding have this name.
+  [[nodiscard]] bool enforces(const std::string& name) const {
+    return policies_.contains(name) && bindings_.contains(name);
+  }
+  [[nodiscard]] std::optional<core::GuardLevel> guard_level() const { return level_; }
+
+ private:
+  std::map<std::string, std::set<Right>> roles_;
+  std::set<std::string> policies_;
+  std::set<std::string> bindings_;
+  std::optional<core::GuardLevel> level_;  // none: the installation has chosen no guards
+};
+
+}  // namespace konductor::jobs
