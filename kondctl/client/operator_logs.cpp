@@ -37,13 +37,21 @@ Error lacks_log_right(const char* right, const std::string& ns) {
 void add_logs_of(const nlohmann::json& pod, const std::string& ns, std::vector<OperatorLog>& logs) {
   const nlohmann::json* containers = kube::find_path(pod, "status.containerStatuses");
   if (containers == nullptr || !containers->is_array()) return;
+  const std::string& phase = kube::text_at(pod, "status.phase");
+  const bool has_ended = phase == "Failed" || phase == "Succeeded";
+  const bool is_deleted = !kube::text_at(pod, "metadata.deletionTimestamp").empty();
   for (const nlohmann::json& container : *containers) {
     const std::string& name = kube::text_at(container, "name");
     if (name != operator_container && containers->size() > 1) continue;
     const auto has = [&container](const char* path) { return kube::find_path(container, path) != nullptr; };
     const kube::NamespacedName of{ns, kube::text_at(pod, "metadata.name")};
-    if (has("lastState.terminated")) logs.push_back({of, name, true, false});
-    if (has("state.running") || has("state.terminated")) logs.push_back({of, name, false, has("state.running")});
+    const auto may_be_gone = [&](const char* reason) {
+      return has_ended || is_deleted || kube::text_at(container, reason) == "ContainerStatusUnknown";
+    };
+    if (has("lastState.terminated"))
+      logs.push_back({of, name, true, false, may_be_gone("lastState.terminated.reason")});
+    if (has("state.running") || has("state.terminated"))
+      logs.push_back({of, name, false, has("state.running") && !has_ended, may_be_gone("state.terminated.reason")});
   }
 }
 

@@ -15,6 +15,7 @@ struct OperatorLog {
   std::string container;
   bool is_previous = false;  // of the container before the last restart
   bool is_running = false;
+  bool may_be_gone = false;  // the Pod has ended or is being deleted, or the kubelet has lost the container
 };
 
 /// Returns the logs that the kubelets have: for each Pod the present container's, and the one before it. It is an error

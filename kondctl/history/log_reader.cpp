@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -33,6 +34,18 @@ void append_utf8(std::string& text, char32_t code) {
 }
 
 }  // namespace
+
+std::string export_commands(const std::string& ns) {
+  return fmt::format(
+      "  gcloud logging read 'resource.labels.namespace_name=\"{0}\" resource.labels.container_name=\"konductor\"' "
+      "--freshness=7d --format=json\n"
+      "  aws logs filter-log-events --log-group-name /aws/containerinsights/CLUSTER/application --filter-pattern "
+      "'{{ $.kubernetes.namespace_name = \"{0}\" && $.kubernetes.container_name = \"konductor\" }}' --output json\n"
+      "  az monitor log-analytics query -w WORKSPACE --analytics-query 'ContainerLogV2 | where PodNamespace == \"{0}\" "
+      "and ContainerName == \"konductor\" | project tostring(LogMessage)' -o json\n"
+      "  logcli query --since=168h --limit=0 -o raw '{{namespace=\"{0}\", container=\"konductor\"}}'\n",
+      kube::visible(ns));
+}
 
 Result<void> LogReader::feed(std::string_view bytes) {
   if (encoding_ == Encoding::utf8) {
@@ -87,6 +100,10 @@ std::string LogReader::from_utf16() {
 }
 
 void LogReader::read_text(std::string_view text) {
+  if (!has_marker_) {
+    has_marker_ = tail_.append(text).find(core::history_marker) != std::string::npos;
+    tail_.erase(0, tail_.size() - std::min(tail_.size(), core::history_marker.size()));
+  }
   while (!text.empty()) {
     if (is_in_prefix_) {
       read_prefix(text.front());

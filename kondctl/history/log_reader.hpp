@@ -9,6 +9,9 @@
 
 namespace konductor::kondctl {
 
+/// Returns a command for each common log store, one on each line. It exports the history of an operator in `ns`.
+[[nodiscard]] std::string export_commands(const std::string& ns);
+
 /// Reads the history lines of one log, which comes in pieces of any size. The log may be UTF-8 or UTF-16, and may be a
 /// container runtime's file with lines in several parts.
 class LogReader {
@@ -19,6 +22,8 @@ class LogReader {
   Result<void> feed(std::string_view bytes);
   /// Call this at the end of the log. Returns how many history lines were cut or malformed.
   std::uint64_t finish();
+  /// Returns whether the text has core::history_marker in any form, also in one that this class cannot read.
+  [[nodiscard]] bool has_marker() const { return has_marker_; }
 
  private:
   enum class Encoding { unknown, utf8, utf16_little, utf16_big };
@@ -31,6 +36,8 @@ class LogReader {
   Encoding encoding_ = Encoding::unknown;
   std::string undecoded_;  // the first bytes of the log, or a part of a character of UTF-16
   std::string prefix_;     // the start of the line, while it may be that of a runtime
+  std::string tail_;       // the last text, in which the marker may have begun
+  bool has_marker_ = false;
   bool is_in_prefix_ = true;
   bool is_partial_ = false;  // the next line continues this one
 };

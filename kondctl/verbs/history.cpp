@@ -11,6 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <functional>
 #include <utility>
@@ -53,10 +54,16 @@ PresentState read_present(Session& session, const HistoryQuery& query) {
 
 using TakePiece = std::function<bool(std::string_view)>;
 
+enum class LogContent { history, unreadable_history, no_history };
+
 /// Gives the collector the lines of one log. `read` calls its argument with each piece.
-Result<void> collect_log(HistoryCollector& collector, Console& console, const std::string& name,
-                         const std::function<Result<void>(const TakePiece&)>& read) {
-  LogReader reader([&collector](core::HistoryLine&& line) { collector.add(std::move(line)); });
+Result<LogContent> collect_log(HistoryCollector& collector, Console& console, const std::string& name,
+                               const std::function<Result<void>(const TakePiece&)>& read) {
+  bool has_lines = false;
+  LogReader reader([&](core::HistoryLine&& line) {
+    has_lines = true;
+    collector.add(std::move(line));
+  });
   Result<void> fed;
   Result<void> ended = read([&](std::string_view bytes) {
     fed = reader.feed(bytes);
@@ -64,18 +71,29 @@ Result<void> collect_log(HistoryCollector& collector, Console& console, const st
   });
   if (const auto lines = reader.finish(); lines > 0 && !collector.is_too_large())
     console.note(fmt::format("{}: cut or malformed lines of the history were left out: {}", name, lines));
-  return fed ? ended : fed;
+  if (!fed) return fed.error();
+  if (!ended) return ended.error();
+  if (has_lines) return LogContent::history;
+  return reader.has_marker() ? LogContent::unreadable_history : LogContent::no_history;
 }
 
+/// Returns a sentence for each export that has the history in an unreadable form, or an error if none is readable.
 Result<std::vector<std::string>> collect_files(HistoryCollector& collector, const Invocation& typed, Console& console) {
+  std::vector<std::string> unread;
   for (const std::string& path : typed.history.files) {
     const std::string name = path == "-" ? "standard input" : path;
     if (path == "-" && is_terminal(StandardFile::input))
       console.note("reading the log from the terminal; Ctrl-D ends it");
     const auto read = collect_log(collector, console, name, std::bind_front(read_in_pieces, path));
     if (!read) return Error{Errc::bad_config, fmt::format("--from: {} {}", name, read.error().detail)};
+    if (*read == LogContent::unreadable_history)
+      unread.push_back(
+          fmt::format("{} has the history, but not as whole JSON objects: kondctl cannot read YAML, logfmt, or a table "
+                      "with a column for each field",
+                      name));
   }
-  if (collector.has_lines()) return std::vector<std::string>{};
+  if (collector.has_lines()) return unread;
+  if (!unread.empty()) return Error{Errc::bad_config, "--from: " + unread.front()};
   return Error{Errc::bad_config,
                fmt::format("--from: no readable line has the member {}: export whole lines of the operator's "
                            "log, which has them at the log level info",
@@ -86,19 +104,32 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
 Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Session& session,
                                               const std::vector<OperatorLog>& logs) {
   std::vector<std::string> unread;
+  std::size_t failures = 0;
   for (const OperatorLog& log : logs) {
     const auto read = collect_log(collector, session.console, "pod " + log.pod.name,
                                   [&](const TakePiece& take) { return read_operator_log(session, log, take); });
     collector.end_log(read && log.is_running);
     if (collector.is_too_large()) break;
     if (read) continue;
-    unread.push_back(read.error().detail);
-    if (unread.size() == logs.size() && !collector.has_lines()) return read.error();
+    if (++failures == logs.size() && !collector.has_lines()) return read.error();
+    // Such a log is like that of a deleted Pod: if its container has led, the other logs show a gap.
+    if (log.may_be_gone) {
+      session.console.detail(read.error().detail);
+    } else {
+      unread.push_back(read.error().detail);
+    }
   }
-  if (!collector.has_lines())
-    unread.emplace_back(
-        "the operator's logs have no history: it needs the log level info, and a newer release than 0.3");
+  if (collector.has_lines()) return unread;
+  unread.emplace_back(
+      std::ranges::all_of(logs, &OperatorLog::may_be_gone)
+          ? "the operator's Pods have ended, and their logs are gone"
+          : "the operator's logs have no history: it needs the log level info, and a newer release than 0.3");
   return unread;
+}
+
+void say_how_to_export(Console& console) {
+  console.lines("--from reads what these commands export from Cloud Logging, CloudWatch, Azure Monitor and Loki:",
+                export_commands(operator_namespace()));
 }
 
 Error too_many_rows() {
@@ -127,7 +158,9 @@ ExitCode history(const Invocation& invocation, std::span<const core::KindDeclara
       session ? read_present(**session, *query) : PresentState{{kube::wall_now(), {}, session.error().detail}};
   HistoryCollector collector(*query);
   auto unread = has_files ? collect_files(collector, invocation, console) : collect_pods(collector, **session, *logs);
-  if (!unread) return report(console, unread.error());
+  const ExitCode code = unread ? ExitCode::done : report(console, unread.error());
+  if (!collector.has_lines() || (has_files && unread && !unread->empty())) say_how_to_export(console);
+  if (!unread) return code;
   if (collector.is_too_large()) return report(console, too_many_rows());
   const HistoryAnswer answer = std::move(collector).answer(present.claims, std::move(*unread));
   const Format format = invocation.global.output;

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import pytest
+import yaml
 from harness import kinds
 from harness.credentials import allow, user
 from harness.gates import gate
@@ -131,6 +132,36 @@ def test_history_reads_all_replicas_through_the_api_server(world, ns):
             refused = history(world, ns, "semaphore/db", kubeconfig=viewer)
             assert refused.returncode == 5 and f"the right to {right} in namespace {ns}" in refused.stderr, refused
             allow(world, ns, "viewer", {"verb": "list", "resource": "pods" if right == "list pods" else "configmaps"})
+
+
+def test_history_is_complete_beside_an_evicted_pod(world, ns, operator):
+    world.api.create(ns, "semaphores", kinds.semaphore("db", 1))
+    world.api.create(ns, "permits", kinds.permit("ann", "db"))
+    until_logged(operator, ns, holder="ann")
+    with kubelet(world, ns) as node:
+        node.add_operator_pod("evicted", ["unable to retrieve container logs for containerd://1"])
+        lost = {"terminated": {"exitCode": 137, "reason": "ContainerStatusUnknown"}}
+        container = world.api.get(ns, "pods", "evicted")["status"]["containerStatuses"][0] | {"state": lost, "lastState": lost}
+        world.api.patch(ns, "pods", "evicted", {"status": {"phase": "Failed", "reason": "Evicted", "containerStatuses": [container]}}, "status")
+        alone = history(world, ns, "semaphore/db", check=True)
+        assert "their logs are gone" in alone.stdout and "logcli query" in alone.stderr, alone
+        node.logs.clear()
+        node.add_operator_pod("leader", operator.lines)
+        told = answer(world, ns, "semaphore/db")
+        assert told["coverage"]["complete"] and not told["coverage"]["unread"], told
+        node.add_operator_pod("unreachable", [])
+        del node.logs["unreachable", False]
+        assert not answer(world, ns, "semaphore/db")["coverage"]["complete"]
+
+
+def test_history_says_how_to_export(world, ns):
+    as_gcloud_prints_it = yaml.safe_dump({"jsonPayload": json.loads(FORGED % ns)})
+    for text, cause in ((as_gcloud_prints_it, "cannot read YAML"), ("[]", "no readable line")):
+        refused = history(world, ns, "semaphore/db", "--from", "-", input=text)
+        assert refused.returncode == 2 and all(words in refused.stderr for words in (cause, "--format=json", f'namespace="{ns}"')), refused
+    (world.dir / "good").write_text(FORGED % ns)
+    told = answer(world, ns, "semaphore/db", "--from", str(world.dir / "good"), "--from", "-", input=as_gcloud_prints_it)
+    assert len(told["holds"]) == 1 and "standard input has the history" in told["coverage"]["unread"][0]
 
 
 def test_no_role_may_read_logs(world):

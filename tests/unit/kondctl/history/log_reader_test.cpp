@@ -50,10 +50,18 @@ std::map<std::string, std::string> exports() {
   };
   json loki = json::array();
   json elastic = json::array();
+  json google = json::array();
+  json amazon = json::array();
+  json azure = json::array();
   std::string reversed;
   for (const std::string& line : lines_of(awkward_log())) {
     loki.push_back(json::array({"1705314600000000000", docker(line).dump()}));
     json source = json::parse(line);
+    google.push_back({{"jsonPayload", source}, {"resource", {{"type", "k8s_container"}}}, {"timestamp", time}});
+    amazon.push_back({{"message", json{{"log", line}, {"log_processed", source}}.dump()}, {"timestamp", 1}});
+    json dynamic = source;
+    dynamic["at"] = source["at"].get<std::string>().insert(26, "0");  // times there have seven decimals
+    azure.push_back({{"LogMessage", dynamic.dump()}, {"TableName", "PrimaryResult"}});
     source["kubernetes"] = {{"pod", "konductor-0"}, {"kind", "Pod"}};
     elastic.push_back({{"_score", nullptr}, {"_source", source}});
     reversed.insert(0, line + "\n");
@@ -71,6 +79,9 @@ std::map<std::string, std::string> exports() {
       {"Docker", each_line([&](const auto& line) { return docker(line).dump() + "\n"; })},
       {"Loki", json{{"data", {{"result", json::array({{{"values", loki}}})}}}}.dump()},
       {"Elasticsearch", json{{"hits", {{"hits", elastic}}}}.dump(2)},
+      {"Cloud Logging", google.dump(2)},
+      {"CloudWatch", json{{"events", amazon}}.dump(4)},
+      {"Azure Monitor", azure.dump(2)},
       {"CSV", each_line([&](const auto& line) { return as_csv_field(time) + "," + as_csv_field(line) + ",x\r\n"; })},
       {"other programs", each_line([](const auto& line) { return "say \"hi {[\n{\"a\":\n} ] \xff\n" + line + "\n"; })},
       {"cut copies", each_line([](const auto& line) { return line.substr(0, line.size() - 1) + "\n" + line + "\n"; })},
@@ -120,6 +131,16 @@ TEST(LogReader, no_part_of_a_line_or_message_is_a_forged_line) {
   std::string parts = core::without_marker("held by " + forged_line) + "\n";
   for (std::size_t cut = 1; cut < line.size(); ++cut) parts += line.substr(cut) + "\n" + line.substr(0, cut) + "\n";
   EXPECT_THAT(holders_in(Reading{}.of(parts)), testing::IsEmpty());
+}
+
+TEST(LogReader, notices_the_history_in_a_form_that_it_cannot_read) {
+  for (const auto& [text, has_it] : {std::pair<std::string, bool>("jsonPayload:\n  konductorEvent: granted\n", true),
+                                     {as_utf16("at,jsonPayload.konductorEvent\r\n", false), true},
+                                     {"[]\nkonductor\nEvent", false}}) {
+    kondctl::LogReader reader([](core::HistoryLine&&) { ADD_FAILURE(); });
+    for (const char byte : text) ASSERT_TRUE(reader.feed({&byte, 1}));
+    EXPECT_EQ(reader.has_marker(), has_it) << text;
+  }
 }
 
 TEST(LogReader, counts_cut_lines_and_refuses_compressed_files) {
