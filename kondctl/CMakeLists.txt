@@ -106,6 +106,7 @@ konductor_library(kondctl_claim
 
 konductor_library(kondctl_terminal
   SOURCES
+    commands/check_flags.cpp
     commands/command_description.cpp
     commands/command_flags.cpp
     commands/command_line.cpp
@@ -139,6 +140,7 @@ konductor_library(kondctl_terminal
     tables/table.cpp
     tables/version_table.cpp
   HEADERS
+    commands/check_flags.hpp
     commands/command_description.hpp
     commands/command_line.hpp
     commands/command_tree.hpp
@@ -279,6 +281,25 @@ konductor_library(kondctl_views
   PRECOMPILED_BY kondctl_terminal)
 target_include_directories(konductor_kondctl_views PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)
 
+konductor_library(kondctl_check
+  SOURCES
+    check/controllers.cpp
+    check/evidence.cpp
+    check/installed.cpp
+    check/judge.cpp
+    check/permissions.cpp
+    check/report.cpp
+  HEADERS
+    check/controllers.hpp
+    check/evidence.hpp
+    check/installed.hpp
+    check/judge.hpp
+    check/permissions.hpp
+    check/report.hpp
+  LINK konductor::kondctl_views konductor::jobs_manifests
+  LINK_PRIVATE nlohmann_json::nlohmann_json
+  PRECOMPILED_BY kondctl_terminal)
+
 konductor_library(kondctl_history
   SOURCES
     history/answer.cpp
@@ -356,6 +377,7 @@ konductor_library(kondctl
     serve/watch_hub.cpp
     verbs/acquire.cpp
     verbs/advise.cpp
+    verbs/check.cpp
     verbs/common.cpp
     verbs/completing.cpp
     verbs/dashboard.cpp
@@ -416,6 +438,7 @@ konductor_library(kondctl
     serve/server.hpp
     serve/watch_hub.hpp
     verbs/actions.hpp
+    verbs/check.hpp
     verbs/deletion_warning.hpp
     verbs/evaluation.hpp
     verbs/follow.hpp
@@ -425,10 +448,9 @@ konductor_library(kondctl
     verbs/plugin_verify.hpp
     verbs/showing.hpp
     verbs/surveying.hpp
-    verbs/version.hpp
     verbs/waiting.hpp
     why/survey.hpp
-  LINK konductor::kondctl_views konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
+  LINK konductor::kondctl_check konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json
   PRECOMPILED_BY kube_os)
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")

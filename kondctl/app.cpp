@@ -17,6 +17,7 @@
 #include "kondctl/serve/server.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/check.hpp"
 #include "kondctl/verbs/history.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
@@ -214,6 +215,7 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
     case Invocation::Purpose::manual:
       return print_manual(CommandTree(kinds).describe(), invocation, version_text, console);
     case Invocation::Purpose::history: return history(invocation, kinds, console, started);
+    case Invocation::Purpose::check: return check_cluster(invocation, understood.plugins, console, started);
     case Invocation::Purpose::serve:
       understood.warnings->print_on(console);
       return serve(invocation, kinds, console, started);

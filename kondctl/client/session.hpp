@@ -48,7 +48,7 @@ class Session {
   static Result<std::unique_ptr<Session>> open(const Invocation& invocation, Console& console, kube::MonoTime started,
                                                Asks asks = Asks::the_user);
 
-  /// Returns a session for another command, with the same event loop and connections. It must not run that loop.
+  /// Returns a session for another command, with the same event loop and connections. Only one may run that loop.
   [[nodiscard]] std::unique_ptr<Session> sibling(const Invocation& command, Console& words, kube::MonoTime start) const;
 
   /// Runs the event loop until `work` has ended.

@@ -1,5 +1,6 @@
 #include "kondctl/commands/command_line.hpp"
 
+#include "kondctl/commands/check_flags.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/object_name.hpp"
@@ -33,7 +34,6 @@ constexpr IntegerRange ttl_range{std::chrono::microseconds{std::chrono::seconds{
                                  std::chrono::microseconds{std::chrono::hours{8760}}.count()};
 constexpr IntegerRange timeout_range{std::chrono::microseconds{std::chrono::milliseconds{1}}.count(),
                                      std::chrono::microseconds{std::chrono::hours{8760}}.count()};
-constexpr IntegerRange priority_range{-1000000, 1000000};
 constexpr IntegerRange stop_grace_range{0, std::chrono::microseconds{std::chrono::hours{1}}.count()};
 constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t longest_holder = 253;
@@ -359,6 +359,8 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   if (const auto* farewell = std::get_if<Farewell>(&raw)) return *farewell;
   auto invocation = checked(std::get<RawCommandLine>(raw), participant);
   if (!invocation) return usage(invocation.error().detail);
+  if (const auto ok = take_check_flags(std::get<RawCommandLine>(raw), kinds, *invocation); !ok)
+    return usage(ok.error().detail);
   if (invocation->purpose != Invocation::Purpose::action || invocation->action != Action::run) return *invocation;
   if (end < asked.size()) invocation->words.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
   if (invocation->words.empty() || invocation->words.front().empty()) {

@@ -127,6 +127,16 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
     add_history_flags(*history);
     leaves_.push_back({history, Invocation::Purpose::history});
   }
+  if (is_view_word("check", kinds)) {
+    CLI::App* check = add_command(app_, "check", "Check the cluster, the installation and your permissions");
+    check->footer("Exit codes: 0 no check has failed, 1 a check has failed, 2 wrong usage.");
+    add_host_flag(*check, "service-account", "NAME",
+                  "Check the permissions of this service account instead of yours; also NAMESPACE/NAME");
+    add_host_flag(*check, "try", "KIND/NAME",
+                  "Also take and release one claim as yourself, without waiting, and check only the permissions for "
+                  "this kind. Flags of the kind follow a comma: KIND/NAME,FLAG=VALUE");
+    leaves_.push_back({check, Invocation::Purpose::check});
+  }
   if (is_view_word("serve", kinds)) {
     CLI::App* serve =
         add_command(app_, "serve", "For SDKs: serve many claims and waits over standard input and output");

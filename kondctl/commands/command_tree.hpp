@@ -61,8 +61,8 @@ class CommandTree {
 
 /// Returns whether a first word belongs to the host. A kind of that name has no commands.
 [[nodiscard]] bool is_reserved_word(std::string_view word) noexcept;
-/// Returns whether a first word is `why`, `top`, `dashboard`, `history` or `serve`. Plugins are older than these
-/// commands, so a kind of such a name keeps it.
+/// Returns whether a first word is `why`, `top`, `dashboard`, `history`, `check` or `serve`. Plugins are older than
+/// these commands, so a kind of such a name keeps it.
 [[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);

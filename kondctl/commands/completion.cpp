@@ -70,13 +70,6 @@ void add(Completion& completion, const std::string& text, const std::string& hel
   if (text.starts_with(completion.prefix)) completion.words.push_back({completion.before + text, help});
 }
 
-void add_values(Completion& completion, const OptionDescription& option) {
-  for (const std::string& value : option.values) add(completion, value, "");
-  if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.also = Also::files;
-  if (option.placeholder == "NS") completion.also = Also::namespaces;
-  if (option.placeholder == "CLAIM") completion.also = Also::claims;
-}
-
 void add_options(Completion& completion, const Place& place) {
   for (auto command = place.path.rbegin(); command != place.path.rend(); ++command) {
     for (const OptionDescription& option : (*command)->options) add(completion, option.names.back(), option.help);
@@ -103,10 +96,25 @@ void take_object(Completion& completion, const std::vector<std::string>& positio
     completion.type = positionals.front();
   } else if (slash != std::string::npos) {
     completion.type = completion.prefix.substr(0, slash);
-    completion.before = completion.type + "/";
+    completion.before += completion.type + "/";
     completion.prefix.erase(0, slash + 1);
   }
   take_namespace(completion);
+}
+
+void add_values(Completion& completion, const OptionDescription& option) {
+  for (const std::string& value : option.values) add(completion, value, "");
+  if (option.placeholder == "FILE" || option.placeholder == "DIR") completion.also = Also::files;
+  if (option.placeholder == "NS") completion.also = Also::namespaces;
+  if (option.placeholder == "CLAIM") completion.also = Also::claims;
+  if (completion.kind != nullptr) return;  // a plugin's flags may have the names below
+  if (option.names.back() == "--service-account") {
+    completion.also = Also::service_accounts;
+    take_namespace(completion);
+  } else if (option.names.back() == "--try") {
+    take_object(completion, {});
+    completion.also = Also::objects_to_try;
+  }
 }
 
 }  // namespace

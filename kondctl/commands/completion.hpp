@@ -20,10 +20,12 @@ struct Completion {
   enum class Also {
     nothing,
     files,       // the shell finds them itself
-    namespaces,  // from the API server, like the next three
+    namespaces,  // from the API server, like the next five
+    service_accounts,
     primitives,
     claims,
-    objects  // of `type`
+    objects,        // of `type`
+    objects_to_try  // likewise, if `check --try` takes that type
   };
   std::vector<Word> words;
   Also also = Also::nothing;

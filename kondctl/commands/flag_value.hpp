@@ -16,6 +16,8 @@ struct IntegerRange {
   std::int64_t maximum = std::numeric_limits<std::int64_t>::max();
 };
 
+inline constexpr IntegerRange priority_range{-1000000, 1000000};
+
 Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view text, IntegerRange range);
 /// `range` is in microseconds.
 Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range);

@@ -12,7 +12,7 @@ using core::KindDeclaration;
 
 constexpr std::array<std::string_view, 7> reserved_words{"plugin",     "version", "status", "help",
                                                          "completion", "explain", "man"};
-constexpr std::array<std::string_view, 5> view_words{"why", "top", "dashboard", "history", "serve"};
+constexpr std::array<std::string_view, 6> view_words{"why", "top", "dashboard", "history", "serve", "check"};
 
 }  // namespace
 

@@ -85,6 +85,7 @@ std::string man_page(const CommandDescription& root, const std::string& version)
   std::string pages;
   for (const CommandDescription& command : root.commands) {
     text += ".TP\n" + bold(command.name) + "\n" + escaped(command.summary) + "\n";
+    if (const std::string flags = options_text(command); !flags.empty()) text += ".RS\n" + flags + ".RE\n";
     if (command.kind == nullptr) continue;
     for (const CommandDescription& verb : command.commands) text += ".br\n" + usage(command.name, verb) + "\n";
     pages += (pages.empty() ? "" : ", ") + bold("kondctl-" + command.name) + "(1)";

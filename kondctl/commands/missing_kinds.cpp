@@ -19,12 +19,6 @@ namespace {
 using kube::text_at;
 using nlohmann::json;
 
-std::span<const json> elements_at(const json& object, std::string_view key) {
-  const json* list = kube::member(object, key);
-  if (list == nullptr || !list->is_array()) return {};
-  return list->get_ref<const json::array_t&>();
-}
-
 std::string plugin_title(const std::optional<core::PluginOrigin>& origin) {
   return origin && !origin->name.empty() ? origin->name + " " + origin->version : std::string{};
 }
@@ -38,6 +32,12 @@ std::string lack_in_words(const std::string& kinds, const std::string& group, co
 }
 
 }  // namespace
+
+std::span<const json> elements_at(const json& object, std::string_view key) {
+  const json* list = kube::member(object, key);
+  if (list == nullptr || !list->is_array()) return {};
+  return list->get_ref<const json::array_t&>();
+}
 
 MissingKinds::MissingKinds(const json& groups, std::span<const core::KindDeclaration> loaded) {
   for (const json& group : elements_at(groups, "items")) {
@@ -94,6 +94,7 @@ std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
                                             std::span<const core::KindDeclaration> kinds) {
   std::vector<std::string> words = given_to("--with", args);
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
+  if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);
   if (first.size() == 2 && first[0] == "explain") words.push_back(first[1].substr(0, first[1].find('.')));
   if (!first.empty() && !is_reserved_word(first[0]) && !is_view_word(first[0], kinds)) words.push_back(first[0]);

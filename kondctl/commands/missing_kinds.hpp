@@ -13,6 +13,9 @@
 
 namespace konductor::kondctl {
 
+/// Returns the elements of the array with this key, or none if the field is no array.
+[[nodiscard]] std::span<const nlohmann::json> elements_at(const nlohmann::json& object, std::string_view key);
+
 /// The kinds that the cluster has, and for which this kondctl has no plugin.
 class MissingKinds {
  public:

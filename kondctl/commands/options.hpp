@@ -84,6 +84,7 @@ struct Invocation {
     top,
     dashboard,
     history,
+    check,
     serve,
     plugin_list,
     plugin_verify,
@@ -107,7 +108,8 @@ struct Invocation {
   ClaimOptions claim;
   ViewOptions view;
   HistoryOptions history;
-  std::vector<Invocation> with;          // for `run`: its other claims
+  kube::NamespacedName account;          // for check: the service account; both parts may be empty
+  std::vector<Invocation> with;          // for `run`: its other claims; for check: the claim of --try
   std::vector<core::FixedValue> fields;  // from declared flags and fixed values
   std::vector<std::string> words;        // for `run`: the user's command
 };

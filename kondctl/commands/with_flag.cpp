@@ -29,18 +29,24 @@ Error mistake(std::string why) {
   return {Errc::bad_config, std::move(why)};
 }
 
-Result<const KindDeclaration*> kind_to_hold(const std::string& word, std::span<const KindDeclaration> kinds) {
+const CommandDeclaration* command_to_run(const KindDeclaration& kind) {
+  return kind.mode == core::Mode::granted ? command_for(kind, Action::run) : nullptr;
+}
+
+Result<const KindDeclaration*> kind_to_hold(const std::string& word, std::span<const KindDeclaration> kinds,
+                                            const ClaimFlag& syntax) {
   std::vector<std::string> words;
   for (const KindDeclaration& kind : kinds) {
-    if (kind.mode != core::Mode::granted || command_for(kind, Action::run) == nullptr) continue;
+    if (syntax.command_of(kind) == nullptr) continue;
     if (kind_named(kinds, kube::in_lower_case(word)) == &kind) return &kind;
     words.push_back(kind.word());
   }
-  return mistake("write KIND/NAME or KIND/NAME=UNITS, with a kind that can be held: " + joined(words));
+  return mistake(
+      fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds, joined(words)));
 }
 
 /// Takes "FLAG" or "FLAG=VALUE". The host's flags are the same for all claims, so only the kind's own are allowed.
-Result<std::string> own_flag(std::string_view text, const CommandDeclaration& command) {
+Result<std::string> own_flag(std::string_view text, const CommandDeclaration& command, const ClaimFlag& syntax) {
   const bool has_value = text.find('=') != std::string_view::npos;
   std::string name = cut_off(text, '=');
   name.erase(0, name.find_first_not_of('-'));
@@ -51,20 +57,23 @@ Result<std::string> own_flag(std::string_view text, const CommandDeclaration& co
       return fmt::format("--{}={}", name, has_value ? kube::trimmed(text) : "true");
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
   }
-  return mistake(fmt::format("after a comma comes a flag of this kind ({}). For another primitive, repeat --with",
-                             names.empty() ? "it has none" : joined(names)));
+  return mistake(fmt::format("after a comma comes a flag of this kind ({}). For another primitive, {}",
+                             names.empty() ? "it has none" : joined(names), syntax.for_another));
 }
 
-Result<Invocation> parse_one(std::string_view rest, std::span<const KindDeclaration> kinds) {
+}  // namespace
+
+Result<Invocation> parse_claim_flag(std::string_view rest, std::span<const KindDeclaration> kinds,
+                                    const ClaimFlag& syntax) {
   const std::string first = cut_off(rest, ',');
   std::string_view units = first;
   const std::string path = cut_off(units, '=');
   std::string_view behind_kind = path;
-  const auto kind = kind_to_hold(path.find('/') == std::string::npos ? "" : cut_off(behind_kind, '/'), kinds);
+  const auto kind = kind_to_hold(path.find('/') == std::string::npos ? "" : cut_off(behind_kind, '/'), kinds, syntax);
   if (!kind) return kind.error();
   const std::string_view name = kube::trimmed(behind_kind);
   if (name.empty() || name.starts_with('-')) return mistake("the name is missing, or begins with a dash");
-  const CommandDeclaration& command = *command_for(**kind, Action::run);
+  const CommandDeclaration& command = *syntax.command_of(**kind);
   std::vector<std::string> words = {(*kind)->word(), command.verb, std::string(name)};
   if (first.find('=') != std::string::npos) {
     const auto* flag = command.flag_for("spec." + (*kind)->units_field);
@@ -72,17 +81,15 @@ Result<Invocation> parse_one(std::string_view rest, std::span<const KindDeclarat
     words.push_back(fmt::format("--{}={}", flag->name, kube::trimmed(units)));
   }
   while (!rest.empty()) {
-    auto flag = own_flag(cut_off(rest, ','), command);
+    auto flag = own_flag(cut_off(rest, ','), command, syntax);
     if (!flag) return flag.error();
     words.push_back(std::move(*flag));
   }
-  words.insert(words.end(), {"--", "true"});
+  if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
   CommandLine line = parse_command_line(words, {*kind, 1});
   if (auto* invocation = std::get_if<Invocation>(&line)) return std::move(*invocation);
   return mistake(why_refused(std::get<Farewell>(line)));
 }
-
-}  // namespace
 
 std::string why_refused(const Farewell& farewell) {
   std::string_view said = farewell.err;
@@ -96,7 +103,7 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
     return mistake(fmt::format("--with is given {} times, and the limit is {}", values.size(), most_with));
   std::vector<Invocation> all;
   for (const std::string& value : values) {
-    auto one = parse_one(value, kinds);
+    auto one = parse_claim_flag(value, kinds, {command_to_run, "that can be held", "repeat --with"});
     if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(value), one.error().detail));
     ClaimOptions options = run.claim;
     options.identity = one->claim.identity;

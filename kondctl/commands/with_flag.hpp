@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace konductor::kondctl {
@@ -14,8 +15,18 @@ inline constexpr std::size_t most_with = 32;
 /// Returns the error of a command line that is a part of another one.
 [[nodiscard]] std::string why_refused(const Farewell& farewell);
 
-/// Reads the values of --with: KIND/[NAMESPACE/]NAME[=UNITS][,FLAG[=VALUE]...]. Each becomes the command line that
-/// would run a command under that claim alone, with the host's flags of `run`.
+/// A flag whose value describes a claim.
+struct ClaimFlag {
+  const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // null for a kind that it refuses
+  const char* which_kinds;                                                      // in errors, after "a kind"
+  const char* for_another;  // in errors: how to name a second primitive
+};
+/// Reads KIND/[NAMESPACE/]NAME[=UNITS][,FLAG[=VALUE]...] as the command line that would ask for this claim.
+[[nodiscard]] Result<Invocation> parse_claim_flag(std::string_view rest, std::span<const core::KindDeclaration> kinds,
+                                                  const ClaimFlag& syntax);
+
+/// Reads the values of --with. Each becomes the command line that would run a command under that claim alone, with the
+/// host's flags of `run`.
 [[nodiscard]] Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values,
                                                                const Invocation& run,
                                                                std::span<const core::KindDeclaration> kinds);

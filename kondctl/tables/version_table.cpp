@@ -1,10 +1,13 @@
 #include "kondctl/tables/version_table.hpp"
 
 #include "kondctl/tables/table.hpp"
+#include "kube/client/election_record.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <charconv>
+#include <cstdlib>
 #include <cstring>
 #include <fmt/format.h>
 #include <map>
@@ -56,43 +59,70 @@ bool is_older_version(const Version& one, const Version& other) {
   return !right.starts_with(left + "-") && strverscmp(left.c_str(), right.c_str()) < 0;
 }
 
-/// Returns what to do about the CRD and the operator, or an empty text.
-std::string advice_on_operator(const KindVersions& kind) {
+/// Compares the CRD with the operator.
+std::optional<VersionMismatch> advice_on_operator(const KindVersions& kind) {
   if (kind.in_operator == "" && (is_present(kind.crd) || kind.is_crd_unsigned))
-    return "the operator lacks it, so its objects grant nothing: install it there, or look for `refused` in the "
-           "operator's log";
+    return VersionMismatch{"the operator lacks it, so its objects grant nothing",
+                           "install it there, or look for `refused` in the operator's log"};
   if (is_older_version(kind.in_operator, kind.crd))
-    return fmt::format("the operator has {}, so objects with newer fields grant nothing: upgrade it to {}",
-                       *kind.in_operator, *kind.crd);
+    return VersionMismatch{
+        fmt::format("the operator has {}, so objects with newer fields grant nothing", *kind.in_operator),
+        "upgrade it to " + *kind.crd};
   const bool is_behind = kind.is_crd_unsigned || is_older_version(kind.crd, kind.in_operator);
-  if (!is_present(kind.in_operator) || !(is_behind || kind.crd == "")) return {};
-  return fmt::format(
-      "its CRD is {}: with version {}, run `konductor manifests --plugin {} | kubectl apply --server-side "
-      "--force-conflicts -f -`",
-      is_behind ? "older than the operator's plugin" : "not installed", *kind.in_operator, kind.plugin);
+  if (!is_present(kind.in_operator) || !(is_behind || kind.crd == "")) return std::nullopt;
+  return VersionMismatch{
+      is_behind ? "its CRD is older than the operator's plugin" : "its CRD is not installed",
+      fmt::format(
+          "with version {}, run `konductor manifests --plugin {} | kubectl apply --server-side --force-conflicts -f -`",
+          *kind.in_operator, kind.plugin)};
 }
 
-std::vector<std::string> advice_on(const KindVersions& kind) {
-  std::vector<std::string> lines;
-  if (auto line = advice_on_operator(kind); !line.empty()) lines.push_back(std::move(line));
+std::vector<VersionMismatch> advice_on(const KindVersions& kind) {
+  std::vector<VersionMismatch> all;
+  if (auto one = advice_on_operator(kind)) all.push_back(std::move(*one));
   const Version& served = kind.in_operator ? kind.in_operator : kind.crd;
-  if (!is_present(served)) return lines;
+  if (!is_present(served)) return all;
   const auto compare = [&](const char* client, const Version& version, const char* without) {
-    if (version == "") lines.push_back(fmt::format("{} lacks it, so {}: install version {}", client, without, *served));
+    const bool is_local = &version == &kind.here;
+    if (version == "")
+      all.push_back({fmt::format("{} lacks it, so {}", client, without), "install version " + *served, is_local});
     if (is_older_version(version, served))
-      lines.push_back(
-          fmt::format("{} has {}, and lacks what is new since then: upgrade it to {}", client, *version, *served));
+      all.push_back({fmt::format("{} has {}, and lacks what is new since then", client, *version),
+                     "upgrade it to " + *served, is_local});
     if (is_older_version(served, version))
-      lines.push_back(fmt::format("{} has {}, and the cluster serves only what {} has: upgrade {}the operator's plugin",
-                                  client, *version, *served, kind.crd == version ? "" : "the CRD and "));
+      all.push_back({fmt::format("{} has {}, and the cluster serves only what {} has", client, *version, *served),
+                     fmt::format("upgrade {}the operator's plugin", kind.crd == version ? "" : "the CRD and "),
+                     is_local});
   };
   compare("`konductor jobs`", kind.in_jobs, "Jobs that need it do not start");
   compare("`konductor pods`", kind.in_pods, "Pods that need it stay gated");
   compare("this kondctl", kind.here, "it has no commands for this kind");
-  return lines;
+  return all;
 }
 
 }  // namespace
+
+std::optional<std::pair<int, int>> minor_of(std::string_view version) {
+  if (version.starts_with('v')) version.remove_prefix(1);
+  std::pair<int, int> read;
+  const char* end = version.data() + version.size();
+  const auto major = std::from_chars(version.data(), version.data() + version.size(), read.first);
+  if (major.ec != std::errc{} || major.ptr == end || *major.ptr != '.') return std::nullopt;
+  const auto minor = std::from_chars(major.ptr + 1, end, read.second);
+  if (minor.ec != std::errc{} || read.second < 0) return std::nullopt;
+  return read;
+}
+
+bool are_far_apart(std::string_view one, std::string_view other) {
+  const auto left = minor_of(one);
+  const auto right = minor_of(other);
+  if (!left || !right) return false;
+  return left->first != right->first || std::abs(left->second - right->second) > 1;
+}
+
+std::optional<core::PluginOrigins> plugins_of_leader(const Result<nlohmann::json>& lock) {
+  return lock ? core::parse_published(kube::leader_plugins(*lock)) : std::nullopt;
+}
 
 std::string version_table(const PluginVersions& versions) {
   const auto shown = [](const Version& version) { return version == "" ? "<none>" : version.value_or("<unknown>"); };
@@ -110,7 +140,8 @@ std::string version_table(const PluginVersions& versions) {
 nlohmann::json version_list(const PluginVersions& versions) {
   auto list = nlohmann::json::array();
   for (const auto& kind : versions_by_kind(versions)) {
-    nlohmann::json one = {{"name", kind.crd_name}, {"plugin", kind.plugin}, {"advice", advice_on(kind)}};
+    nlohmann::json one = {{"name", kind.crd_name}, {"plugin", kind.plugin}, {"advice", nlohmann::json::array()}};
+    for (const auto& mismatch : advice_on(kind)) one["advice"].push_back(mismatch.sentence());
     if (kind.here) one["version"] = *kind.here;
     if (kind.crd) one["crdVersion"] = *kind.crd;
     if (kind.in_operator) one["operatorVersion"] = *kind.in_operator;
@@ -121,15 +152,15 @@ nlohmann::json version_list(const PluginVersions& versions) {
   return list;
 }
 
-std::vector<std::string> version_advice(const PluginVersions& versions) {
-  std::vector<std::string> lines;
+std::vector<VersionMismatch> version_advice(const PluginVersions& versions) {
+  std::vector<VersionMismatch> all;
   for (const auto& kind : versions_by_kind(versions)) {
-    for (const auto& advice : advice_on(kind)) {
-      auto line = fmt::format("plugin {}: {}", kind.plugin, advice);
-      if (std::ranges::count(lines, line) == 0) lines.push_back(std::move(line));  // a plugin may have several kinds
+    for (auto& one : advice_on(kind)) {
+      one.problem = fmt::format("plugin {}: {}", kind.plugin, one.problem);
+      if (std::ranges::count(all, one) == 0) all.push_back(std::move(one));  // a plugin may have several kinds
     }
   }
-  return lines;
+  return all;
 }
 
 }  // namespace konductor::kondctl

@@ -6,9 +6,19 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace konductor::kondctl {
+
+/// Returns the major and minor number of "0.5.0", "v1.31.4-gke.100" or "v1.31.4+k3s1", or nothing for another text.
+[[nodiscard]] std::optional<std::pair<int, int>> minor_of(std::string_view version);
+/// Returns whether two versions differ by more than one minor version. False if either text is no version.
+[[nodiscard]] bool are_far_apart(std::string_view one, std::string_view other);
+
+/// Returns the plugins that the holder of an election's Lease has published.
+[[nodiscard]] std::optional<core::PluginOrigins> plugins_of_leader(const Result<nlohmann::json>& lock);
 
 /// The plugins in each place that has some. Absent: kondctl could not find out.
 struct PluginVersions {
@@ -23,7 +33,16 @@ struct PluginVersions {
 [[nodiscard]] std::string version_table(const PluginVersions& versions);
 /// The same as a list of objects, each with its advice.
 [[nodiscard]] nlohmann::json version_list(const PluginVersions& versions);
-/// Returns a sentence for each thing that does not fit, with what to do.
-[[nodiscard]] std::vector<std::string> version_advice(const PluginVersions& versions);
+
+struct VersionMismatch {
+  std::string problem;
+  std::string fix;
+  bool is_local = false;  // it concerns only this kondctl
+
+  [[nodiscard]] std::string sentence() const { return problem + ": " + fix; }
+  bool operator==(const VersionMismatch&) const = default;
+};
+/// Returns each thing that does not fit.
+[[nodiscard]] std::vector<VersionMismatch> version_advice(const PluginVersions& versions);
 
 }  // namespace konductor::kondctl

@@ -1,4 +1,5 @@
 #include "jobs/workloads/workload_table.hpp"
+#include "kondctl/commands/check_flags.hpp"
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/why/graph/graph.hpp"
@@ -40,6 +41,7 @@ struct ObjectType {
   std::vector<std::string> words;  // the usual one is first
   kube::Resource resource;
   bool is_common = false;  // it is offered before a letter is typed
+  bool can_be_tried = false;
 };
 
 /// Pods come last: there may be too many to list in time.
@@ -50,8 +52,10 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
   for (const CommandDescription& command : commands.commands) {
     if (command.kind == nullptr) continue;
     const core::KindDeclaration& kind = *command.kind;
-    types.push_back(
-        {{kind.word(), kind.names.plural, kind.names.short_name, kind.full_name()}, kind.primitive_resource(), true});
+    types.push_back({{kind.word(), kind.names.plural, kind.names.short_name, kind.full_name()},
+                     kind.primitive_resource(),
+                     true,
+                     command_to_try(kind) != nullptr});
     if (!kind.claim.plural.empty())
       types.push_back({{kind.claim.singular, kind.claim.plural, kind.claim.short_name}, kind.claim_resource()});
   }
@@ -64,7 +68,9 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
 
 std::vector<Offer> offers_for(const Completion& completion, const CommandDescription& commands) {
   if (completion.also == Also::namespaces) return {{namespaces}};
-  if (completion.also != Also::objects) {
+  if (completion.also == Also::service_accounts) return {{kube::Resource{"", "v1", "serviceaccounts"}}};
+  const bool is_tried = completion.also == Also::objects_to_try;
+  if (completion.also != Also::objects && !is_tried) {
     if (completion.kind == nullptr) return {};
     return {
         {completion.also == Also::claims ? completion.kind->claim_resource() : completion.kind->primitive_resource()}};
@@ -72,6 +78,7 @@ std::vector<Offer> offers_for(const Completion& completion, const CommandDescrip
   const std::string typed = builtin_type(completion.type).value_or(completion.type);
   std::vector<Offer> offers;
   for (const ObjectType& type : object_types(commands)) {
+    if (is_tried && !type.can_be_tried) continue;
     if (!typed.empty() && std::ranges::count(type.words, typed) > 0) return {{type.resource}};
     if (typed.empty() &&
         (completion.prefix.empty() ? type.is_common : type.words.front().starts_with(completion.prefix)))

@@ -1,5 +1,3 @@
-#include "kondctl/verbs/version.hpp"
-
 #include "core/manifests/rbac.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/tables/version_table.hpp"
@@ -7,10 +5,6 @@
 #include "kube/client/election_record.hpp"
 
 #include <nlohmann/json.hpp>
-
-#include <charconv>
-#include <cstdlib>
-#include <optional>
 
 namespace konductor::kondctl {
 
@@ -34,10 +28,6 @@ Result<std::string> operator_version(const Result<json>& lock, const std::string
     return Error{Errc::not_found, "no operator leads in namespace " + ns + ", or it is too old to tell its version", 0};
   }
   return version;
-}
-
-std::optional<core::PluginOrigins> plugins_of_leader(const Result<json>& lock) {
-  return lock ? core::parse_published(kube::leader_plugins(*lock)) : std::nullopt;
 }
 
 /// People are told why something is not known, unless no cluster is configured.
@@ -64,29 +54,7 @@ ClusterVersions ask_cluster(const Invocation& invocation, Console& console, kube
   return found;
 }
 
-struct Minor {
-  int major = 0;
-  int minor = 0;
-};
-
-std::optional<Minor> minor_of(std::string_view version) {
-  Minor read;
-  const char* end = version.data() + version.size();
-  const auto major = std::from_chars(version.data(), version.data() + version.size(), read.major);
-  if (major.ec != std::errc{} || major.ptr == end || *major.ptr != '.') return std::nullopt;
-  const auto minor = std::from_chars(major.ptr + 1, end, read.minor);
-  if (minor.ec != std::errc{}) return std::nullopt;
-  return read;
-}
-
 }  // namespace
-
-bool are_far_apart(std::string_view one, std::string_view other) {
-  const auto left = minor_of(one);
-  const auto right = minor_of(other);
-  if (!left || !right) return false;
-  return left->major != right->major || std::abs(left->minor - right->minor) > 1;
-}
 
 ExitCode print_version(const Invocation& invocation, const Build& build, Console& console, kube::MonoTime started) {
   const std::string& own = build.version;
@@ -109,7 +77,7 @@ ExitCode print_version(const Invocation& invocation, const Build& build, Console
     if (!other.empty()) console.print("operator " + other + "\n");
     if (has_kinds) console.print("\n" + version_table(plugins));
   }
-  for (const auto& line : version_advice(plugins)) console.note(line);
+  for (const auto& mismatch : version_advice(plugins)) console.note(mismatch.sentence());
   if (are_far_apart(own, other)) {
     console.note("kondctl " + own + " and operator " + other +
                  " are more than one minor version apart: upgrade the older one");

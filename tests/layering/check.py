@@ -54,7 +54,8 @@ USES = {
     "kondctl/why": ["kondctl/why/views", "kondctl/client"],
     "kondctl/holding": ["kondctl/why"],
     "kondctl/verify": ["kondctl/commands"],
-    "kondctl/verbs": ["kondctl/holding", "kondctl/verify", "kondctl/history"],
+    "kondctl/check": ["kondctl/why/graph", "jobs/manifests"],
+    "kondctl/verbs": ["kondctl/holding", "kondctl/check", "kondctl/verify", "kondctl/history"],
     "kondctl/serve": ["kondctl/verbs"],
     "kondctl": ["kondctl/serve"],
 }

@@ -64,6 +64,11 @@ konductor_test(NAME unit_kondctl_plugins
     verify_test.cpp
   LINK konductor::kondctl nlohmann_json::nlohmann_json)
 
+konductor_test(NAME unit_kondctl_check
+  SOURCES
+    check_test.cpp
+  LINK konductor::kondctl_check konductor::core_loader nlohmann_json::nlohmann_json)
+
 konductor_test(NAME unit_kondctl_views
   SOURCES
     why/cures_test.cpp

@@ -39,8 +39,8 @@ std::vector<std::string> offered(const std::vector<std::string>& words) {
 }
 
 TEST(Completion, offers_kinds_and_the_hosts_words_at_first) {
-  EXPECT_THAT(offered({""}), ElementsAre("widget", "party", "status", "why", "top", "dashboard", "history", "serve",
-                                         "plugin", "version", "completion", "explain", "man"));
+  EXPECT_THAT(offered({""}), ElementsAre("widget", "party", "status", "why", "top", "dashboard", "history", "check",
+                                         "serve", "plugin", "version", "completion", "explain", "man"));
   EXPECT_THAT(offered({"w"}), ElementsAre("widget", "why"));
   EXPECT_THAT(offered({"zzz"}), IsEmpty());
 }

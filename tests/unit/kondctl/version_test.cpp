@@ -1,5 +1,3 @@
-#include "kondctl/verbs/version.hpp"
-
 #include "kondctl/tables/version_table.hpp"
 #include "kube/client/election_record.hpp"
 
@@ -59,7 +57,7 @@ TEST(Version, of_a_plugin_gets_advice_if_it_does_not_fit) {
   for (const Case& one : cases) {
     const auto lines = version_advice({with(one.here), with(one.crd), with(one.in_operator), with(one.in_jobs)});
     EXPECT_EQ(lines.size(), one.advice.empty() ? 0U : 1U) << one.crd << " " << one.advice;
-    for (const auto& line : lines) EXPECT_NE(line.find(one.advice), std::string::npos) << line;
+    for (const auto& line : lines) EXPECT_NE(line.sentence().find(one.advice), std::string::npos) << line.sentence();
   }
 }
 
@@ -68,7 +66,7 @@ TEST(Version, shows_konductor_pods_without_konductor_jobs) {
   const PluginVersions versions{lamp, lamp, lamp, std::nullopt, core::PluginOrigins{}};
   EXPECT_NE(version_table(versions).find("OPERATOR   PODS\n"), std::string::npos);
   EXPECT_EQ(version_list(versions)[0]["podsVersion"], "");
-  EXPECT_NE(version_advice(versions).at(0).find("`konductor pods` lacks it"), std::string::npos);
+  EXPECT_NE(version_advice(versions).at(0).problem.find("`konductor pods` lacks it"), std::string::npos);
 }
 
 TEST(Version, is_far_from_another_if_more_than_one_minor_version_is_between_them) {

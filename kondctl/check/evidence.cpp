@@ -1,0 +1,52 @@
+#include "kondctl/check/evidence.hpp"
+
+#include "kondctl/commands/missing_kinds.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace konductor::kondctl {
+
+std::span<const nlohmann::json> items_of(const Reply& list) {
+  return list ? elements_at(**list, "items") : std::span<const nlohmann::json>{};
+}
+
+Leadership leadership_in(const Evidence& seen, const std::string& controller) {
+  const Reply& lease = seen.elections.at(controller);
+  return leadership_by({seen.operator_ns, controller},
+                       lease ? Result<Election>(parse_election(**lease)) : lease.error(), seen.now);
+}
+
+nlohmann::json lease_of_leader(const Evidence& seen, const std::string& controller) {
+  if (leadership_in(seen, controller).state != Leadership::State::leads) return nlohmann::json::object();
+  return **seen.elections.at(controller);
+}
+
+std::set<std::string> served_types(const nlohmann::json& discovery) {
+  std::set<std::string> names;
+  for (const nlohmann::json& group : elements_at(discovery, "items"))
+    for (const nlohmann::json& version : elements_at(group, "versions"))
+      for (const nlohmann::json& type : elements_at(version, "resources"))
+        names.insert(kube::text_at(type, "resource") + "." + kube::text_at(group, "metadata.name"));
+  return names;
+}
+
+std::vector<core::KindDeclaration> served_kinds(const Evidence& seen) {
+  std::vector<core::KindDeclaration> kinds = seen.kinds;
+  const auto types = seen.discovery ? served_types(**seen.discovery) : std::set<std::string>{};
+  if (!types.empty())
+    std::erase_if(kinds,
+                  [&types](const auto& kind) { return !types.contains(kube::to_string(kind.primitive_resource())); });
+  return kinds;
+}
+
+jobs::Installation installation_in(const Evidence& seen) {
+  jobs::Installation installation;
+  for (const auto& [name, role] : seen.roles)
+    if (role) installation.add_role(**role);
+  for (const nlohmann::json& policy : items_of(seen.policies)) installation.add_policy(policy);
+  for (const nlohmann::json& binding : items_of(seen.bindings)) installation.add_binding(binding);
+  return installation;
+}
+
+}  // namespace konductor::kondctl

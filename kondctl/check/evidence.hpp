@@ -1,0 +1,78 @@
+#pragma once
+
+#include "jobs/manifests/installation.hpp"
+#include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/why/graph/leadership.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+/// An answer of the API server. The pointer is never null.
+using Reply = Result<std::shared_ptr<const nlohmann::json>>;
+
+/// What became of the claim of --try.
+struct TriedClaim {
+  std::string object;  // "widget/team-a/w"
+  ClaimOutcome outcome = {};
+  kube::Duration to_answer{0};  // from the first request to the grant or the denial
+  kube::Duration to_release{0};
+  std::string release_error = {};
+
+  [[nodiscard]] bool is_answered() const { return outcome.grant || outcome.code == ExitCode::not_available; }
+};
+
+/// All that `kondctl check` has found out, before it judges.
+struct Evidence {
+  std::string own_version;
+  std::vector<core::KindDeclaration> kinds;
+  std::vector<std::string> refused_plugins;  // file and reason
+  std::string server;
+
+  Reply version = Error{};
+  Reply caller = Error{};  // a SelfSubjectReview
+  Reply discovery = Error{};
+  Reply crds = Error{};
+  Reply policies = Error{};
+  Reply bindings = Error{};
+  std::map<std::string, Reply> roles;  // each of jobs::checked_roles
+
+  Reply deployments = Error{};
+  std::string operator_ns;
+  bool is_operator_ns_unusual = false;     // other commands would look into another namespace
+  kube::WallTime now{};                    // by the API server, before the Leases were read
+  std::map<std::string, Reply> elections;  // each of controller_names
+
+  std::string ns;                        // whose permissions are checked
+  kube::NamespacedName account;          // without a name: the caller's permissions are checked
+  Reply subject = Error{};               // the service account, or else the namespace
+  std::map<jobs::Right, Reply> reviews;  // ends with the first error
+
+  std::optional<TriedClaim> tried;
+};
+
+/// Each is the name of a controller's Lease, and its label app.kubernetes.io/name.
+inline constexpr std::array controller_names = {core::lock_name, core::jobs_lock_name, core::pods_lock_name};
+
+[[nodiscard]] inline bool is_not_found(const Reply& reply) {
+  return !reply && reply.error().code == Errc::not_found;
+}
+/// Returns the objects of a list, or none if the request has failed.
+[[nodiscard]] std::span<const nlohmann::json> items_of(const Reply& list);
+
+[[nodiscard]] Leadership leadership_in(const Evidence& seen, const std::string& controller);
+/// Returns the controller's Lease, or an empty object unless its holder still leads.
+[[nodiscard]] nlohmann::json lease_of_leader(const Evidence& seen, const std::string& controller);
+/// Returns the kinds of this kondctl that the cluster serves. If discovery has failed, returns all.
+[[nodiscard]] std::vector<core::KindDeclaration> served_kinds(const Evidence& seen);
+/// Returns the names of all types in the discovery, as "widgets.example.com".
+[[nodiscard]] std::set<std::string> served_types(const nlohmann::json& discovery);
+[[nodiscard]] jobs::Installation installation_in(const Evidence& seen);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,193 @@
+#include "kondctl/check/installed.hpp"
+
+#include "core/manifests/crd.hpp"
+#include "core/manifests/plugin_objects.hpp"
+#include "core/model/apply_manifests.hpp"
+#include "kondctl/check/controllers.hpp"
+#include "kondctl/tables/version_table.hpp"
+#include "kube/client/election_record.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+using core::KindDeclaration;
+
+std::string apply_again(const std::string& command = core::apply_manifests) {
+  return "apply the chart or the manifests again, or run " + command;
+}
+
+std::optional<core::PluginOrigins> plugins_in(const Evidence& seen, const char* controller) {
+  return plugins_of_leader(Result<nlohmann::json>(boost::system::in_place_value, lease_of_leader(seen, controller)));
+}
+
+/// kondctl knows only the manifests of its own release and plugins. An operator of another version may not need them.
+/// `kind` is null for manifests that belong to no plugin.
+CheckLine unless_other_version(const Evidence& seen, const KindDeclaration* kind, CheckLine failure) {
+  const std::string release = kube::leader_version(lease_of_leader(seen, core::lock_name));
+  const auto plugins = plugins_in(seen, core::lock_name).value_or(core::PluginOrigins{});
+  const auto plugin = kind == nullptr ? plugins.end() : plugins.find(core::crd_name(kind->names, kind->group));
+  const bool is_other_plugin =
+      kind != nullptr && plugin != plugins.end() && plugin->second.version != kind->plugin_version;
+  if (!is_other_plugin && (release.empty() || release == seen.own_version)) return failure;
+  failure.status = Grade::warning;
+  failure.fix =
+      "the operator's version may not need it: check with kondctl and plugins of that version (`kondctl version`)";
+  return failure;
+}
+
+CheckLines or_else(CheckLines problems, CheckLine otherwise) {
+  if (problems.empty()) problems.push_back(std::move(otherwise));
+  return problems;
+}
+
+std::optional<CheckLine> problem_of_crd(const Evidence& seen, const KindDeclaration& kind, core::Place place) {
+  if (place == core::Place::claim && kind.mode == core::Mode::observed) return std::nullopt;
+  const std::string name = core::crd_name(place == core::Place::claim ? kind.claim : kind.names, kind.group);
+  for (const nlohmann::json& crd : items_of(seen.crds)) {
+    if (kube::text_at(crd, "metadata.name") != name) continue;
+    if (!kube::text_at(crd, "metadata.deletionTimestamp").empty())
+      return CheckLine{"schemas", Grade::failed, fmt::format("the CRD {} is being deleted", name),
+                       "when it is gone, " + apply_again()};
+    const std::string why = core::why_not_served(crd, kind, place);
+    if (why.empty()) return std::nullopt;
+    const std::string without_fix = why.substr(0, why.rfind(std::string("; run ") + core::apply_manifests));
+    return unless_other_version(seen, &kind, {"schemas", Grade::failed, without_fix, apply_again()});
+  }
+  return CheckLine{"schemas", Grade::not_checked, fmt::format("no CRD {} has the label {}", name, core::our_crds)};
+}
+
+/// Returns a line for each plugin of the cluster for which `lacks` returns names. `what` goes before them.
+template <class Lacks>
+CheckLines lacks_of_plugins(const Evidence& seen, const char* check, const char* what, const Lacks& lacks) {
+  CheckLines lines;
+  for (const auto& kinds : core::by_plugin(served_kinds(seen))) {
+    const auto names = lacks(kinds);
+    if (names.empty()) continue;
+    const KindDeclaration& kind = kinds.front();
+    lines.push_back(unless_other_version(
+        seen, &kind,
+        {check, Grade::failed, fmt::format("plugin {} lacks {} {}", kind.plugin_name, what, fmt::join(names, ", ")),
+         apply_again(installation_in(seen).apply_command(kind))}));
+  }
+  return lines;
+}
+
+std::optional<Error> error_of_admission(const Evidence& seen) {
+  if (!seen.policies) return seen.policies.error();
+  if (!seen.bindings) return seen.bindings.error();
+  return std::nullopt;
+}
+
+}  // namespace
+
+CheckLine check_crds(const Evidence& seen) {
+  if (!seen.discovery) return line_for_error("crds", seen.discovery.error());
+  const auto types = served_types(**seen.discovery);
+  if (types.empty())
+    return {"crds", Grade::not_checked, "the API server, or a proxy before it, has no aggregated discovery"};
+  const auto kinds = served_kinds(seen);
+  if (kinds.empty())
+    return {"crds", Grade::failed, "the cluster serves no kind of this kondctl",
+            "install Konductor as docs/install.md says, or choose another cluster with --context"};
+  std::set<std::string> missing;
+  std::vector<std::string> names;
+  names.reserve(kinds.size());
+  for (const auto& [crd, origin] : plugins_in(seen, core::lock_name).value_or(core::PluginOrigins{}))
+    missing.insert(crd);
+  for (const KindDeclaration& kind : kinds) {
+    names.push_back(kind.names.kind);
+    if (kind.mode != core::Mode::observed) missing.insert(core::crd_name(kind.claim, kind.group));
+  }
+  std::erase_if(missing, [&types](const std::string& name) { return types.contains(name); });
+  if (missing.empty()) return {"crds", Grade::ok, fmt::format("the cluster serves {}", fmt::join(names, ", "))};
+  return {"crds", Grade::failed, fmt::format("the cluster does not serve {}", fmt::join(missing, ", ")), apply_again()};
+}
+
+CheckLines check_schemas(const Evidence& seen) {
+  if (!seen.crds) return {line_for_error("schemas", seen.crds.error())};
+  CheckLines lines;
+  for (const KindDeclaration& kind : served_kinds(seen))
+    for (const auto place : {core::Place::primitive, core::Place::claim})
+      if (auto problem = problem_of_crd(seen, kind, place)) lines.push_back(std::move(*problem));
+  return or_else(std::move(lines), {"schemas", Grade::ok, "the CRDs have all fields that this kondctl knows"});
+}
+
+CheckLines check_plugins(const Evidence& seen) {
+  PluginVersions versions{core::origins_of(seen.kinds), std::nullopt, plugins_in(seen, core::lock_name),
+                          plugins_in(seen, core::jobs_lock_name), plugins_in(seen, core::pods_lock_name)};
+  if (seen.crds) versions.crds = core::origins_in(**seen.crds);
+  CheckLines lines;
+  for (const auto& [problem, fix, is_local] : version_advice(versions))
+    lines.push_back({"plugins", is_local ? Grade::warning : Grade::failed, problem, fix});
+  for (const std::string& refused : seen.refused_plugins)
+    lines.push_back({"plugins", Grade::warning, "this kondctl has refused " + refused, "replace or remove that file"});
+  if (!versions.in_operator) {
+    lines.push_back({"plugins", Grade::not_checked, "only a leading operator tells the versions of its plugins"});
+  } else if (!seen.crds) {
+    lines.push_back(
+        {"plugins", Grade::not_checked, "the versions of the CRDs: " + line_for_error({}, seen.crds.error()).message});
+  }
+  return or_else(std::move(lines), {"plugins", Grade::ok, "kondctl, the CRDs and the leaders have the same versions"});
+}
+
+CheckLines check_roles(const Evidence& seen) {
+  const jobs::Installation installation = installation_in(seen);
+  CheckLines lines = lacks_of_plugins(seen, "roles", "its rules in the ClusterRole",
+                                      [&](const auto& kinds) { return installation.short_roles(kinds); });
+  for (const auto& [name, role] : seen.roles) {
+    if (role) continue;
+    if (!is_not_found(role)) {
+      lines.push_back(line_for_error("roles", role.error()));
+      break;
+    }
+    if (name != core::job_starters_role)
+      lines.push_back({"roles", Grade::warning, fmt::format("the ClusterRole {} does not exist", name),
+                       "unless you use roles of your own, " + apply_again()});
+  }
+  return or_else(std::move(lines), {"roles", Grade::ok, "the ClusterRoles have the rules of each plugin"});
+}
+
+CheckLines check_policies(const Evidence& seen) {
+  if (const auto error = error_of_admission(seen)) return {line_for_error("policies", *error)};
+  const jobs::Installation installation = installation_in(seen);
+  CheckLines lines = lacks_of_plugins(seen, "policies", "the admission policy or binding", [&](const auto& kinds) {
+    return installation.absent(core::plugin_policies(kinds));
+  });
+  auto absent = installation.absent(core::standing_guards());
+  // These two controllers have a policy of their own name.
+  for (const char* name : {core::jobs_lock_name, core::pods_lock_name})
+    if (is_in_use(seen, name) && !installation.enforces(name)) absent.insert(name);
+  if (!absent.empty())
+    lines.push_back(unless_other_version(
+        seen, nullptr,
+        {"policies", Grade::failed,
+         fmt::format("the cluster lacks the admission policy or binding {}", fmt::join(absent, ", ")),
+         "apply the chart or the manifests again, as docs/install.md says"}));
+  return or_else(std::move(lines), {"policies", Grade::ok, "the required admission policies and their bindings exist"});
+}
+
+CheckLines check_guards(const Evidence& seen) {
+  if (const auto error = error_of_admission(seen)) return {line_for_error("guards", *error)};
+  const jobs::Installation installation = installation_in(seen);
+  const auto level = installation.guard_level();
+  if (!level) return {{"guards", Grade::off, "not installed, so a workload can change the claims of others"}};
+  CheckLines lines = lacks_of_plugins(seen, "guards", "the admission policy or binding", [&](const auto& kinds) {
+    return installation.absent(core::plugin_guards(kinds, *level));
+  });
+  if (const auto absent = installation.absent(core::shared_guards(*level)); !absent.empty())
+    lines.push_back({"guards", Grade::warning, fmt::format("installed without {}", fmt::join(absent, ", ")),
+                     apply_again(fmt::format("`konductor manifests --guards {} | kubectl apply --server-side -f -`",
+                                             core::to_string(*level)))});
+  return or_else(std::move(lines),
+                 {"guards", Grade::ok, fmt::format("installed; by default they {}", core::to_string(*level))});
+}
+
+}  // namespace konductor::kondctl

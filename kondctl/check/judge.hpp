@@ -1,0 +1,14 @@
+#pragma once
+
+#include "kondctl/check/evidence.hpp"
+#include "kondctl/check/report.hpp"
+
+namespace konductor::kondctl {
+
+/// Needs only `server`, `version` and `caller`. If this check fails, judge_cluster() looks at nothing else.
+[[nodiscard]] CheckLine check_server(const Evidence& seen);
+
+/// Returns all lines of `kondctl check`. It ends early if a failure would only cause more failures.
+[[nodiscard]] CheckLines judge_cluster(const Evidence& seen);
+
+}  // namespace konductor::kondctl

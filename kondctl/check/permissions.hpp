@@ -1,0 +1,19 @@
+#pragma once
+
+#include "kondctl/check/evidence.hpp"
+#include "kondctl/check/report.hpp"
+#include "kondctl/commands/options.hpp"
+
+#include <set>
+
+namespace konductor::kondctl {
+
+/// Returns the permissions of konductor-user for the kinds of the cluster, or only those that the claim of --try needs.
+[[nodiscard]] std::set<jobs::Right> needed_permissions(const Evidence& seen, const Invocation& check);
+
+/// Asks whether the service account, or else the caller, has a permission in the namespace.
+[[nodiscard]] kube::Request access_review(const Evidence& seen, const jobs::Right& right);
+
+[[nodiscard]] CheckLine check_permissions(const Evidence& seen);
+
+}  // namespace konductor::kondctl

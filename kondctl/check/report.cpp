@@ -1,0 +1,77 @@
+#include "kondctl/check/report.hpp"
+
+#include "kondctl/commands/suggestion.hpp"
+#include "kondctl/tables/colour.hpp"
+#include "kube/values/missing_right.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+struct StatusWords {
+  Grade status;
+  const char* text;
+  const char* in_json;
+  Colour colour;
+};
+
+constexpr std::array<StatusWords, 5> status_words{{{Grade::ok, "ok", "Passed", Colour::good},
+                                                   {Grade::off, "off", "Off", Colour::none},
+                                                   {Grade::not_checked, "not checked", "NotChecked", Colour::attention},
+                                                   {Grade::warning, "warning", "Warning", Colour::attention},
+                                                   {Grade::failed, "FAILED", "Failed", Colour::bad}}};
+
+const StatusWords& words_for(const CheckLine& line) {
+  return *std::ranges::find(status_words, line.status, &StatusWords::status);
+}
+
+}  // namespace
+
+CheckLine line_for_error(const std::string& name, const Error& error) {
+  if (error.code != Errc::forbidden) return {name, Grade::failed, error.detail, fix_for_connection};
+  const auto right = kube::missing_right_in(error.detail);
+  return {name, Grade::not_checked,
+          right ? fmt::format("you may not {} {}", right->verb, right->resource) : error.detail};
+}
+
+bool has_failure(const CheckLines& lines) {
+  return std::ranges::count(lines, Grade::failed, &CheckLine::status) > 0;
+}
+
+std::string report_text(const CheckLines& lines, bool has_colours) {
+  constexpr int column = 13;
+  std::string text;
+  for (const CheckLine& line : lines) {
+    const StatusWords& words = words_for(line);
+    text += painted(fmt::format("{:{}}", words.text, column), has_colours ? words.colour : Colour::none);
+    text += fmt::format("{:{}}{}\n", line.name, column, kube::visible(line.message));
+    if (!line.fix.empty()) text += fmt::format("{:{}}fix: {}\n", "", 2 * column, kube::visible(line.fix));
+  }
+  std::vector<std::string> counts;
+  for (const StatusWords& words : status_words) {
+    const auto count = std::ranges::count(lines, words.status, &CheckLine::status);
+    if (count > 0)
+      counts.push_back(
+          fmt::format("{} {}{}", count, words.text, words.status == Grade::warning && count > 1 ? "s" : ""));
+  }
+  return text + "\n" + joined(counts) + "\n";
+}
+
+nlohmann::json report_json(const CheckLines& lines) {
+  auto checks = nlohmann::json::array();
+  for (const CheckLine& line : lines) {
+    checks.push_back({{"name", line.name}, {"status", words_for(line).in_json}, {"message", line.message}});
+    if (!line.fix.empty()) checks.back()["fix"] = line.fix;
+  }
+  return {{"passed", !has_failure(lines)},
+          {"complete", std::ranges::count(lines, Grade::not_checked, &CheckLine::status) == 0},
+          {"checks", checks}};
+}
+
+}  // namespace konductor::kondctl

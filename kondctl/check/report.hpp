@@ -1,0 +1,33 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <vector>
+
+namespace konductor::kondctl {
+
+enum class Grade { ok, off, not_checked, warning, failed };
+
+/// One line of `kondctl check`. A check that finds several problems has a line for each.
+struct CheckLine {
+  std::string name;
+  Grade status = Grade::not_checked;
+  std::string message;
+  std::string fix = {};  // each failure and warning has one
+};
+using CheckLines = std::vector<CheckLine>;
+
+inline constexpr const char* fix_for_connection =
+    "check the kubeconfig, the login and the network: `kubectl get --raw /readyz`";
+
+/// Returns the line of a check whose request has failed. A missing permission is no failure, but any other error is.
+[[nodiscard]] CheckLine line_for_error(const std::string& name, const Error& error);
+
+[[nodiscard]] bool has_failure(const CheckLines& lines);
+[[nodiscard]] std::string report_text(const CheckLines& lines, bool has_colours);
+[[nodiscard]] nlohmann::json report_json(const CheckLines& lines);
+
+}  // namespace konductor::kondctl

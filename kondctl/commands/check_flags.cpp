@@ -1,0 +1,65 @@
+#include "kondctl/commands/check_flags.hpp"
+
+#include "kondctl/commands/flag_value.hpp"
+#include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/with_flag.hpp"
+#include "kondctl/dialogue/role_binding.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr auto ttl_of_try = std::chrono::seconds{30};  // the claim of a killed `check` blocks others for so long
+
+/// Also reads the forms of kubectl: NAMESPACE:NAME, and system:serviceaccount:NAMESPACE:NAME.
+Result<kube::NamespacedName> parse_account(std::string_view typed) {
+  std::string text(kube::trimmed(typed));
+  if (text.starts_with(of_service_account)) text.erase(0, of_service_account.size());
+  std::ranges::replace(text, ':', '/');
+  auto account = parse_claim_name(text);  // both have the names of DNS subdomains
+  if (account) return account;
+  return Error{Errc::bad_config,
+               fmt::format("--service-account {}: write NAME or NAMESPACE/NAME, in lower case", kube::quoted(typed))};
+}
+
+}  // namespace
+
+const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind) {
+  if (kind.mode != core::Mode::granted || kind.consumes() || kind.has_outcomes()) return nullptr;
+  for (const auto action : {core::Action::run, core::Action::acquire, core::Action::hold})
+    if (const auto* command = command_for(kind, action)) return command;
+  return nullptr;
+}
+
+Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::KindDeclaration> kinds,
+                              Invocation& invocation) {
+  if (raw.purpose != Invocation::Purpose::check) return {};
+  if (invocation.global.output == Format::name) return Error{Errc::bad_config, "check has no -o name: use -o json"};
+  if (raw.has("service-account")) {
+    auto account = parse_account(raw.text("service-account"));
+    if (!account) return account.error();
+    invocation.account = std::move(*account);
+    if (invocation.global.ns.empty()) invocation.global.ns = invocation.account.ns;
+  }
+  if (!raw.has("try")) return {};
+  auto tried =
+      parse_claim_flag(raw.text("try"), kinds,
+                       {command_to_try, "whose grants use nothing up and do not count as a run", "run check again"});
+  if (!tried)
+    return Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), tried.error().detail)};
+  tried->global = invocation.global;
+  tried->action = core::Action::run;  // its claim ends with its TTL, also in a Pod
+  tried->claim.ttl = ttl_of_try;
+  // A claim that does not wait could still pass the waiting claims of a lower priority.
+  tried->claim.wait = false;
+  tried->claim.priority = priority_range.minimum;
+  invocation.with.push_back(std::move(*tried));
+  return {};
+}
+
+}  // namespace konductor::kondctl

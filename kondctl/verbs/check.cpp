@@ -1,0 +1,159 @@
+#include "kondctl/verbs/check.hpp"
+
+#include "core/model/plugin_origin.hpp"
+#include "kondctl/check/controllers.hpp"
+#include "kondctl/check/judge.hpp"
+#include "kondctl/check/permissions.hpp"
+#include "kondctl/claim/claim_name.hpp"
+#include "kondctl/claim/claim_owner.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/holding/tenure.hpp"
+#include "kondctl/os/signals.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kube/client/election_record.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/values/api_catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <random>
+#include <sstream>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+/// Sends requests until the API server has been away for the whole time of one. Later ones fail at once.
+class EvidenceReader {
+ public:
+  explicit EvidenceReader(Session& session) : session_(session) {}
+
+  Reply operator()(const kube::Request& request, const std::string& what) {
+    if (outage_) return *outage_;
+    auto answer = session_.ask(request, what, kube::mono_now() + Session::for_objects);
+    if (answer) return std::make_shared<const nlohmann::json>(std::move(*answer));
+    if (is_retryable(answer.error().code)) outage_ = answer.error();
+    return answer.error();
+  }
+
+ private:
+  Session& session_;
+  std::optional<Error> outage_;
+};
+
+void read_installed(EvidenceReader& read, Evidence& seen) {
+  kube::Request whole_crds = core::list_our_crds();
+  whole_crds.accept = "application/json";
+  seen.crds = read(whole_crds, "list the CRDs");
+  seen.policies = read(jobs::list_our_policies(), "list admission policies");
+  seen.bindings = read(jobs::list_our_bindings(), "list the bindings of admission policies");
+  for (const std::string name : jobs::checked_roles)
+    seen.roles.emplace(name, read(jobs::get_cluster_role(name), "get the ClusterRole " + name));
+}
+
+void read_controllers(EvidenceReader& read, const Session& session, Evidence& seen) {
+  const std::string usual = operator_namespace();
+  // Helm installs into any namespace. So search all, unless the user has named one.
+  if (usual == core::lock_namespace) seen.deployments = read(list_controllers(""), "list Deployments");
+  if (!seen.deployments) seen.deployments = read(list_controllers(usual), "list Deployments");
+  seen.operator_ns = namespace_of_operator(seen.deployments, usual);
+  seen.is_operator_ns_unusual = seen.operator_ns != usual;
+  seen.now = session.client->server_now();
+  for (const std::string name : controller_names)
+    seen.elections.emplace(
+        name, read(kube::get(kube::lease_resource(), {seen.operator_ns, name}), "get the election of " + name));
+}
+
+void read_permissions(EvidenceReader& read, const Session& session, Evidence& seen) {
+  seen.ns = session.ns();
+  seen.account = session.invocation.account;
+  if (seen.account.ns.empty()) seen.account.ns = seen.ns;
+  seen.subject = seen.account.name.empty()
+                     ? read(kube::get({"", "v1", "namespaces"}, {"", seen.ns}), "get the namespace")
+                     : read(kube::get({"", "v1", "serviceaccounts"}, seen.account), "get the service account");
+  for (const jobs::Right& right : needed_permissions(seen, session.invocation)) {
+    const Reply review = read(access_review(seen, right), "review a permission");
+    seen.reviews.emplace(right, review);
+    if (!review) break;
+  }
+}
+
+/// Takes and releases a claim by the code of `run`. This closes the connections of the session.
+TriedClaim try_claim(const Session& checking, Invocation asked) {
+  asked.claim.slot = random_slot(std::random_device{}());  // never adopts, and then releases, a claim of this Pod
+  std::ostringstream unheard;
+  Console silent(unheard, unheard, asked.global);
+  const kube::MonoTime began = kube::mono_now();
+  const auto session = checking.sibling(asked, silent, began);
+  TriedClaim tried{asked.kind->word() + "/" + kube::to_string(session->primitive())};
+  const auto place = place_claim(*session, asked);
+  if (!place) {
+    tried.outcome.message = place.error().detail;
+    return tried;
+  }
+  ClaimWish wish = wish_for(asked, *place);
+  wish.holder = "kondctl-check";
+  wish.leaves_denial = false;
+  wish.callers.clear();  // only the operator's own answer proves something
+  std::optional<Tenure> tenure;
+  Tenure::Hooks hooks;
+  hooks.asking = [&](const ClaimStep& step) {
+    tried.to_answer = kube::mono_now() - began;
+    if (step.finish) tried.outcome = *step.finish;
+  };
+  hooks.granted = [&](const ClaimOutcome::Grant&) { tenure->release(kube::mono_now() + withdrawal_patience); };
+  hooks.released = [&](const std::string& problem) {
+    tried.to_release = kube::mono_now() - began - tried.to_answer;
+    tried.release_error = problem;
+    tenure->end(0);
+  };
+  hooks.renewed = [](MonoTime) {};
+  hooks.lost = [](const Loss&) {};
+  hooks.look = [] { return std::optional<MonoTime>(); };
+  tenure.emplace(*session, std::move(wish), std::move(hooks));
+  boost::asio::signal_set signals(session->io);
+  hear(signals, ending_signals);
+  // After Signal::terminate the claim of a Pod would stay in the queue.
+  await_signals(signals, [&tenure](int) {
+    if (!tenure->was_granted()) tenure->signal(Signal::interrupt);
+  });
+  tenure->run(claim_settings(*session, asked));
+  return tried;
+}
+
+void gather_evidence(Session& session, Evidence& seen) {
+  session.log_in();
+  EvidenceReader read(session);
+  seen.server = session.client->origin();
+  seen.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
+  seen.caller = read(reading(Ask::identify, {}), "ask for the name of the user");
+  if (check_server(seen).status == Grade::failed) return;
+  seen.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");
+  if (served_kinds(seen).empty()) return;
+  read_installed(read, seen);
+  read_controllers(read, session, seen);
+  read_permissions(read, session, seen);
+  if (!session.invocation.with.empty()) seen.tried = try_claim(session, session.invocation.with.front());
+}
+
+}  // namespace
+
+ExitCode check_cluster(const Invocation& invocation, const core::PluginRegistry& plugins, Console& console,
+                       kube::MonoTime started) {
+  Evidence seen;
+  seen.own_version = KONDCTL_VERSION;
+  seen.kinds = plugins.kinds();
+  for (const auto& refused : plugins.refused) seen.refused_plugins.push_back(refused.file + ": " + refused.reason);
+  if (const auto session = Session::open(invocation, console, started)) {
+    gather_evidence(**session, seen);
+  } else {
+    seen.version = session.error();
+  }
+  const CheckLines lines = judge_cluster(seen);
+  const Format format = invocation.global.output;
+  console.print(format == Format::json || format == Format::yaml ? to_text(report_json(lines), format)
+                                                                 : report_text(lines, invocation.global.colours));
+  return has_failure(lines) ? ExitCode::failed : ExitCode::done;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,26 @@
+#include "fuzz/fuzz.hpp"
+#include "fuzz/semaphore_kind.hpp"
+#include "kondctl/check/judge.hpp"
+
+#include <nlohmann/json.hpp>
+
+using namespace konductor;
+
+/// One object, which the API server gives as its answer to each request of `kondctl check`.
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const auto answer =
+      std::make_shared<const nlohmann::json>(nlohmann::json::parse(fuzz::text_of(data, size), nullptr, false));
+  if (!answer->is_object()) return 0;
+  kondctl::Evidence seen;
+  seen.kinds = {fuzz::semaphore_kind()};
+  seen.version = seen.caller = seen.discovery = seen.crds = seen.policies = seen.bindings = seen.deployments = answer;
+  for (const char* name : jobs::checked_roles) seen.roles.emplace(name, answer);
+  for (const char* name : kondctl::controller_names) seen.elections.emplace(name, answer);
+  seen.reviews.emplace(jobs::Right{}, answer);
+  const kondctl::CheckLines lines = kondctl::judge_cluster(seen);
+  for (const auto& line : lines)
+    fuzz::expect(line.status != kondctl::Grade::failed || !line.fix.empty(), "a failure has a fix");
+  fuzz::expect(kondctl::report_text(lines, false).find('\x1b') == std::string::npos,
+               "the report is safe for a terminal");
+  return 0;
+}
