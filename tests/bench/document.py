@@ -120,7 +120,7 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
     tables = {
         "README.md": {"headlines": f"{short}\n\n{NO_DISK}"},
         "docs/reference/benchmarks.md": {"headlines": f"{long}\n\nTimes are medians, unless a row says otherwise. {NO_DISK}\n{machines(results)}", "misses": missed(results)},
-        "docs/concepts/comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
+        "docs/reference/measured-comparison.md": {name: beside_peers(figures, name) for name in ("plain Pods", "parallel steps")},
         "tests/bench/README.md": {"figures": other_figures(results)},
     }
     return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}

@@ -20,7 +20,7 @@ from peer_workflows import Settings, argo_line, config_map, install_argo, workfl
 from rig import Rig
 from usage import pss_mb
 
-# A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/concepts/comparison.md from these names.
+# A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/reference/measured-comparison.md from these names.
 SCENARIO = "gated-peers"
 HANDOFF = "from the end of a Pod until the next may start"
 

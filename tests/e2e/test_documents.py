@@ -105,9 +105,10 @@ def reader(world: World) -> Iterator[Reader]:
         yield Reader(clone, cluster, Buildah(world))
 
 
-def most_pods_at_work(world: World, cluster: Path, job: str) -> int:
+def most_pods_at_work(world: World, cluster: Path, *jobs: str) -> int:
     """By the times at which the kubelet saw their main containers start and end."""
-    pods = json.loads(world.run("kubectl", "--kubeconfig", f"{cluster}/kubeconfig", "get", "pods", "-l", f"job-name={job}", "-o", "json").stdout)
+    selector = f"job-name in ({','.join(jobs)})"
+    pods = json.loads(world.run("kubectl", "--kubeconfig", f"{cluster}/kubeconfig", "get", "pods", "-l", selector, "-o", "json").stdout)
     ended = [pod["status"]["containerStatuses"][0]["state"]["terminated"] for pod in pods["items"]]
     return most_at_once([(one["startedAt"], one["finishedAt"]) for one in ended])
 
@@ -117,10 +118,13 @@ def most_pods_at_work(world: World, cluster: Path, job: str) -> int:
 def test_readme_works_as_typed_and_so_do_the_pages_that_follow_it(world: World) -> None:
     with reader(world) as user:
         user.follow(user.read("README.md"))
+        quick_start, clean_up = user.read("docs/start/quick-start.md").split("\n## Clean up\n")
+        user.follow(quick_start)
+        assert most_pods_at_work(world, user.cluster, "export-1", "export-2", "export-3") == 1
+        user.follow(clean_up)
         user.takes_the_tour()
-        user.completes("first")
-        assert most_pods_at_work(world, user.cluster, "first") == 2
         user.follow(user.read("docs/examples/README.md"))
+        assert most_pods_at_work(world, user.cluster, "first") == 2
         user.completes("init-container")
 
 

@@ -1,4 +1,4 @@
-"""Each row of the first two tables of docs/gate.md, as it is written: it waits until its state is reached, and then goes on."""
+"""Each row with `--for` in the manual's pages on Gates, as it is written: it waits until its state is reached, and then goes on."""
 import re
 import shlex
 
@@ -10,7 +10,7 @@ WEB = {"app": "web"}
 
 
 def rows() -> set[str]:
-    tables = (ROOT / "docs/gate.md").read_text().partition("\n## Conditions\n")[0]
+    tables = (ROOT / "docs/gate.md").read_text() + (ROOT / "docs/reference/gate-conditions.md").read_text()
     return set(re.findall(r"\| `(--for [^`]+)` \|$", tables, re.MULTILINE))
 
 

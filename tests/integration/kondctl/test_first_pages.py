@@ -1,13 +1,15 @@
-"""The commands of the tour and of the README's table, as they stand. tests/e2e/test_documents.py also types those that build and install."""
+"""The quick start, the tour, the recipes and the README's table, as they stand. tests/e2e/test_documents.py also builds and installs."""
 import os
 import re
 from collections.abc import Iterator
 
 import pytest
-from harness.jobs import Jobs, job
-from harness.pages import steps_of
+import yaml
+from harness.jobs import Jobs, job, policies
+from harness.pages import commands_of, steps_of
+from harness.pods import pod_exists
 from harness.terminal import Terminal, terminal
-from harness.world import ROOT, Operator, World
+from harness.world import ROOT, Operator, World, wait_for
 
 pytestmark = pytest.mark.main
 
@@ -27,6 +29,37 @@ def shell(world: World, ns: str, operator: Operator) -> Iterator[Terminal]:
         yield opened
 
 
+def write_program(world: World, name: str, script: str) -> None:
+    (world.dir / name).write_text(f"#!/bin/sh\n{script}\n")
+    (world.dir / name).chmod(0o755)
+
+
+def recipe(heading: str) -> list[str]:
+    section, = (one for one in (ROOT / "docs/use/recipes.md").read_text().split("\n## ") if one.startswith(heading))
+    return commands_of(section)
+
+
+def test_the_quick_start_prints_what_it_shows(world: World, ns: str, shell: Terminal) -> None:
+    install, turns = (ROOT / "docs/start/quick-start.md").read_text().split("\n## Let three Jobs take turns\n")
+    overlay, = re.findall(r"kubectl apply --server-side -k (\S+)", install)
+    installed = yaml.load_all(world.kubectl("kustomize", str(ROOT / overlay)).stdout, yaml.CBaseLoader)
+    assert {one["metadata"]["name"] for one in installed if one["kind"] == "Deployment"} == {"konductor", "konductor-jobs", "konductor-pods"}
+    (world.dir / "docs").symlink_to(ROOT / "docs")
+    pod_exists(world, ns)
+    jobs = Jobs(world, ns)
+    *first_steps, wait, clean_up = steps_of(turns)
+    with policies(world), world.operator("jobs", log_name="jobs.log"):
+        dry_run = ("create", "--dry-run=server", "-n", ns, "-f", str(ROOT / "docs/examples/quick-start.yaml"))
+        wait_for("kubectl no longer warns that konductor jobs is missing", lambda: not world.kubectl(*dry_run).stderr)
+        for command, output in first_steps:  # any of the Jobs can be the first
+            shell.types(f"{command} | sed 's/export-[123]/export/'", re.sub("export-[123]", "export", output))
+        for _ in range(3):
+            only, = wait_for("the next Job has a Pod", jobs.pods)
+            jobs.end(only)
+        shell.types(*wait)
+        shell.types(*clean_up)
+
+
 def test_the_tour_prints_what_it_shows(shell: Terminal) -> None:
     steps = [(command, output) for command, output in steps_of((ROOT / "docs/start/tour.md").read_text()) if output is not None]
     assert steps
@@ -43,6 +76,43 @@ def test_each_command_in_the_table_of_kinds_runs_its_program(world: World, ns: s
     jobs.create(job("load", {}, suspend=False))
     jobs.succeed("load")
     for command, program in rows:
-        (world.dir / program).write_text("#!/bin/sh\n: >ran\n")
-        (world.dir / program).chmod(0o755)
+        write_program(world, program, ": >ran")
         shell.types(f"{command} && rm ran", None)
+
+
+def test_recipe_runs_a_scheduled_task_once_a_day_and_retries_a_failure(world: World, shell: Terminal) -> None:
+    create, task = recipe("Run a scheduled task")
+    write_program(world, "report", 'echo "$DAY" >>runs; exit "${CODE:-0}"')
+    shell.types(create, None)
+    shell.types('date() { command date --date="$DAY" "$@"; }; export DAY=2030-05-01', None)
+    shell.types(f"{task} & {task} & wait; {task}", None)  # the third replica is late
+    assert shell.exit_code(f"DAY=2030-05-02; CODE=9 {task}") == 9
+    shell.types(f"{task} && {task}", None)
+    assert (world.dir / "runs").read_text().split() == ["2030-05-01", "2030-05-02", "2030-05-02"]
+
+
+def test_recipe_locks_each_name_by_itself(world: World, ns: str, shell: Terminal) -> None:
+    create, deploy = recipe("Lock by name")
+    write_program(world, "deploy", 'echo "$BRANCH" >>runs; [ -z "$UNTIL" ] || cat "$UNTIL"')
+    shell.types(f"{create} && mkfifo end && export BRANCH=main", None)
+    shell.types(f"UNTIL=end {deploy} &", None)
+    wait_for("the first deployment runs", (world.dir / "runs").exists)
+    shell.types(f"{deploy} &", None)
+    wait_for("the second one waits", lambda: world.api.get(ns, "semaphores", "locks")["status"].get("waiting") == 1)
+    shell.types(f"BRANCH=fix; {deploy} && : >end && wait", None)
+    assert (world.dir / "runs").read_text().split() == ["main", "fix", "main"]
+
+
+def test_recipe_lets_no_pipeline_between_plan_and_apply(world: World, ns: str, shell: Terminal) -> None:
+    create, plan, apply, release = recipe("Hold one lock")
+    for program in ("plan", "apply"):
+        write_program(world, program, f'echo "{program}-$PIPELINE_ID" >>runs')
+    shell.types(f"{create} && export PIPELINE_ID=1 && {plan}", None)
+    shell.types(f"PIPELINE_ID=2; {plan} &", None)
+    wait_for("the second pipeline waits", lambda: world.api.get(ns, "leases", "production")["status"].get("waiting") == 1)
+    shell.types(f"PIPELINE_ID=1; {apply} && {release} && wait", None)
+
+    shell.types(f"PIPELINE_ID=2; {release} && kondctl lease set production --ttl 2s", None)
+    shell.types(f"PIPELINE_ID=3; {plan} && PIPELINE_ID=4 && {plan}", None)  # the lock of pipeline 3 has to expire
+    assert shell.exit_code(f"PIPELINE_ID=3; {apply}") != 0
+    assert (world.dir / "runs").read_text().split() == ["plan-1", "apply-1", "plan-2", "plan-3", "plan-4"]

@@ -3,6 +3,7 @@ import contextlib
 
 import pytest
 from harness import kinds
+from harness.gated_pods import gated_pod
 from harness.gates import gate
 from harness.jobs import Jobs
 from harness.pipelines import follower, needing, reason
@@ -13,12 +14,13 @@ from harness.world import BUILD, ROOT, wait_for
 
 WORDS = sorted(one.stem for one in (BUILD / "lib/konductor/1").glob("*.so"))
 WRONG_USAGE = 2
+USES_OF_EVERY_KIND = ("a waiting job", "--for", "after", "another namespace", "why", "top", "metrics")
 
 
 def row_in_manual(word):
     lines = [[cell.strip(" `").lower() for cell in line.strip("|").split("|")]
              for line in (ROOT / "docs/use/several-locks.md").read_text().splitlines() if line.startswith("|")]
-    return next(({use: cell == "yes" for use, cell in zip(lines[0][1:], line[1:], strict=True)} for line in lines if line[0] == word), None)
+    return next(({use: cell == "yes" for use, cell in zip(lines[0][1:], line[1:], strict=True)} for line in lines if word in line[0].split(", ")), {})
 
 
 def blocked(world, ns, word):
@@ -48,6 +50,17 @@ def is_complete(jobs, name):
     return "completionTime" in jobs.api.get(jobs.ns, "jobs", name)["status"]
 
 
+def opens_a_scheduling_gate(world, ns, word):
+    def answered():
+        pod = world.api.get(ns, "pods", "gated")
+        refused = "InvalidRequest" in pod["metadata"].get("annotations", {}).get("sync.konductor.io/waiting", "")
+        return (refused or not pod["spec"].get("schedulingGates")) and pod
+
+    world.api.create(ns, "pods", gated_pod("gated", f"{word}.sync.konductor.io/subject"))
+    with world.operator("pods", "--allow-unconfined", log_name="pods.log"):
+        return not wait_for("the gate is open, or the Pod is refused", answered)["spec"].get("schedulingGates")
+
+
 @pytest.mark.parametrize("word", WORDS)
 def test_each_use_of_a_kind_works_or_is_refused(world, ns, operator, word):
     named = f"{word}/subject"
@@ -75,4 +88,5 @@ def test_each_use_of_a_kind_works_or_is_refused(world, ns, operator, word):
             said = client.communicate(timeout=30)[1]
             assert client.returncode == 0 or (client.returncode == WRONG_USAGE and word in said), said
             found[use] = client.returncode == 0
-    assert found | dict.fromkeys(waiting, True) == row_in_manual(word)
+        found["a gated pod"] = opens_a_scheduling_gate(world, ns, word)
+    assert found | dict.fromkeys(waiting, True) == dict.fromkeys(USES_OF_EVERY_KIND, True) | row_in_manual(word)
