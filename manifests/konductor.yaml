@@ -570,7 +570,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: gate
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -747,16 +747,9 @@ spec:
                           description: field is a field of the object. If the path matches several values, each must compare so.
                           properties:
                             op:
-                              description: "op says how to compare. Default: =."
-                              enum:
-                              - "="
-                              - "!="
-                              - "<"
-                              - "<="
-                              - ">"
-                              - ">="
-                              - Exists
-                              - DoesNotExist
+                              description: "op says how to compare. Default: =. Values: =, !=, <, <=, >, >=, Exists, DoesNotExist."
+                              maxLength: 12
+                              pattern: "^(=|!=|<|<=|>|>=|Exists|DoesNotExist)$"
                               type: string
                             path:
                               description: "path is a JSONPath as kubectl has it, such as status.readyReplicas or {.data['is-ready']}."
@@ -781,16 +774,9 @@ spec:
                       description: field is a field of the object. If the path matches several values, each must compare so. If it matches none, only DoesNotExist is met.
                       properties:
                         op:
-                          description: "op says how to compare. Default: =."
-                          enum:
-                          - "="
-                          - "!="
-                          - "<"
-                          - "<="
-                          - ">"
-                          - ">="
-                          - Exists
-                          - DoesNotExist
+                          description: "op says how to compare. Default: =. Values: =, !=, <, <=, >, >=, Exists, DoesNotExist."
+                          maxLength: 12
+                          pattern: "^(=|!=|<|<=|>|>=|Exists|DoesNotExist)$"
                           type: string
                         path:
                           description: "path is a JSONPath as kubectl has it, such as status.readyReplicas or {.data['is-ready']}."
@@ -8198,10 +8184,8 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})"
-    name: is-new-or-labelled-again
-  - expression: "!(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
-    name: is-no-child
+  - expression: "(oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})) && ((object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor'))) || dyn(object).metadata.?annotations.orValue({})[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')) && !(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
+    name: is-new-and-names-konductor-and-is-no-child
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -8600,6 +8584,9 @@ metadata:
   name: konductor-template-hints
 spec:
   failurePolicy: Ignore
+  matchConditions:
+  - expression: "!(request.resource.group in ['', 'apps', 'batch']) || (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))"
+    name: is-of-a-framework-or-names-konductor
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}

@@ -12,7 +12,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   annotations:
-    sync.konductor.io/checksum: crc32-ff6bf1ae
+    sync.konductor.io/checksum: crc32-e3d583f4
   labels:
     app.kubernetes.io/part-of: konductor
   name: konductor-pods
@@ -69,7 +69,7 @@ spec:
     name: oldNotes
   - expression: "variables.now.metadata.?annotations.orValue({})"
     name: notes
-  - expression: "(variables.notes.filter(k, !(k in variables.oldNotes) || variables.notes[k] != variables.oldNotes[k]) + variables.oldNotes.filter(k, !(k in variables.notes))).filter(k, !(k in ['sync.konductor.io/waiting', 'sync.konductor.io/started', 'sync.konductor.io/gave-back', 'sync.konductor.io/opened-at', 'sync.konductor.io/token']))"
+  - expression: "(variables.notes.filter(k, !(k in variables.oldNotes) || variables.notes[k] != variables.oldNotes[k]) + variables.oldNotes.filter(k, !(k in variables.notes))).filter(k, !(k in ['sync.konductor.io/waiting', 'sync.konductor.io/started', 'sync.konductor.io/gave-back', 'sync.konductor.io/opened-at', 'sync.konductor.io/token']) && !(k in ['openshift.io/scc', 'security.openshift.io/validated-scc-subject-type']))"
     name: given
 ---
 apiVersion: admissionregistration.k8s.io/v1

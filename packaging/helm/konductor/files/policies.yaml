@@ -828,10 +828,8 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})"
-    name: is-new-or-labelled-again
-  - expression: "!(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
-    name: is-no-child
+  - expression: "(oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})) && ((object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor'))) || dyn(object).metadata.?annotations.orValue({})[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')) && !(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
+    name: is-new-and-names-konductor-and-is-no-child
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -1230,6 +1228,9 @@ metadata:
   name: konductor-template-hints
 spec:
   failurePolicy: Ignore
+  matchConditions:
+  - expression: "!(request.resource.group in ['', 'apps', 'batch']) || (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))"
+    name: is-of-a-framework-or-names-konductor
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}

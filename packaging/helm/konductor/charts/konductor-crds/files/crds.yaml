@@ -570,7 +570,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: gate
-    sync.konductor.io/plugin-version: "0.4.0"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -747,16 +747,9 @@ spec:
                           description: field is a field of the object. If the path matches several values, each must compare so.
                           properties:
                             op:
-                              description: "op says how to compare. Default: =."
-                              enum:
-                              - "="
-                              - "!="
-                              - "<"
-                              - "<="
-                              - ">"
-                              - ">="
-                              - Exists
-                              - DoesNotExist
+                              description: "op says how to compare. Default: =. Values: =, !=, <, <=, >, >=, Exists, DoesNotExist."
+                              maxLength: 12
+                              pattern: "^(=|!=|<|<=|>|>=|Exists|DoesNotExist)$"
                               type: string
                             path:
                               description: "path is a JSONPath as kubectl has it, such as status.readyReplicas or {.data['is-ready']}."
@@ -781,16 +774,9 @@ spec:
                       description: field is a field of the object. If the path matches several values, each must compare so. If it matches none, only DoesNotExist is met.
                       properties:
                         op:
-                          description: "op says how to compare. Default: =."
-                          enum:
-                          - "="
-                          - "!="
-                          - "<"
-                          - "<="
-                          - ">"
-                          - ">="
-                          - Exists
-                          - DoesNotExist
+                          description: "op says how to compare. Default: =. Values: =, !=, <, <=, >, >=, Exists, DoesNotExist."
+                          maxLength: 12
+                          pattern: "^(=|!=|<|<=|>|>=|Exists|DoesNotExist)$"
                           type: string
                         path:
                           description: "path is a JSONPath as kubectl has it, such as status.readyReplicas or {.data['is-ready']}."
