@@ -166,6 +166,13 @@ def binaries(_cluster, options):
     return 0
 
 
+def node_possible(_cluster, _options):
+    lacks = prerequisites.lacks_of_the_machine() if os.geteuid() == 0 else ["root."]
+    if lacks:
+        print("No node is possible on this machine. It lacks " + "\nIt also lacks ".join(lacks))
+    return 1 if lacks else 0
+
+
 def user(cluster, options):
     cluster.load()
     if not all(text and text.isprintable() for text in (options.name, *options.group)):

@@ -54,18 +54,11 @@ def overlay_missing():
     return "\toverlay\n" not in Path("/proc/filesystems").read_text()
 
 
-def require():
-    """Raises Failure if a node can't be had here."""
-    if os.geteuid() != 0:
-        raise Failure(
-            "--node needs root (for namespaces, mounts and cgroups): use sudo, or start it without --node: then pods stay Pending."
-        )
+def lacks_of_the_machine() -> list[str]:
+    """What no package can supply."""
     lacks = []
     if capabilities := missing_capabilities():
         lacks.append(f"capabilities: {', '.join(capabilities)}. In a container: start it with --privileged.")
-    if programs := missing_programs():
-        named = [f"{name} (package {package})" for name, package in programs.items()]
-        lacks.append(f"programs: {', '.join(named)}. Install them: {PACKAGING / 'setup'} --node")
     if controllers := [name for name in CONTROLLERS if name not in cgroups.controllers()]:
         advice = "Mount them below /sys/fs/cgroup, or enable them in the kernel's command line."
         lacks.append(f"cgroup controllers: {', '.join(controllers)}. {advice}")
@@ -73,5 +66,18 @@ def require():
         lacks.append("the kernel's overlay filesystem. Load it: modprobe overlay")
     if not os.path.exists("/dev/kmsg"):
         lacks.append("/dev/kmsg, which the kubelet reads. In a container: start it with --privileged, or bind it in.")
+    return lacks
+
+
+def require():
+    """Raises Failure if a node can't be had here."""
+    if os.geteuid() != 0:
+        raise Failure(
+            "--node needs root (for namespaces, mounts and cgroups): use sudo, or start it without --node: then pods stay Pending."
+        )
+    lacks = lacks_of_the_machine()
+    if programs := missing_programs():
+        named = [f"{name} (package {package})" for name, package in programs.items()]
+        lacks.append(f"programs: {', '.join(named)}. Install them: {PACKAGING / 'setup'} --node")
     if lacks:
         raise Failure("no node is possible on this machine. It lacks\n" + "\n".join("  - " + line for line in lacks))
