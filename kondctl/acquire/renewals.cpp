@@ -47,9 +47,13 @@ void Renewals::on_failure(const Error& error, HoldState& state) {
                            error.detail));
   }
   problem_ = error;
-  // Whatever pause the server asks for, several attempts must come before the work is told to stop.
-  const Duration most = std::max<Duration>(std::min((lost_at_ - now) / 4, ttl_ / 20), std::chrono::milliseconds{10});
-  slot_.plan(Ask::renew, now + std::min(state.delay.next(error), most));
+  const Duration most = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});
+  Duration pause = std::min(state.delay.next(error), most);
+  // Whatever the server asks for, many attempts must come before the work is told to stop. Their times are random, or
+  // holders that were refused together would collide each time.
+  if (error.retry_after_s > 0)
+    pause = std::min(pause, std::chrono::duration_cast<Duration>(ttl_ * (0.01 + 0.04 * state.delay.jitter())));
+  slot_.plan(Ask::renew, now + pause);
 }
 
 }  // namespace konductor::kondctl

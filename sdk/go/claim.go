@@ -124,7 +124,7 @@ func (c *claim) keepRenewing(ctx context.Context, since clock.Instant, ttl time.
 		if failures == 0 {
 			klog.FromContext(ctx).Error(u.err, "A renewal failed, trying again", "claim", c.name)
 		}
-		next = clock.Now().Add(min(backoff(failures, rand.Float64()), ttl/20))
+		next = clock.Now().Add(min(backoff(failures, rand.Float64()), ttl/20-rand.N(ttl/40+1))) // holders that failed together spread out
 		failures++
 	}
 }

@@ -27,7 +27,7 @@ def limited(world, ns):
 
 @pytest.mark.parametrize(("words", "plural", "make", "is_served"), [
     ((), "permits", lambda name: permit(name, "q"), lambda one: phase(one) == "Granted"),
-    (("jobs",), "jobs", lambda name: job(name, parallelism=0), lambda one: not one["spec"]["suspend"]),
+    (("jobs",), "jobs", job, lambda one: not one["spec"]["suspend"]),
     (("pods", "--allow-unconfined"), "pods", lambda name: gated_pod(name, "semaphore.sync.konductor.io/q"),
      lambda one: "schedulingGates" not in one["spec"]),
 ], ids=["operator", "jobs", "pods"])
@@ -51,14 +51,14 @@ def test_a_controller_serves_all_and_keeps_its_lease(world, ns, limited, request
 
 def test_holders_of_one_kondctl_serve_get_keep_and_release_their_permits(world, ns, operator, limited, monkeypatch):
     quota = Stage(world, ns, monkeypatch).semaphore("q", permits=len(NAMES))
-    quota.edit(ttl="15s")
+    quota.edit(ttl="30s")
     with three_seats(world), Program(f"""
         everybody = asyncio.Barrier({len(NAMES)})
 
         @kondctl.semaphore("q", kubeconfig="{limited}", namespace="{ns}")
         async def hold():
             await everybody.wait()
-            await asyncio.sleep(16)
+            await asyncio.sleep(21)  # work stops sooner without a renewal
 
         async def main():
             await asyncio.gather(*(hold() for _ in range(everybody.parties)))

@@ -55,14 +55,14 @@ func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
 
 func TestThreeSeatsServeFortyHolders(t *testing.T) {
 	w := newWorld(t)
-	w.create(home, "Semaphore", `"permits": 40, "ttl": "15s"`)
+	w.create(home, "Semaphore", `"permits": 40, "ttl": "30s"`)
 	semaphore := w.user().Semaphore(w.name)
 	var grants atomic.Int32
 	isOver := make(chan struct{})
 	w.must(inParallel(40, func() error {
 		return semaphore.Do(w.ctx, 1, func(ctx context.Context, _ *konductor.Held) error {
 			if grants.Add(1) == 40 {
-				time.AfterFunc(16*time.Second, func() { close(isOver) })
+				time.AfterFunc(21*time.Second, func() { close(isOver) }) // work stops sooner without a renewal
 			}
 			select {
 			case <-isOver:
