@@ -3,7 +3,16 @@ import json
 
 import pytest
 from harness.checks import condition
-from harness.kinds import LEASE, ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE, permit, phase
+from harness.kinds import (
+    LEASE,
+    ONCE,
+    POOL,
+    RATE_LIMIT,
+    RW_LOCK,
+    SEMAPHORE,
+    permit,
+    phase,
+)
 from harness.primitive import Primitive
 from harness.releases import V0_4_0, Release, crds_as_before, needs_release
 from harness.transitions import watched
@@ -29,18 +38,19 @@ def tokens_in(history, uid):
     return {claim["metadata"]["name"]: claim["status"]["token"] for claim in granted if claim["status"]["primitiveUID"] == uid}
 
 
-def grant_many(q, history, prefix, count):
-    uid, names = q.get()["metadata"]["uid"], [f"{prefix}-{n}" for n in range(count)]
-    create_all(q.world, q.ns, "permits", [permit(name, q.name) for name in names])
-    tokens = wait_for("all are granted", lambda: (now := tokens_in(history, uid)).keys() >= set(names) and now, 300, every=0.3)
-    return sorted(tokens[name] for name in names)
+def grant_many(q, prefix, count):
+    """Returns their tokens. It lists the claims, because a busy API server ends a watch that falls behind."""
+    create_all(q.world, q.ns, "permits", [permit(f"{prefix}-{n}", q.name) for n in range(count)])
+    ours = lambda: [claim for claim in q.claims() if claim["metadata"]["name"].startswith(prefix) and phase(claim) == "Granted"]
+    granted = wait_for("all are granted", lambda: len(now := ours()) == count and now, 300, every=3)
+    return sorted(claim["status"]["token"] for claim in granted)
 
 
 @pytest.mark.long
 def test_2000_grants_come_and_their_tokens_grow(large):
-    with large.namespace() as ns, large.operator(), watched(large, ns, "permits") as history:
+    with large.namespace() as ns, large.operator():
         q = Primitive(large, ns, SEMAPHORE).create(permits=2000)
-        tokens = [token for wave in range(8) for token in grant_many(q, history, f"w{wave}", 250)]
+        tokens = [token for wave in range(8) for token in grant_many(q, f"w{wave}", 250)]
         assert tokens == sorted(set(tokens)) and tokens[0] > 2**62
 
 
@@ -77,8 +87,7 @@ def test_the_upgrade_recovers_an_object_that_0_4_0_left_stuck(large):
             previous = release.operator()
             try:
                 previous.start()
-                with watched(large, ns, "permits") as history:
-                    before = grant_many(q, history, "early", 903)
+                before = grant_many(q, "early", 903)
                 q.ask("stuck")
                 q.shows(notReady="LedgerUnreadable")
                 q.ask("later")
