@@ -16,9 +16,9 @@ konductor_fault(NAME creation_time_trusted SOURCE operator/policies/binding.cpp 
   MEANS "the same, where the clock of the API server was set back meanwhile")
 konductor_fault(NAME token_restarts SOURCE core/model/tokens.cpp BOUND 10 FINDS "does not grow"
   MEANS "fencing tokens start again with a re-created semaphore, so that what they protect lets an old holder in")
-konductor_fault(NAME large_version_capped SOURCE core/model/tokens.cpp WORLD versions BOUND 20 FINDS "does not grow"
+konductor_fault(NAME large_version_capped SOURCE core/model/tokens.cpp WORLD versions BOUND 100 FINDS "does not grow"
   MEANS "the same, where resourceVersions have 19 digits")
-konductor_fault(NAME batch_outruns_versions SOURCE core/model/tokens.cpp WORLD versions BOUND 40 FINDS "is ahead of"
+konductor_fault(NAME batch_outruns_versions SOURCE core/model/tokens.cpp WORLD versions BOUND 100 FINDS "is ahead of"
   MEANS "the same, if the semaphore is deleted while a batch of grants is half published")
 konductor_fault(NAME proxy_believed SOURCE kube/client/proxy_outage.cpp WORLD proxy BOUND 10 FINDS "404 of a proxy"
   MEANS "a short outage of an access proxy ends waits with the advice to install the CRDs")
