@@ -39,10 +39,13 @@ void ProxyOutage::correct(const Request& request, Response& response, bool has_a
 
   const std::string& message = text_at(body, "message");
   const bool has_other_words = !message.empty() && message != "the server could not find the requested resource";
-  const bool is_suspect = served_types_.empty()
-                              ? suspects_from_start_
-                              : has_other_words || served_types_.contains(type_path_of(request.target));
-  if (!audit_id_passes_ && !is_suspect) return;
+  const bool is_suspect =
+      served_types_.empty() ? suspects_from_start_ : served_types_.contains(type_path_of(request.target));
+  if (!audit_id_passes_ && !has_other_words && !is_suspect) {
+    if (served_types_.empty() && !body.is_object())
+      response.body = one_line(response.body, 60) + " (perhaps from a proxy: check the address, or try again)";
+    return;
+  }
 
   const std::string words = one_line(message.empty() ? response.body : message, 200);
   const nlohmann::json status = {{"kind", "Status"},

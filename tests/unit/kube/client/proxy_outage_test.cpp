@@ -27,9 +27,10 @@ class ProxyOutages : public testing::Test {
   ProxyOutage outage;
 };
 
-TEST_F(ProxyOutages, are_not_suspected_before_a_success_except_by_controllers) {
+TEST_F(ProxyOutages, are_known_before_a_success_only_by_their_words_or_by_controllers) {
   EXPECT_EQ(after_404(widget, bare_page).code, Errc::not_installed);
-  EXPECT_EQ(after_404(widget, no_cluster).code, Errc::not_installed);
+  EXPECT_NE(after_404(widget, bare_page).detail.find("perhaps from a proxy"), std::string::npos);
+  EXPECT_EQ(after_404(widget, no_cluster).code, Errc::unavailable);
   outage.suspect_from_start();
   EXPECT_EQ(after_404(widget, bare_page).code, Errc::unavailable);
   EXPECT_EQ(after_404(widget, bare_page, true).code, Errc::not_installed);
