@@ -66,7 +66,11 @@ std::string facts_of(const json& object, const core::KindDeclaration& kind, bool
 
 json objects_of(const std::vector<ShownClaim>& claims) {
   json objects = json::array();
-  for (const ShownClaim& claim : claims) objects.push_back(*claim.object);
+  for (const ShownClaim& claim : claims) {
+    json& object = objects.emplace_back(*claim.object);
+    if (const auto token = kube::integer_at(object, "status.token"))
+      object["status"]["tokenString"] = std::to_string(*token);
+  }
   return objects;
 }
 

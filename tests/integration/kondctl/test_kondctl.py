@@ -66,6 +66,7 @@ def test_a_permit_is_taken_shown_and_given_back(world, operator, ns):
 
     shown = json.loads(kondctl(world, ns, "semaphore", "status", "q", "-o", "json").stdout)
     assert shown["object"]["metadata"]["name"] == "q" and len(shown["holding"]) == 2 and shown["waiting"] == []
+    assert all(one["status"]["tokenString"] == str(one["status"]["token"]) for one in shown["holding"])
     text = kondctl(world, ns, "status", "sem", "q").stdout
     assert ageless(text) == ageless(kondctl(world, ns, "semaphores", "status", "q").stdout)
     assert all(word in text for word in (f"semaphore {ns}/q", "HELD BY", "job-7", grant["claim"], "no claims are waiting", "IN-USE")), text
