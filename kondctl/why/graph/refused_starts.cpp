@@ -46,6 +46,8 @@ void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
     node.cause = Cause{jobs::start_refused,
                        graph.label(id) + " cannot start" + after_colon(refusal),
                        {how_to_admit(node.ref, refusal)}};
+    for (const LinkId link : graph.open_links(id, Link::Kind::waits))
+      graph.links[link].message = "refused: " + node.cause->reason;
   }
 }
 

@@ -201,6 +201,7 @@ def test_a_pod_that_may_not_start_asks_for_nothing(world, ns, pods):
     pods.opens("next")
     until_why_says(world, ns, "pod/full", "pod/full cannot start", "Too long")
     assert [one["spec"]["holder"] for one in world.api.list(ns, "permits")] == ["pod/next"]
+    assert re.search("pod/full .*refused: StartRefused", world.kondctl("status", "--waiting", "-n", ns).stdout)
     assert re.search(r'_pods_blocked\{.*name="full".*reason="StartRefused",message=".*Too long.*"\} 1', pods.process.probe("/metrics")[1])
     world.kubectl("annotate", "pod/full", "a-", "-n", ns)
     pods.end("next")
