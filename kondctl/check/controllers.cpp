@@ -63,7 +63,8 @@ CheckLine judge_vacancy(const Evidence& seen, const Controller& controller, cons
   if (is_operator) {
     if (!has_led)
       line.fix =
-          "install the operator as docs/install.md says. If it runs without --leader-elect, test it with --try "
+          "install the operator as docs/install.md says, or look at its Pods. If it runs without --leader-elect, test "
+          "it with --try "
           "KIND/NAME";
     return line;
   }
@@ -90,6 +91,7 @@ CheckLine judge_election(const Evidence& seen, const Controller& controller) {
   if (lease || is_not_found(lease)) return judge_vacancy(seen, controller, leadership.why);
   CheckLine line = line_for_error(controller.check, lease.error());
   line.message = leadership.why;
+  if (std::string_view(controller.name) == core::lock_name && !seen.tried) line.message += "; --try KIND/NAME tests it";
   return line;
 }
 

@@ -22,7 +22,7 @@ std::string fix_for_try(const TriedClaim& tried) {
   switch (tried.outcome.code) {
     case ExitCode::no_such_object: return "name an object that `kondctl status` lists";
     case ExitCode::refused:
-      return fmt::format("see the permissions above. If the claim needs a flag, write --try {},FLAG=VALUE",
+      return fmt::format("if the claim needs a flag, write --try {},FLAG=VALUE. Otherwise see the permissions above",
                          tried.object);
     default: return fmt::format("run `kondctl why {}`, and read the operator's log", tried.object);
   }
