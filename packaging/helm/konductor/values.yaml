@@ -4,6 +4,8 @@ registry: ""
 global:
   # The registry that a parent chart sets for all its dependencies. It does not change `plugins` and `extraContainers`.
   imageRegistry: ""
+  # The Secrets for that registry, unless you set the imagePullSecrets below.
+  imagePullSecrets: []
 
 image:
   defaultRegistry: konductor.io
@@ -24,7 +26,7 @@ crds:
   # Labels for the CRDs. They are in a chart of their own, which cannot see the commonLabels below.
   commonLabels: {}
 
-# Labels for all other objects, and for all Pods. No selector uses them, so you can change them.
+# Labels for all other objects, and for all Pods. No selector uses them, so you can change them. They replace no label of the chart.
 commonLabels: {}
 
 # A claim that names a Pod or user is theirs alone. `refuse` refuses other requests, `warn` only warns, `off` installs no guards.

@@ -76,6 +76,10 @@ def test_the_registry_wins_over_the_global_one_and_a_digest_pins_the_image(helm:
     for values, image in ((mirror, "mirror.example.com:5000/team/konductor:dev"),
                           ({**mirror, "registry": "konductor.io", "image": {"digest": digest}}, f"konductor.io/konductor:dev@{digest}")):
         assert {pod["spec"]["containers"][0]["image"] for pod in pods_of(rendered(helm, {**ALL_OBJECTS, **values}))} == {image}
+    mirror["global"]["imagePullSecrets"] = ["a", {"name": "b"}]
+    assert [pod["spec"]["imagePullSecrets"] for pod in pods_of(rendered(helm, mirror))] == 2 * [[{"name": "a"}, {"name": "b"}]]
+    for wrong in (f"image.tag={digest}", f"image.tag=1@{digest},image.digest={digest}"):
+        assert "only as image.digest" in helm("template", str(CHART), KUBERNETES, "--set", wrong, check=False).stderr
 
 
 def test_the_values_of_the_manual_give_alerts_a_dashboard_and_tls(helm: Helm) -> None:

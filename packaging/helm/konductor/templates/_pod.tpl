@@ -3,6 +3,9 @@
 {{- define "konductor.image" -}}
 {{- $image := .Values.image }}
 {{- $registry := coalesce .Values.registry (.Values.global).imageRegistry $image.defaultRegistry | required "the image has no registry: set the value registry" }}
+{{- if or (regexMatch "^sha[0-9]+:" $image.tag) (and $image.digest (contains "@" $image.tag)) }}
+{{- fail "image.tag has a digest: give it only as image.digest" }}
+{{- end }}
 {{- trimSuffix "/" $registry }}/{{ $image.name }}:{{ $image.tag }}{{ with $image.digest }}@{{ . }}{{ end }}
 {{- end }}
 
@@ -13,6 +16,13 @@
 {{- $context = ternary (omit $context $key) (set $context $key $value) (kindIs "invalid" $value) }}
 {{- end -}}
 securityContext: {{ toJson $context }}
+{{- $global := .Values.global | default dict }}
+{{- if and $global.imageRegistry $global.imagePullSecrets (not .Values.registry) (not .Values.imagePullSecrets) }}
+imagePullSecrets:
+{{- range $global.imagePullSecrets }}
+- {{ ternary . (dict "name" (toString .)) (kindIs "map" .) | toJson }}
+{{- end }}
+{{- end }}
 {{- range $key := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "affinity" }}
 {{- with index $.Values $key }}
 {{ $key }}: {{ toJson . }}
