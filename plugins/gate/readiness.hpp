@@ -29,7 +29,7 @@ inline constexpr std::string_view readiness_fields[] = {"spec.replicas",
 /// phase Ready means that too. So does Succeeded for a run.
 [[nodiscard]] bool means_readiness(const Check& check, const Object& object);
 
-/// Judges an object by the row of its type, or by the rules of kstatus (sigs.k8s.io/cli-utils). docs/gate.md lists
+/// Judges an object by the row of its type, or by the rules of kstatus (sigs.k8s.io/cli-utils). The manual lists
 /// where this is stricter. Jobs, Services and Konductor's kinds have rules of their own. The `why` follows the name of
 /// the object.
 Finding judge_readiness(const Object& object);

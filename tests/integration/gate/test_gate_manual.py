@@ -10,7 +10,7 @@ WEB = {"app": "web"}
 
 
 def rows() -> set[str]:
-    tables = (ROOT / "docs/gate.md").read_text() + (ROOT / "docs/reference/gate-conditions.md").read_text()
+    tables = (ROOT / "docs/kinds/gate.md").read_text() + (ROOT / "docs/reference/gate-conditions.md").read_text()
     return set(re.findall(r"\| `(--for [^`]+)` \|$", tables, re.MULTILINE))
 
 

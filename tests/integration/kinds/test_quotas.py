@@ -69,7 +69,7 @@ def overrides(**permits: int) -> list[Object]:
 
 @pytest.mark.main
 def test_the_quota_of_the_manual_works_as_typed_by_a_workload(world: World, ns: str, operator: Operator) -> None:
-    page = (ROOT / "docs/ratelimit.md").read_text()
+    page = (ROOT / "docs/kinds/ratelimit.md").read_text()
     world.kubectl("apply", "-n", ns, "-f", "-", input=first_block(page, "yaml"))
     world.kubectl("create", "rolebinding", "user", "-n", ns, "--clusterrole=konductor-user", f"--user={ns}")
     until_access(world, ns, ns, "create", "ratelimitclaims.sync.konductor.io")

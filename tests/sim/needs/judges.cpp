@@ -36,7 +36,7 @@ bool exceeds_limit(const Object& object, const Users& users, const User& starter
   return has_writer && units > object.limit;
 }
 
-/// The second bound of docs/ratelimit.md, for each span that begins with the start of `first`.
+/// The second bound of docs/kinds/ratelimit.md, for each span that begins with the start of `first`.
 bool exceeds_rate(const Object& object, const Users& users, const User& first) {
   const WallTime from = *first.work.started;
   return std::ranges::any_of(users, [&](const User& last) {
