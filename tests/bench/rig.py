@@ -70,10 +70,10 @@ class Rig:
         return re.findall(rf'^{metric}\{{(.*)\}} (\S+)$', self.world.api.request("GET", "/metrics")["message"], re.M)
 
     def writes(self, *plurals):
-        """How many requests the API server has answered that are no reads: of all clients, also those that failed. Without `plurals`, of all types."""
+        """How many requests the API server has answered that are no reads or dry runs: of all clients, also those that failed. Without `plurals`, of all types."""
         wanted = [f'resource="{plural}"' for plural in plurals] or [""]
         return sum(float(value) for labels, value in self.series("apiserver_request_total")
-                   if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels) and any(one in labels for one in wanted))
+                   if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels) and 'dry_run="All"' not in labels and any(one in labels for one in wanted))
 
     def watches(self, *plurals):
         """How many the API server serves now, of objects of these types."""
