@@ -5,13 +5,13 @@ export CCACHE_NOHASHDIR := 1
 export CCACHE_BASEDIR := $(CURDIR)
 export CCACHE_SLOPPINESS := pch_defines,time_macros
 JOBS ?= $(shell packaging/jobs)
-TESTS := unit test sdks lint faults integration browser e2e short-chaos sanitizers coverage
+TESTS := unit test sdks lint faults integration browser e2e short-chaos short-sanitizers sanitizers coverage
 ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage,$(MAKECMDGOALS))
 
 .PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench image manifests package release publish docs format clean
 
 help: ## this list
-	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
+	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 18
 
 setup: ## install all that development needs (Debian packages, Go); the other targets install only what they need
 	@packaging/setup --test --faults --lint --clang --coverage
@@ -43,6 +43,7 @@ browser: ## one test of the dashboard in Chromium
 e2e: ## real Pods on a node; needs root
 short-chaos: ## two minutes of faults on a real API server, and how exactly claims expire
 sanitizers: ## unit tests and a short simulation under the sanitizers for addresses and undefined behaviour
+short-sanitizers: ## the same for the Kubernetes client, and for kondctl's claims and processes
 coverage: ## the lines and branches that make test reaches in each folder, and a page with each line
 
 # All that are typed together are one run, with one sum at its end.
