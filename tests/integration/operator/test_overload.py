@@ -26,6 +26,7 @@ def crowd(world, ns, number, limit=0, name="crowd"):
     wait_for("all of the crowd wait", lambda: world.api.get(ns, "semaphores", name).get("status", {}).get("waiting") == number, 120)
 
 
+@pytest.mark.long
 @pytest.mark.alone
 def test_a_flooded_primitive_does_not_hold_up_its_neighbour(world, operator, ns):
     with world.namespace() as other:

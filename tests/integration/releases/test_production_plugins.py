@@ -3,6 +3,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from harness.handoffs import handoffs
 from harness.kinds import phase, reason
 from harness.plugin_dirs import folder, put, with_other_plugins
@@ -47,6 +48,7 @@ def test_a_former_operator_refuses_a_plugin_that_needs_a_newer_abi_and_says_why(
         assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.long
 def test_objects_of_a_removed_plugin_are_kept_until_it_returns(world: World) -> None:
     plugins, third_party = folder(world, "removed"), BUILD / "tests/plugins/minimal/minimal.so"
     with world.namespace() as ns, world.operator(plugin_dir=plugins) as operator, handoffs(world, ns, NUMBER):
