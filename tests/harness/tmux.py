@@ -2,6 +2,7 @@
 import contextlib
 import pathlib
 import re
+import shutil
 
 from harness.world import wait_for
 
@@ -58,9 +59,9 @@ class Terminal:
 
 @contextlib.contextmanager
 def terminal_with(world, env, columns=120, rows=30):
-    """On Debian the shell is dash. Bash would restore the terminal's modes, and so hide that a program has not."""
-    terminal = Terminal(world)
-    terminal.tmux("new-session", "-d", "-x", str(columns), "-y", str(rows), "env", "-u", "NO_COLOR", f"PS1={PROMPT}", "sh", "-i",
+    """Bash would restore the terminal's modes, and so hide that a program has not."""
+    terminal, shell = Terminal(world), shutil.which("dash") or "sh"
+    terminal.tmux("new-session", "-d", "-x", str(columns), "-y", str(rows), "env", "-u", "NO_COLOR", f"PS1={PROMPT}", shell, "-i",
                   env={"LC_ALL": "C.UTF-8", **env})
     try:
         terminal.shows(PROMPT.strip())
