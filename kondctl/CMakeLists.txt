@@ -29,6 +29,7 @@ konductor_library(kondctl_claim
     claim/enclosing.cpp
     claim/establishing.cpp
     claim/holder_names.cpp
+    claim/orphans.cpp
     claim/same_holder.cpp
     claim/succession.cpp
     dialogue/absence.cpp
@@ -77,6 +78,7 @@ konductor_library(kondctl_claim
     claim/enclosing.hpp
     claim/establishing.hpp
     claim/holder_names.hpp
+    claim/orphans.hpp
     claim/same_holder.hpp
     claim/succession.hpp
     dialogue/absence.hpp
@@ -356,6 +358,7 @@ konductor_library(kondctl
     client/identity.cpp
     client/missing_role.cpp
     client/operator_logs.cpp
+    client/orphan_sweeper.cpp
     client/session.cpp
     client/watch_stream.cpp
     client/watches.cpp
@@ -420,6 +423,7 @@ konductor_library(kondctl
     client/missing_role.hpp
     client/plugin_warnings.hpp
     client/operator_logs.hpp
+    client/orphan_sweeper.hpp
     client/session.hpp
     client/watch_stream.hpp
     client/watches.hpp

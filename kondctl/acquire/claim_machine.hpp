@@ -19,10 +19,16 @@ namespace konductor::kondctl {
 /// be granted, and would then block others for its whole TTL.
 inline constexpr Duration withdrawal_patience = std::chrono::seconds{5};
 
+/// Whether claims of ended processes were in the way of a claim (claim/orphans.hpp).
+enum class Orphans { unknown, none, deleted };
+
 struct ClaimSettings : DialogueSettings {
   Duration default_ttl = core::default_claim_ttl;
   Duration waited{0};         // the part of --timeout that was over when the machine started, for messages
   bool stays_in_line = true;  // after SIGTERM the waiting claim of a Pod stays
+  /// Begins to delete the orphans of the wish's kind, unless that has begun. Only deletions after `since` count for the
+  /// result. A wish with a mark needs this function.
+  std::function<Orphans(const ClaimWish& wish, MonoTime since)> delete_orphans;
   /// Returns words for the place in line of the waiting claim with this UID. `claims` is a list of the primitive's
   /// claims. `primitive` is as it was when the claim was created. If this function is absent, kondctl does not list the
   /// claims.

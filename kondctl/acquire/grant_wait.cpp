@@ -172,6 +172,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
+    if (auto next = reconsider_denial()) return std::move(*next);
     const bool silent = wish.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
     if (!wish.wait && !wish.leaves_denial) return GiveUp{decided_against(wish, view)};
     if (!silent) return decided_against(wish, view);
@@ -211,6 +212,24 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   // The line of a primitive in another namespace has claims that this user may not list.
   if (context_.settings.place_in_line && !wish.is_elsewhere()) line_.seek(context_.now.mono);
   return {};
+}
+
+/// The denial may be due to the claims that this container had before its restart. Returns nothing if it is final.
+std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
+  const core::Claim& claim = view().claim;
+  if (claim.status.phase != Phase::denied || core::is_superseded(claim) ||
+      core::is_done_already(claim, *context_.wish.kind))
+    return std::nullopt;
+  const Orphans orphans = delete_orphans();
+  if (orphans == Orphans::none) return std::nullopt;
+  if (orphans == Orphans::deleted) return Next{AskAgain{}};
+  slot_.plan(Ask::refresh, context_.now.mono + conflict_delay_.next());
+  return Next{};
+}
+
+Orphans GrantWait::delete_orphans() {
+  const ClaimWish& wish = context_.wish;
+  return wish.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(wish, claim_.created_after);
 }
 
 /// The claim is revoked before this process could use it. If no earlier process uses it either, this process gives it
@@ -378,7 +397,10 @@ void GrantWait::tell_progress() {
   const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
   if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.nothing();
   progress_.about(view().claim.status.reason, progress_words(context_, view(), line_.words()));
-  if (auto words = progress_.take_due(context_.now.mono)) context_.note_waiting(with_holders(std::move(*words)));
+  if (auto words = progress_.take_due(context_.now.mono)) {
+    context_.note_waiting(with_holders(std::move(*words)));
+    delete_orphans();
+  }
 }
 
 /// Adds the holders to the first message. They come from the primitive that was read before the claim was created, so

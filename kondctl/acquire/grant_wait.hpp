@@ -60,6 +60,8 @@ class GrantWait {
 
   Next observe(const ClaimSnapshot& view, std::optional<MonoTime> sent);
   Next on_pending(std::optional<MonoTime> sent);
+  std::optional<Next> reconsider_denial();
+  Orphans delete_orphans();
   Next on_revocation();
   Next on_gone();
   Next use_up();

@@ -24,7 +24,6 @@ using kube::integer_at;
 using kube::text_at;
 using nlohmann::json;
 
-constexpr const char* container_annotation = "sync.konductor.io/container";
 constexpr const char* primitive_ns_path = "spec.namespace";  // absent: the primitive is in the claim's namespace
 
 // Returns the namespace of the claim's primitive.
@@ -106,6 +105,10 @@ json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   if (!wish.container.empty()) object["metadata"]["annotations"][container_annotation] = wish.container;
   if (!wish.host.empty()) object["metadata"]["annotations"][host_annotation] = wish.host;
   if (!wish.process.empty()) object["metadata"]["labels"][process_label] = wish.process;
+  if (!wish.mark.socket.empty()) {
+    object["metadata"]["labels"][network_label] = wish.mark.network;
+    object["metadata"]["labels"][socket_label] = wish.mark.socket;
+  }
   if (!wish.enclosing.empty()) object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(wish.enclosing);
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
   if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);

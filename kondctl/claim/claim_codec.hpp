@@ -19,6 +19,16 @@ namespace konductor::kondctl {
 
 /// One watch selects all claims of a `kondctl serve` by this label. Its value is random.
 inline constexpr const char* process_label = "sync.konductor.io/process";
+inline constexpr const char* container_annotation = "sync.konductor.io/container";
+
+inline constexpr const char* network_label = "sync.konductor.io/network";
+inline constexpr const char* socket_label = "sync.konductor.io/socket";
+
+/// The values of these two labels. They let another process prove that the claim's process has ended.
+struct ProcessMark {
+  std::string network;  // "BOOT_ID-INODE" of the network namespace
+  std::string socket;   // the process keeps @konductor/process/SOCKET bound there; empty: the claim has no mark
+};
 
 struct PodReference {
   std::string name;
@@ -52,7 +62,8 @@ struct ClaimWish {
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits
   std::vector<std::string> callers;    // the names in the callers_variable
   core::Intent intent = core::Intent::acquire;
-  core::WorkAge work;  // created at 0: the work is as old as this claim
+  core::WorkAge work;     // created at 0: the work is as old as this claim
+  ProcessMark mark = {};  // only for a Pod's claim that no other process can adopt
 
   /// Returns whether the primitive is in another namespace than the claim. This user may have no right there, so
   /// kondctl does not read the primitive.

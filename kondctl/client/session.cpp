@@ -102,6 +102,7 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   cluster->client->on_warning([&console](const std::string& text) { console.warning(text); });
   cluster->client->retry_transient_refusals();
   cluster->surroundings = look_around(*access, environment);
+  cluster->orphans = std::make_unique<OrphanSweeper>(cluster->io, *cluster->client, console, cluster->surroundings);
   cluster->default_ns = access->ns;
   if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, 200);
   cluster->withholds_credentials = access->withheld;

@@ -2,6 +2,7 @@
 
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/identity.hpp"
+#include "kondctl/client/orphan_sweeper.hpp"
 #include "kondctl/commands/options.hpp"
 #include "kube/http/kube_client.hpp"
 #include "kube/values/error.hpp"
@@ -35,6 +36,7 @@ class Session {
     boost::asio::io_context io{1};
     std::unique_ptr<kube::KubeClient> client;
     Surroundings surroundings;
+    std::unique_ptr<OrphanSweeper> orphans;
     std::string default_ns;  // of the kubeconfig
     std::string exec_plugin;
     bool withholds_credentials = false;
@@ -78,6 +80,7 @@ class Session {
 
   /// Returns the holder in whose name claims are made. Fails if the environment contradicts itself.
   Result<Identity> identity() const;
+  [[nodiscard]] OrphanSweeper& orphans() const { return *cluster_->orphans; }
   /// Returns advice_on_pod_variables() for the errors so far, or an empty text if the variables do not count.
   [[nodiscard]] std::string advice_on_pod() const;
   /// Returns whether only POD_NAMESPACE has led another namespace's service account to where it lacks this right. That

@@ -82,6 +82,7 @@ struct ClaimPlace {
   bool own_only = false;
   std::string reserved_name;
   std::string user;  // as in ClaimWish; find_claim() sets it
+  ProcessMark mark = {};
 };
 /// `invocation` is that of the session, or one of its --with.
 Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocation);

@@ -15,6 +15,7 @@
 
 #include <chrono>
 #include <fmt/format.h>
+#include <functional>
 #include <random>
 #include <utility>
 
@@ -40,6 +41,7 @@ DialogueSettings dialogue_settings(const Session& session) {
 ClaimSettings claim_settings(Session& session, const Invocation& invocation) {
   ClaimSettings settings;
   static_cast<DialogueSettings&>(settings) = dialogue_settings(session);
+  settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
   const GlobalOptions& options = session.invocation.global;
   if (!options.words_on_terminal || options.quiet) return settings;
   settings.place_in_line = [&session, &invocation](const nlohmann::json& primitive, const nlohmann::json& claims,
@@ -69,6 +71,8 @@ Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocat
     }
     name_own_claim(place, claim_name({place.identity.key, place.primitive, place.identity.slot, asked.identity}));
     if (has_own_claim) place.reserved_name.clear();  // nobody can guess the name, so no request need look for it
+    if (has_own_claim && place.identity.pod && !invocation.kind->consumes())
+      place.mark = session.orphans().mark_of_parent();
   }
   return place;
 }
@@ -138,6 +142,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.own_only = place.own_only;
   wish.reserved_name = place.reserved_name;
   wish.user = place.user;
+  wish.mark = place.mark;
   wish.holder = place.identity.holder;
   wish.ttl = invocation.claim.ttl;
   // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.

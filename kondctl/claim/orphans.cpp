@@ -1,0 +1,57 @@
+#include "kondctl/claim/orphans.hpp"
+
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <map>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+std::string label_of_claim(const nlohmann::json& object, const char* name) {
+  const nlohmann::json* labels = kube::find_path(object, "metadata.labels");
+  const nlohmann::json* value = labels == nullptr ? nullptr : kube::member(*labels, name);
+  return value == nullptr ? std::string{} : kube::text_at(*value, "");
+}
+
+// The deletion of a claim with an outcome would lose that outcome.
+bool ends_with_its_process(const core::Claim& claim) {
+  return !core::is_terminal(claim.status.phase) && claim.spec.outcome.empty() &&
+         claim.status.granted_lifetime != core::ClaimLifetime::pod;
+}
+
+}  // namespace
+
+kube::Request list_marked_claims(const ClaimWish& wish) {
+  kube::ListOptions options;
+  options.label_selector =
+      fmt::format("{}={},{}!={}", network_label, wish.mark.network, socket_label, wish.mark.socket);
+  options.limit = 0;
+  return kube::list(wish.kind->claim_resource(), wish.claim.ns, options);
+}
+
+std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimWish& wish,
+                                    const std::function<bool(const std::string&)>& can_bind) {
+  std::vector<core::Claim> orphans;
+  const nlohmann::json* items = kube::member(list, "items");
+  if (items == nullptr || !wish.pod) return orphans;
+  std::map<std::string, bool> is_free;
+  for (const nlohmann::json& object : *items) {
+    auto claim = core::parse_claim(object, *wish.kind);
+    if (!claim || claim->spec.pod_uid != wish.pod->uid || !ends_with_its_process(*claim)) continue;
+    if (annotation_of(object, container_annotation) != wish.container) continue;
+    // The name of a live process is free in every other network namespace.
+    const std::string name = label_of_claim(object, socket_label);
+    if (name.empty() || label_of_claim(object, network_label) != wish.mark.network) continue;
+    if (!is_free.contains(name)) is_free[name] = can_bind(name);
+    if (is_free[name]) orphans.push_back(std::move(*claim));
+  }
+  std::ranges::partition(orphans, [](const core::Claim& one) { return !core::holds(one.status.phase); });
+  return orphans;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,97 @@
+#include "kondctl/client/orphan_sweeper.hpp"
+
+#include "kondctl/claim/orphans.hpp"
+#include "kondctl/os/name_lock.hpp"
+#include "kube/os/background.hpp"
+#include "kube/os/clock.hpp"
+#include "kube/os/environment.hpp"
+#include "kube/os/process.hpp"
+#include "kube/values/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <fmt/format.h>
+#include <vector>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* parent_socket_variable = "KONDUCTOR_PARENT_SOCKET";
+constexpr const char* process_socket_prefix = "konductor/process/";
+constexpr Duration sweep_request_time = std::chrono::seconds{10};
+constexpr Duration after_failed_sweep = std::chrono::seconds{10};
+constexpr Duration longest_delay_of_denial = std::chrono::seconds{3};
+
+// Nobody binds the name of an ended process again, so the result stays true.
+bool can_bind_process_socket(const std::string& name) {
+  const auto taken = NameLock().take(process_socket_prefix + name);
+  return taken && *taken;
+}
+
+}  // namespace
+
+const ProcessMark& OrphanSweeper::mark_of_parent() {
+  if (mark_) return *mark_;
+  ProcessMark& mark = mark_.emplace();
+  const std::string name = kube::system_environment().variable(parent_socket_variable).value_or("");
+  const std::string network = fmt::format("{}-{}", found_.boot_id, found_.network);
+  // Without a boot ID `network` is no DNS label.
+  if (name.empty() || found_.network == 0 || !kube::why_not_dns_label(network).empty()) return mark;
+  // A variable that our parent has inherited names the socket of another process.
+  const std::string pid = fmt::format("{}-", kube::parent_process());
+  const auto taken = NameLock().take(process_socket_prefix + name);
+  if (taken && !*taken && name.starts_with(pid) && kube::why_not_dns_label(name).empty()) {
+    mark = {network, name};
+  } else {
+    console_.warning(
+        fmt::format("{} is ignored: {} must be a DNS label that begins with {}, and the parent process must have bound "
+                    "it as @{}NAME",
+                    parent_socket_variable, kube::quoted(name), pid, process_socket_prefix));
+  }
+  return mark;
+}
+
+Orphans OrphanSweeper::sweep(const ClaimWish& wish, MonoTime since) {
+  Sweep& state = sweeps_[list_marked_claims(wish)];
+  const MonoTime now = kube::mono_now();
+  if (now >= state.not_before) {
+    state.runs = true;
+    state.started = now;
+    state.not_before = MonoTime::max();
+    kube::run_in_background(io_.get_executor(), run(wish, state));
+  }
+  if (state.runs) return now < state.started + longest_delay_of_denial ? Orphans::unknown : Orphans::none;
+  return state.deleted_at > since ? Orphans::deleted : Orphans::none;
+}
+
+boost::asio::awaitable<void> OrphanSweeper::run(ClaimWish wish, Sweep& state) {
+  const Result<std::size_t> count = co_await delete_all(wish, state);
+  state.runs = false;
+  if (count && *count > 0)
+    console_.note(fmt::format("deleted the {} that an ended process of this container had left: {}",
+                              wish.kind->claim.plural, *count));
+  if (count || count.error().code == Errc::cancelled) co_return;
+  if (is_retryable(count.error().code)) state.not_before = kube::mono_now() + after_failed_sweep;
+  console_.warning(fmt::format("if this container has restarted, its previous claims stay until they expire: {}",
+                               count.error().detail));
+}
+
+boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const ClaimWish& wish, Sweep& state) {
+  const kube::Request listing = list_marked_claims(wish);
+  const auto listed = co_await client_.send(listing, sweep_request_time);
+  const auto list = kube::read_answer(listed, "list " + wish.kind->claim.plural);
+  if (!list) co_return list.error();
+  const std::vector<core::Claim> orphans = orphans_in(*list, wish, can_bind_process_socket);
+  for (const core::Claim& orphan : orphans) {
+    const kube::Request deletion =
+        kube::delete_object(wish.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
+    const auto answer = co_await client_.send(deletion, sweep_request_time);
+    const auto gone = kube::read_answer(answer, "delete the claim " + orphan.metadata.key);
+    if (!gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict) co_return gone.error();
+    state.deleted_at = kube::mono_now();
+  }
+  co_return orphans.size();
+}
+
+}  // namespace konductor::kondctl
