@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 
 from ._child import Event, log, now
 from ._errors import NotInstalled, UsageError
+from ._mark import marked_environment
 from ._pipes import Pipes
 from ._remarks import Remarks, ended, parse
 
@@ -46,7 +47,9 @@ class Server:
         self._program = words[0]
         self._remarks = Remarks("kondctl", holds=True)
         self._lock = threading.RLock()  # for all below, and for the Inboxes. A Call's lock comes first
-        self._pipes = Pipes([*words, "serve", f"--parent-pid={os.getpid()}"], own_session=True, can_wake=True)
+        self._pipes = Pipes(
+            [*words, "serve", f"--parent-pid={os.getpid()}"], own_session=True, env=marked_environment(), can_wake=True
+        )
         self._inboxes: dict[int, Inbox] = {}
         self._last_id = 0
         self._unsent: deque[bytes] = deque()
