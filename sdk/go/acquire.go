@@ -83,6 +83,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 	return r.client.with(ctx, r.kind, r.name, func(ctx context.Context, t target) error {
 		for assumed := assumedTTL; ; {
 			c := t.newClaim()
+			c.origin = t.origin()
 			err := r.try(ctx, c, assumed, accept)
 			if err == nil {
 				return nil
@@ -90,7 +91,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 			_, left := c.remove(ctx, withdrawalTimeout)
 			if errors.Is(err, errExpired) {
 				assumed = max(assumed/4, shortestTTL)
-			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) {
+			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) && !c.sweepAfterDenial(ctx, err) {
 				return errors.Join(err, left)
 			}
 			klog.FromContext(ctx).Info("Asking again", "reason", errors.Join(err, left).Error())
@@ -133,9 +134,15 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		if !v.isOver && r.onWaiting != nil {
 			r.onWaiting(v.err, v.err != errNoOperator)
 		}
+		if !v.isOver && !isMissing && v.err != errNoOperator {
+			c.sweepWhileWaiting(ctx, u.state)
+		}
 		return v
 	})
 	leaveLine()
+	if err == nil && c.sweepTimer != nil { // after a short timeout the sweep still helps the next call
+		c.sweepTimer.Stop()
+	}
 	if err == nil {
 		err = accept(ctx, g)
 	}

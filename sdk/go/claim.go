@@ -31,6 +31,9 @@ type claim struct {
 	mayExist bool          // false also if the claim must not be deleted
 	mayCome  bool          // the API server may still be working on a create
 
+	origin     *origin     // nil: the claim has no mark
+	sweepTimer *time.Timer // see sweepWhileWaiting
+
 	mu        sync.Mutex
 	renewTime time.Time // of the last renewal that was sent
 }
@@ -70,6 +73,9 @@ func (c *claim) create(ctx context.Context, fields map[string]any, owners []meta
 	c.sent = clock.Now()
 	manifest := c.target.manifest(c.name, fields, time.Now())
 	manifest.SetOwnerReferences(owners)
+	if c.origin != nil {
+		c.origin.writeTo(manifest)
+	}
 	var s *state
 	err := retry(ctx, func(context.Context) (err error) {
 		// If the request ended with ctx, it could reach the API server after the withdrawal.

@@ -32,6 +32,7 @@ type Client struct {
 	lanes     lanes
 	ttlReads  sync.Map // see readTTL
 	rateLines sync.Map // a *rateLine for each lineID
+	sweeps    sync.Map // a *sweep for each scope
 
 	mu     sync.Mutex // for access
 	access accessHistory

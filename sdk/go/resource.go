@@ -43,8 +43,8 @@ func (r resource) get(ctx context.Context, name string) (*unstructured.Unstructu
 	return object, r.record("get", err)
 }
 
-func (r resource) list(ctx context.Context, fieldSelector string) (*unstructured.UnstructuredList, error) {
-	list, err := r.api.List(ctx, metav1.ListOptions{FieldSelector: fieldSelector})
+func (r resource) list(ctx context.Context, options metav1.ListOptions) (*unstructured.UnstructuredList, error) {
+	list, err := r.api.List(ctx, options)
 	return list, r.record("list", err)
 }
 

@@ -74,7 +74,7 @@ func (t target) listClaims(ctx context.Context, primitive fields) (claims []fiel
 	add := func(namespace string) error {
 		api := t.client.resource(t.client.api, scope{resource: t.kind.claims(), namespace: namespace})
 		return retry(ctx, func(ctx context.Context) error {
-			list, err := api.list(ctx, "spec."+t.kind.field()+"="+t.name)
+			list, err := api.list(ctx, metav1.ListOptions{FieldSelector: "spec." + t.kind.field() + "=" + t.name})
 			if err != nil {
 				return err
 			}
