@@ -41,6 +41,7 @@ konductor_library(kondctl_claim
     dialogue/retry_delay.cpp
     dialogue/role_binding.cpp
     dialogue/shared_watch.cpp
+    dialogue/turn_queue.cpp
     dialogue/watch_turn.cpp
     wait/awaited_primitive.cpp
     wait/evaluation_machine.cpp
@@ -93,6 +94,7 @@ konductor_library(kondctl_claim
     dialogue/retry_delay.hpp
     dialogue/role_binding.hpp
     dialogue/shared_watch.hpp
+    dialogue/turn_queue.hpp
     dialogue/watch_turn.hpp
     wait/awaited_primitive.hpp
     wait/evaluation_machine.hpp

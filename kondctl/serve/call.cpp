@@ -28,7 +28,7 @@ int Call::Notes::sync() {
 
 void Call::queue() {
   if (invocation_.claim.timeout) wake_at(session_->started + *invocation_.claim.timeout);
-  services_.requests.admit([weak = weak_from_this()] {
+  services_.requests.admit(turn_of(invocation_), [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self || self->has_ended()) return;
     self->has_begun_ = true;
@@ -75,7 +75,7 @@ void Call::send(DialogueStep::Sending sending) {
     self->tell(Answered{id, answer});
   };
   const Duration reuse = reuse_for(sending.ask);
-  services_.requests.send({std::move(sending), weak_from_this(), reply, reuse});
+  services_.requests.send(turn_of(invocation_), {std::move(sending), weak_from_this(), reply, reuse});
 }
 
 void Call::watch(const DialogueStep::Watching& watching) {

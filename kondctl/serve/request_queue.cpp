@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <chrono>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -25,6 +26,19 @@ bool is_undecided(const Result<kube::Response>& answer) {
   return !read && is_retryable(read.error().code);
 }
 
+Turn turn_of(const Invocation& invocation) {
+  Turn turn;
+  if (invocation.command != nullptr) turn.command = invocation.command->verb;
+  if (invocation.claim.wait) turn.command += " --wait";
+  for (std::size_t i = 0; i <= invocation.with.size(); ++i) {
+    const Invocation& one = i == 0 ? invocation : invocation.with[i - 1];
+    turn.object +=
+        fmt::format("{}/{}/{} ", one.kind->word(), one.name_ns.empty() ? one.global.ns : one.name_ns, one.name);
+    turn.key += one.claim.identity + '\n';
+  }
+  return turn;
+}
+
 RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
     : session_(session),
       drained_(std::move(drained)),
@@ -40,12 +54,17 @@ RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
   });
 }
 
-void RequestQueue::send(Entry entry) {
+void RequestQueue::send(const Turn& turn, Entry entry) {
   if (entry.sending.keeps_grant)
     return kube::run_in_background(session_.io.get_executor(), send_renewal(std::move(entry)));
   if (reuse(entry)) return;
+  // If renewals of waiting claims and deletions came last, a slow server would get ever more new claims.
   const bool is_urgent = entry.sending.ask == Ask::renew || entry.sending.ask == Ask::withdraw;
-  (is_urgent ? urgent_ : waiting_).push_back(std::move(entry));
+  turns_.push_request(turn, is_urgent, [this, queued = std::move(entry)]() mutable {
+    if (queued.sender.expired()) return;
+    ++in_flight_;
+    kube::run_in_background(session_.io.get_executor(), send_in_turn(std::move(queued)));
+  });
   advance();
 }
 
@@ -53,7 +72,8 @@ void RequestQueue::insist(kube::Request deletion) {
   const auto reply = [this, deletion](const Result<kube::Response>& response) {
     if (is_undecided(response)) repeat_later(deletion);
   };
-  send({{.id = 0, .request = std::move(deletion), .time = DialogueSettings{}.request_time}, lasting_sender_, reply});
+  send(Turn{},
+       {{.id = 0, .request = std::move(deletion), .time = DialogueSettings{}.request_time}, lasting_sender_, reply});
 }
 
 void RequestQueue::repeat_later(kube::Request deletion) {
@@ -66,8 +86,8 @@ void RequestQueue::repeat_later(kube::Request deletion) {
   });
 }
 
-void RequestQueue::admit(std::function<void()> begin) {
-  new_calls_.push_back(std::move(begin));
+void RequestQueue::admit(const Turn& turn, std::function<void()> begin) {
+  turns_.push_call(turn, std::move(begin));
   advance();
 }
 
@@ -75,22 +95,10 @@ void RequestQueue::advance() {
   if (!is_logged_in_ || std::exchange(is_advancing_, true)) return;
   if (in_flight_ == 0) answered_at_ = kube::mono_now();
   const bool has_stalled = kube::mono_now() >= answered_at_ + longest_stall;
-  while (true) {
-    const bool has_room = in_flight_ < most_in_flight;
-    std::deque<Entry>& next = urgent_.empty() ? waiting_ : urgent_;
-    if (has_room && !next.empty()) {
-      Entry entry = std::move(next.front());
-      next.pop_front();
-      if (entry.sender.expired()) continue;
-      ++in_flight_;
-      kube::run_in_background(session_.io.get_executor(), send_in_turn(std::move(entry)));
-    } else if ((has_room || has_stalled) && !new_calls_.empty()) {
-      const auto begin = std::move(new_calls_.front());
-      new_calls_.pop_front();
-      begin();
-    } else {
-      break;
-    }
+  while (in_flight_ < most_in_flight || has_stalled) {
+    const TurnQueue::Task next = in_flight_ < most_in_flight ? turns_.pop() : turns_.pop_any_call();
+    if (!next) break;
+    next();
   }
   is_advancing_ = false;
   watch_for_stall();
@@ -98,7 +106,7 @@ void RequestQueue::advance() {
 }
 
 void RequestQueue::watch_for_stall() {
-  if (new_calls_.empty()) return;
+  if (!turns_.has_calls()) return;
   stall_timer_.expires_at(answered_at_ + longest_stall);
   stall_timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) advance();

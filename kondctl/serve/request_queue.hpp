@@ -2,9 +2,9 @@
 
 #include "kondctl/client/session.hpp"
 #include "kondctl/dialogue/dialogue.hpp"
+#include "kondctl/dialogue/turn_queue.hpp"
 #include "kube/os/clock.hpp"
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -15,8 +15,10 @@ namespace konductor::kondctl {
 /// Returns whether another attempt may get another answer.
 [[nodiscard]] bool is_undecided(const Result<kube::Response>& answer);
 
-/// Sends the requests of all calls, a few at a time. A new call begins only when no request waits. So a thousand calls
-/// wait here without a claim, and those that have begun are served at once.
+[[nodiscard]] Turn turn_of(const Invocation& invocation);
+
+/// Sends the requests of all calls, a few at a time, in the order of a TurnQueue. So a thousand calls wait here without
+/// a claim, and those that have begun are served at once.
 class RequestQueue {
  public:
   struct Entry {
@@ -29,14 +31,12 @@ class RequestQueue {
   /// Logs in. `drained` is called whenever is_empty() becomes true.
   RequestQueue(Session& session, std::function<void()> drained);
 
-  void send(Entry entry);
+  void send(const Turn& turn, Entry entry);
   /// Sends a request to delete a claim until the API server has decided on it, also long after its call has ended.
   void insist(kube::Request deletion);
   /// Calls `begin` when it is the turn of a new call.
-  void admit(std::function<void()> begin);
-  [[nodiscard]] bool is_empty() const {
-    return in_flight_ == 0 && urgent_.empty() && waiting_.empty() && to_repeat_.empty();
-  }
+  void admit(const Turn& turn, std::function<void()> begin);
+  [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && !turns_.has_requests() && to_repeat_.empty(); }
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
  private:
@@ -57,10 +57,7 @@ class RequestQueue {
   Session& session_;
   std::function<void()> drained_;
   std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
-  // Renewals of waiting claims, and deletions. If they came last, a slow server would get ever more new claims.
-  std::deque<Entry> urgent_;
-  std::deque<Entry> waiting_;
-  std::deque<std::function<void()>> new_calls_;
+  TurnQueue turns_;
   std::vector<kube::Request> to_repeat_;  // of insist()
   kube::BootTimer repeat_timer_;          // runs while there is one
   std::shared_ptr<const void> lasting_sender_ = std::make_shared<bool>();

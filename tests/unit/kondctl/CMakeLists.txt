@@ -24,6 +24,7 @@ konductor_test(NAME unit_kondctl_claim
     shared_watch_test.cpp
     stdio_machine_test.cpp
     succession_test.cpp
+    turn_queue_test.cpp
     wait_faults_test.cpp
     wait_machine_test.cpp
     wait_verdict_test.cpp
