@@ -124,6 +124,7 @@ konductor_library(kondctl_terminal
     commands/man_page.cpp
     commands/missing_kinds.cpp
     commands/object_name.cpp
+    commands/retry_after.cpp
     commands/served_commands.cpp
     commands/stdio_flags.cpp
     commands/suggestion.cpp
@@ -157,6 +158,7 @@ konductor_library(kondctl_terminal
     commands/missing_kinds.hpp
     commands/object_name.hpp
     commands/options.hpp
+    commands/retry_after.hpp
     commands/served_commands.hpp
     commands/stdio_flags.hpp
     commands/suggestion.hpp

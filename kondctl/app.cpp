@@ -9,6 +9,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/completion.hpp"
 #include "kondctl/commands/explanation.hpp"
+#include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/typed_names.hpp"
 #include "kondctl/commands/typed_words.hpp"
@@ -225,7 +226,12 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
     case Invocation::Purpose::dashboard:
     case Invocation::Purpose::action: break;
   }
-  return act(invocation, understood, console, started);
+  const auto has_work = resolve_retry_after(invocation, kube::wall_now());
+  if (!has_work) return report(console, has_work.error());
+  if (*has_work) return act(invocation, understood, console, started);
+  console.note("nothing to do: the time of --retry-after is over");
+  if (invocation.global.output == Format::json || invocation.global.output == Format::yaml) console.print("{}\n");
+  return ExitCode::done;
 }
 
 // Says so, and returns true, if the command line is only wrong because a plugin is missing.

@@ -2,6 +2,7 @@
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree_impl.hpp"
 #include "kondctl/commands/flag_value.hpp"
+#include "kondctl/commands/retry_after.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -218,6 +219,7 @@ CLI::Option* CommandTree::Impl::add_host_flag(CLI::App& app, const std::string& 
 void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
   const bool names_itself = leaf.action == Action::join || leaf.action == Action::release;
   const std::string participant = names_itself ? "spec." + leaf.kind->participant_field : std::string{};
+  const core::FlagDeclaration* retry_after = retry_after_flag(*leaf.kind, *leaf.command);
   for (const core::FlagDeclaration& flag : leaf.command->flags) {
     std::string name = "--" + flag.name;
     // The host's own flags and those above keep their meaning.
@@ -238,7 +240,8 @@ void CommandTree::Impl::add_declared_flags(CLI::App& app, const Leaf& leaf) {
     }
     if (flag.type == core::ValueType::boolean) option->expected(0, 1)->default_str("true");
     option->type_name(flag.placeholder.empty() ? "VALUE" : flag.placeholder);
-    option->required(flag.required && !leaf.name_optional);
+    const bool has_alternative = retry_after != nullptr && retry_after->path == flag.path;
+    option->required(flag.required && !leaf.name_optional && !has_alternative);
   }
 }
 

@@ -4,6 +4,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/object_name.hpp"
+#include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/typed_names.hpp"
@@ -161,15 +162,26 @@ Result<void> take_identity(const core::FlagDeclaration& flag, const std::string&
   return {};
 }
 
+Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclaration* flag, Invocation& invocation) {
+  if (flag == nullptr) return {};
+  const std::string& other = invocation.command->flag_for(flag->path)->name;
+  if (raw.has_declared(other) == raw.has_declared(flag->name))
+    return Error{Errc::bad_config, fmt::format("give either --{} or --{} (see --help)", other, flag->name), 0};
+  if (raw.has_declared(flag->name)) invocation.claim.retry_after = raw.declared(flag->name);
+  return {};
+}
+
 Result<void> take_declared_flags(const RawCommandLine& raw, Invocation& invocation) {
   if (invocation.command == nullptr) return {};
   invocation.fields = invocation.command->fixed;
   const bool of_claim = !writes_primitive(invocation.action) && invocation.action != Action::evaluate &&
                         invocation.action != Action::reset;
   const std::string& schema = of_claim ? invocation.kind->claim_spec_schema : invocation.kind->spec_schema;
+  const core::FlagDeclaration* retry_after = retry_after_flag(*invocation.kind, *invocation.command);
+  if (const auto ok = take_retry_after(raw, retry_after, invocation); !ok) return ok;
   for (const core::FlagDeclaration& flag : invocation.command->flags) {
     const auto given = raw.declared_flags.find(flag.name);
-    if (given == raw.declared_flags.end() || !choice_of(schema, flag).empty()) continue;
+    if (given == raw.declared_flags.end() || &flag == retry_after || !choice_of(schema, flag).empty()) continue;
     if (of_claim && flag.path == "spec." + invocation.kind->identity_field) {
       if (const auto ok = take_identity(flag, given->second.front(), invocation); !ok) return ok;
       continue;

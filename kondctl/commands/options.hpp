@@ -51,6 +51,7 @@ struct ClaimOptions {
   std::string claim_ns;  // the namespace that was typed with it, as NAMESPACE/CLAIM; empty: none was
   std::string to;        // the successor in a hand-over: the name of a claim or of a holder; empty: whichever is next
   int conflict_exit_code = static_cast<int>(ExitCode::not_available);
+  std::optional<std::string> retry_after;  // as it was typed; see resolve_retry_after()
   HoldingOptions holding;
   // Only for kinds that count claims. Both values are also in Invocation::fields.
   std::optional<std::int64_t> round;

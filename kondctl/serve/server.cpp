@@ -1,6 +1,7 @@
 #include "kondctl/serve/server.hpp"
 
 #include "kondctl/commands/command_line.hpp"
+#include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/served_commands.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kondctl/serve/call.hpp"
@@ -69,6 +70,11 @@ class Server {
       return on(RejectedLine{line.id, fmt::format("the id must be higher than {}, that of the last call", last_id_)});
     last_id_ = line.id;
     auto invocation = commands_.parse(line);
+    if (invocation) {
+      const auto has_work = resolve_retry_after(*invocation, kube::wall_now());
+      if (has_work && !*has_work) return say(line.id, {{"event", "ended"}, {"exitCode", 0}});
+      if (!has_work) invocation = has_work.error();
+    }
     if (calls_.size() == most_calls)
       invocation =
           Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", most_calls)};

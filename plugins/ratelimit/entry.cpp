@@ -35,6 +35,9 @@ constexpr konductor_flag claim_flags[] = {
 constexpr konductor_flag pause_flags[] = {
     required(duration_flag("for", "DURATION", "Length of the pause, at most the rate limit's --max-pause", "spec.pause",
                            shortest_pause, longest_pause)),
+    duration_flag("retry-after", "VALUE",
+                  "Instead of --for: the value of a Retry-After header; 0 or a past date does nothing", "spec.pause",
+                  shortest_pause, longest_pause),
     string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key"),
 };
 constexpr konductor_flag limit_flag = integer_flag(

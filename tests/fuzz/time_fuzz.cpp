@@ -1,5 +1,6 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
+#include "kondctl/commands/retry_after.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kube/values/time.hpp"
 
@@ -29,12 +30,23 @@ void check_rfc3339(std::string_view text) {
   expect(whole && *whole <= *again && *again - *whole < 1s, "whole seconds are rounded down");
 }
 
+void check_retry_after(std::string_view text) {
+  const kube::WallTime now{1'700'000'000s};
+  const auto delay = kondctl::parse_retry_after(text, now);
+  if (const auto date = kube::parse_http_date(text); date && *date > now)
+    expect(delay == *date - now, "each Date header is a Retry-After header");
+  if (!delay) return;
+  const auto later = kondctl::parse_retry_after(text, now + 1s);
+  expect(later && *later >= 0s && *later <= *delay && *later >= *delay - 1s, "a delay shrinks only as time passes");
+}
+
 }  // namespace
 
 /// A time of RFC 3339, or of an HTTP header.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text = fuzz::text_of(data, size);
   check_rfc3339(text);
+  check_retry_after(text);
   const auto date = kube::parse_http_date(text);
   expect(!date || date->time_since_epoch() % 1s == 0s, "an HTTP date has whole seconds");
   expect(!date || text.size() == 29, "an HTTP date has one length");

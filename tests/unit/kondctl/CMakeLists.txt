@@ -51,6 +51,7 @@ konductor_test(NAME unit_kondctl
     primitive_edit_test.cpp
     primitive_tables_test.cpp
     reserved_name_test.cpp
+    retry_after_test.cpp
     serve_lines_test.cpp
     showing_test.cpp
     status_lists_test.cpp
@@ -60,6 +61,7 @@ konductor_test(NAME unit_kondctl
     verify_test.cpp
     version_test.cpp
   LINK konductor::kondctl)
+target_compile_definitions(unit_kondctl PRIVATE RETRY_AFTER_CASES="${PROJECT_SOURCE_DIR}/sdk/conformance/retry-after.txt")
 
 konductor_test(NAME unit_kondctl_views
   SOURCES
