@@ -23,6 +23,7 @@
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
 #include "kube/config/pasted_content.hpp"
+#include "kube/http/tls.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/os/environment.hpp"
 #include "kube/os/process.hpp"
@@ -88,6 +89,8 @@ Result<Understood> understand(const std::vector<std::string>& args, const std::s
   FirstLook look = first_look(args);
   // This command loads the file that it is given, and no other.
   if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) look.needs_plugins = false;
+  // OpenSSL takes about as long to start as the rest of this function.
+  if (look.needs_plugins && !look.kind.empty()) kube::warm_up_tls();
   const auto by = [&](core::PluginRegistry plugins) {
     Understood all;
     core::decide_in_children(plugins, {.warn = std::bind_front(&PluginWarnings::add, all.warnings),

@@ -2,6 +2,7 @@
 
 #include "kube/http/pem.hpp"
 #include "kube/os/asio_results.hpp"
+#include "kube/os/clock.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/buffer.hpp>
@@ -9,11 +10,17 @@
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
+#include <openssl/decoder.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include <chrono>
+#include <ctime>
 #include <fmt/format.h>
+#include <pthread.h>
+#include <system_error>
+#include <thread>
 #include <variant>
 
 namespace konductor::kube {
@@ -22,6 +29,54 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 
+namespace {
+
+/// The ticket of the last full handshake. A resumed handshake verifies no certificate, so it never renews the ticket.
+class SessionTicket {
+ public:
+  /// Call this before the handshake. Returns whether there was a ticket.
+  bool offer(SSL* connection) const {
+    if (!session_ || mono_now() >= until_) return false;
+    const Copy copy(SSL_SESSION_dup(session_.get()), SSL_SESSION_free);
+    return copy && SSL_set_session(connection, copy.get()) == 1;
+  }
+
+  /// Call this after the first read, because TLS 1.3 sends tickets after the handshake. TLS 1.2 would resume without a
+  /// new key exchange, so its sessions are not kept.
+  void keep(const SSL* connection) {
+    const SSL_SESSION* const session = SSL_get_session(connection);
+    if (is_refused_ || SSL_version(connection) < TLS1_3_VERSION || SSL_session_reused(connection) == 1 ||
+        SSL_SESSION_is_resumable(session) != 1) {
+      return;
+    }
+    std::time_t soon = std::chrono::system_clock::to_time_t(wall_now() + least_validity);
+    const auto* const chain = SSL_get0_verified_chain(connection);
+    for (int i = 0; i < sk_X509_num(chain); ++i) {
+      if (X509_cmp_time(X509_get0_notAfter(sk_X509_value(chain, i)), &soon) <= 0) return;
+    }
+    session_.reset(SSL_SESSION_dup(session));
+    until_ = mono_now() + lifetime;
+  }
+
+  /// Call this if a handshake with the ticket has failed. A misconfigured server answers each ticket with an alert.
+  void drop(const error_code& failure) {
+    session_.reset();
+    is_refused_ = is_refused_ || failure.category() == asio::error::get_ssl_category();
+  }
+
+ private:
+  /// OpenSSL invalidates the session of a connection that is closed without a TLS shutdown, as ours are.
+  using Copy = std::unique_ptr<SSL_SESSION, decltype(&SSL_SESSION_free)>;
+  static constexpr std::chrono::minutes lifetime{10};
+  static constexpr std::chrono::hours least_validity{24};  // of the server's certificates: no ticket may outlive them
+
+  Copy session_{nullptr, SSL_SESSION_free};
+  MonoTime until_;
+  bool is_refused_ = false;
+};
+
+}  // namespace
+
 class TlsContext {
  public:
   TlsContext() : context(asio::ssl::context::tls_client) {}
@@ -29,9 +84,25 @@ class TlsContext {
   std::string server_name;
   std::string authorities;  // field and file that they come from, for messages
   bool insecure = false;
+  SessionTicket ticket;
 };
 
 namespace {
+
+std::jthread& warm_up_thread() {
+  static std::jthread thread;
+  return thread;
+}
+
+void join_warm_up() {
+  if (warm_up_thread().joinable()) warm_up_thread().join();
+}
+
+void start_openssl() {
+  // TLS fetches its ciphers from the providers. The legacy table of all ciphers is a tenth of OpenSSL's start.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ADD_ALL_CIPHERS, nullptr);
+  SSL_CTX_free(SSL_CTX_new(TLS_client_method()));
+}
 
 bool is_ip_literal(const std::string& host) {
   error_code not_literal;
@@ -71,6 +142,23 @@ bool is_mismatch(const error_code& code) {
          (reason == X509_R_KEY_VALUES_MISMATCH || reason == X509_R_KEY_TYPE_MISMATCH);
 }
 
+/// Returns whether `pem` starts with the key of the context's certificate, and loads it if so. It tries only the
+/// decoders for that type of key, which takes OpenSSL 3.0 a third of the time.
+bool load_matching_key(SSL_CTX* context, const std::string& pem) {
+  const EVP_PKEY* const public_key = X509_get0_pubkey(SSL_CTX_get0_certificate(context));
+  EVP_PKEY* key = nullptr;
+  OSSL_DECODER_CTX* const decoder = OSSL_DECODER_CTX_new_for_pkey(
+      &key, "PEM", nullptr, EVP_PKEY_get0_type_name(public_key), OSSL_KEYMGMT_SELECT_PRIVATE_KEY, nullptr, nullptr);
+  const auto* bytes = reinterpret_cast<const unsigned char*>(pem.data());
+  std::size_t size = pem.size();
+  const bool is_loaded = decoder != nullptr && OSSL_DECODER_from_data(decoder, &bytes, &size) == 1 &&
+                         EVP_PKEY_eq(public_key, key) == 1 && SSL_CTX_use_PrivateKey(context, key) == 1;
+  OSSL_DECODER_CTX_free(decoder);
+  EVP_PKEY_free(key);
+  ERR_clear_error();
+  return is_loaded;
+}
+
 Result<void> load_identity(asio::ssl::context& context, const NamedPem& certificate, const NamedPem& key) {
   if (certificate.text.empty() && key.text.empty()) return {};
   if (certificate.text.empty() || key.text.empty()) {
@@ -82,6 +170,7 @@ Result<void> load_identity(asio::ssl::context& context, const NamedPem& certific
   error_code failed;
   context.use_certificate_chain(asio::buffer(certificate.text), failed);
   if (failed) return broken(certificate, failed);
+  if (load_matching_key(context.native_handle(), key.text)) return {};
   context.use_private_key(asio::buffer(key.text), asio::ssl::context::pem, failed);
   // OpenSSL compares them only if they are of the same type. Otherwise the key silently replaces the certificate.
   const bool fits = !failed && SSL_CTX_check_private_key(context.native_handle()) == 1;
@@ -120,7 +209,18 @@ std::string advice_on(long verify_result, const TlsContext& tls) {
 
 }  // namespace
 
+void warm_up_tls() {
+  static bool was_called = false;
+  if (std::exchange(was_called, true) || pthread_atfork(join_warm_up, nullptr, nullptr) != 0) return;
+  try {
+    warm_up_thread() = std::jthread(start_openssl);
+  } catch (const std::system_error&) {
+    start_openssl();  // a container may allow no further thread
+  }
+}
+
 Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings) {
+  join_warm_up();
   auto tls = std::make_shared<TlsContext>();
   tls->server_name = settings.server_name;
   tls->authorities = settings.authorities.name;
@@ -154,20 +254,26 @@ class TlsStream::Impl {
 
   std::shared_ptr<TlsContext> context;
   std::variant<Direct, Nested> stream;
+  bool has_read = false;
 };
 
 namespace {
 
 template <class Stream>
-asio::awaitable<error_code> shake_hands(Stream& stream) {
+asio::awaitable<error_code> shake_hands(Stream& stream, SessionTicket& ticket) {
+  const bool is_offered = ticket.offer(stream.native_handle());
   const auto [code] = co_await stream.async_handshake(asio::ssl::stream_base::client, as_result);
+  if (code && is_offered) ticket.drop(code);
   co_return code;
 }
 
+/// `ticket` is null after the first read.
 template <class Stream>
-asio::awaitable<std::pair<error_code, std::size_t>> read_from(Stream& stream, std::span<char> buffer) {
+asio::awaitable<std::pair<error_code, std::size_t>> read_from(Stream& stream, std::span<char> buffer,
+                                                              SessionTicket* ticket) {
   const auto into = asio::buffer(buffer.data(), buffer.size());
   const auto [code, bytes] = co_await stream.async_read_some(into, as_result);
+  if (!code && ticket != nullptr) ticket->keep(stream.native_handle());
   co_return std::pair(code, bytes);
 }
 
@@ -193,7 +299,7 @@ TlsStream::~TlsStream() = default;
 
 asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
   SSL* const native = impl_->native();
-  const TlsContext& tls = *impl_->context;
+  TlsContext& tls = *impl_->context;
   std::string name = tls.server_name.empty() ? host : tls.server_name;
   if (name.ends_with('.')) name.pop_back();  // the dot of a complete name; no certificate has it, and SNI forbids it
   // Asio sets a mode that allocates a buffer of 17 KB for each record. That is an eighth of the cost of a busy watch.
@@ -210,11 +316,12 @@ asio::awaitable<error_code> TlsStream::handshake(const std::string& host) {
   }
   if (!checked && !tls.insecure) return refuse_to_check();
   SSL_set_verify(native, tls.insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
-  return std::visit([](auto& stream) { return shake_hands(stream); }, impl_->stream);
+  return std::visit([&tls](auto& stream) { return shake_hands(stream, tls.ticket); }, impl_->stream);
 }
 
 asio::awaitable<std::pair<error_code, std::size_t>> TlsStream::read_some(std::span<char> buffer) {
-  return std::visit([buffer](auto& stream) { return read_from(stream, buffer); }, impl_->stream);
+  SessionTicket* const ticket = std::exchange(impl_->has_read, true) ? nullptr : &impl_->context->ticket;
+  return std::visit([buffer, ticket](auto& stream) { return read_from(stream, buffer, ticket); }, impl_->stream);
 }
 
 asio::awaitable<error_code> TlsStream::write(std::string_view bytes) {

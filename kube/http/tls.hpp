@@ -33,7 +33,12 @@ struct TlsSettings {
   bool operator==(const TlsSettings&) const = default;
 };
 
-/// The checked and loaded form of TlsSettings.
+/// Starts OpenSSL on another thread, so that the first make_tls_context() takes less time. That function and fork()
+/// wait for the thread. Only the first call has an effect.
+void warm_up_tls();
+
+/// The checked and loaded form of TlsSettings, for one server. Its streams resume each other's sessions, so use them on
+/// one thread.
 class TlsContext;
 Result<std::shared_ptr<TlsContext>> make_tls_context(const TlsSettings& settings);
 

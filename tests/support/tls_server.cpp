@@ -77,10 +77,10 @@ TemporaryFolder::~TemporaryFolder() {
 namespace {
 
 void make(const fs::path& folder, const std::string& name, const std::string& issuer, const std::string& names,
-          bool authority) {
+          bool authority, int days = 2) {
   std::vector<std::string> words = {
       "openssl", "req",        "-x509",       "-newkey", "ec",          "-pkeyopt", "ec_paramgen_curve:prime256v1",
-      "-nodes",  "-out",       name + ".crt", "-keyout", name + ".key", "-days",    "2",
+      "-nodes",  "-out",       name + ".crt", "-keyout", name + ".key", "-days",    std::to_string(days),
       "-subj",   "/CN=" + name};
   const auto add = [&](std::initializer_list<std::string> more) { words.insert(words.end(), more); };
   if (!issuer.empty()) add({"-CA", issuer + ".crt", "-CAkey", issuer + ".key"});
@@ -96,8 +96,8 @@ void make(const fs::path& folder, const std::string& name, const std::string& is
 }  // namespace
 
 void make_certificate(const fs::path& folder, const std::string& name, const std::string& issuer,
-                      const std::string& names) {
-  make(folder, name, issuer, names, false);
+                      const std::string& names, int days) {
+  make(folder, name, issuer, names, false, days);
 }
 
 void make_authority(const fs::path& folder, const std::string& name, const std::string& issuer) {
@@ -119,8 +119,8 @@ TlsServer::TlsServer(const fs::path& folder, const Options& options) {
   std::vector<std::string> words = {"openssl", "s_server",
                                     "-accept", options.address + ":0",
                                     "-cert",   options.certificate + ".crt",
-                                    "-key",    options.certificate + ".key",
-                                    "-HTTP"};
+                                    "-key",    options.certificate + ".key"};
+  words.insert(words.end(), options.flags.begin(), options.flags.end());
   if (!options.client_authority.empty()) {
     words.insert(words.end(), {"-Verify", "2", "-verify_return_error", "-CAfile", options.client_authority + ".crt"});
   }

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string>
 #include <sys/types.h>
+#include <vector>
 
 namespace konductor::tests {
 
@@ -25,7 +26,7 @@ void make_authority(const std::filesystem::path& folder, const std::string& name
 
 /// The same of a certificate that ISSUER.key signed. `names` is a subjectAltName such as "DNS:localhost,IP:127.0.0.1".
 void make_certificate(const std::filesystem::path& folder, const std::string& name, const std::string& issuer,
-                      const std::string& names);
+                      const std::string& names, int days = 2);
 
 /// NAME: a private key of this algorithm ("ed25519").
 void make_key(const std::filesystem::path& folder, const std::string& name, const std::string& algorithm);
@@ -40,6 +41,7 @@ class TlsServer {
     std::string certificate = "server";
     std::string client_authority;  // if not empty, a client certificate signed by it is demanded
     std::string address = "127.0.0.1";
+    std::vector<std::string> flags = {"-HTTP"};  // with -www the answer describes the TLS session
   };
   TlsServer(const std::filesystem::path& folder, const Options& options);
   ~TlsServer();

@@ -57,6 +57,17 @@ class Tls : public testing::Test {
     return run(context_, transport.send(request, "", std::chrono::seconds{5}));
   }
 
+  /// Connects to a server with the flag -www, and returns what it says about the session, or else the error.
+  std::string session_with(const std::shared_ptr<const Server>& server) {
+    HttpTransport transport(context_.get_executor(), server, {});
+    std::string page;
+    const StreamSink sink{[](const kube::Response&) {}, [&page](std::string_view bytes) { page += bytes; }};
+    kube::Request request;
+    request.target = "/";
+    const auto ended = run(context_, transport.stream(request, "", sink, std::chrono::seconds{5}));
+    return page.empty() && !ended ? ended.error().detail : page;
+  }
+
   boost::asio::io_context context_;
   static inline std::unique_ptr<TemporaryFolder> folder_;
 };
@@ -176,6 +187,56 @@ TEST_F(Tls, says_that_the_server_refuses_the_client_certificate) {
   access.client_certificate.file = file("other.crt");
   access.client_key.file = file("other.key");
   EXPECT_FALSE(get(access).has_value());
+}
+
+TEST_F(Tls, finds_the_client_key_behind_other_blocks) {
+  const TlsServer server(path(), {.client_authority = "ca"});
+  auto access = access_to("127.0.0.1", server.port());
+  access.client_certificate.file = file("client.crt");
+  access.client_key.data = read_text(file("client.crt")) + read_text(file("client.key"));
+  EXPECT_EQ(get(access).value().body, "ok");
+}
+
+TEST_F(Tls, resumes_the_session_of_an_earlier_connection) {
+  warm_up_tls();
+  const TlsServer server(path(), {.client_authority = {}, .flags = {"-www"}});
+  const auto same = server_of(access_to("127.0.0.1", server.port())).value();
+  for (const char* session : {"New, TLSv1.3", "Reused, TLSv1.3", "Reused, TLSv1.3"})
+    EXPECT_THAT(session_with(same), HasSubstr(session));
+}
+
+TEST_F(Tls, resumes_no_session_of_another_client_certificate) {
+  make_certificate(path(), "renewed", "ca", "");
+  const TlsServer server(path(), {.client_authority = "ca", .flags = {"-www"}});
+  auto access = access_to("127.0.0.1", server.port());
+  for (const std::string name : {"client", "renewed"}) {
+    access.client_certificate.file = file(name + ".crt");
+    access.client_key.file = file(name + ".key");
+    const auto same = server_of(access).value();
+    for (const char* session : {"New, ", "Reused, "})
+      EXPECT_THAT(session_with(same), testing::AllOf(HasSubstr(session), HasSubstr("Subject: CN=" + name)));
+  }
+}
+
+TEST_F(Tls, verifies_a_server_that_does_not_know_the_ticket) {
+  make_certificate(path(), "stranger", "other", "IP:127.0.0.1");
+  const TlsServer server(path(), {.client_authority = {}, .flags = {"-www"}});
+  const TlsServer stranger(path(), {.certificate = "stranger", .client_authority = {}, .flags = {"-www"}});
+  const auto first = server_of(access_to("127.0.0.1", server.port())).value();
+  const auto replaced = std::make_shared<Server>(*first);
+  replaced->port = stranger.port();
+  EXPECT_THAT(session_with(first), HasSubstr("New, "));
+  EXPECT_THAT(session_with(replaced), HasSubstr("certificate verify failed"));
+  EXPECT_THAT(session_with(first), HasSubstr("New, ")) << "the ticket of a failed handshake is dropped";
+}
+
+TEST_F(Tls, resumes_neither_tls_1_2_nor_on_the_last_day_of_a_certificate) {
+  make_certificate(path(), "expiring", "ca", "IP:127.0.0.1", 1);
+  for (const auto& [certificate, version] : {std::pair{"server", "-tls1_2"}, std::pair{"expiring", "-tls1_3"}}) {
+    const TlsServer server(path(), {.certificate = certificate, .client_authority = {}, .flags = {"-www", version}});
+    const auto same = server_of(access_to("127.0.0.1", server.port())).value();
+    for (int i = 0; i < 2; ++i) EXPECT_THAT(session_with(same), HasSubstr("New, ")) << certificate;
+  }
 }
 
 TEST_F(Tls, opens_a_few_connections_at_a_time) {
