@@ -95,7 +95,8 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   transport.user_agent = "kondctl/" KONDCTL_VERSION;
   // The watch goes on with the connection that created the claim, which saves a TLS handshake. `run` and `hold` also
   // need one to release the claim at once.
-  transport.streams_take_idle = invocation.action != core::Action::run && invocation.action != core::Action::hold;
+  transport.expects_stream = invocation.action == core::Action::run || invocation.action == core::Action::hold;
+  transport.streams_take_idle = !transport.expects_stream;
   auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
   if (!client) return client.error();
   cluster->client = std::move(*client);

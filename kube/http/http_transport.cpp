@@ -216,6 +216,7 @@ class HttpTransport::Impl {
 
   TransportSettings settings_;
   std::shared_ptr<ConnectionPool> pool_;
+  bool has_spare_ = false;  // for the expected stream, which has not come yet
 };
 
 /// Makes StreamStop::stop() work for as long as the stream runs.
@@ -271,6 +272,10 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   if (!text) co_return text.error();
   auto loan = co_await self->pool_->borrow(until);
   if (!loan) co_return loan.error();
+  if (loan->reused() && std::exchange(self->settings_.expects_stream, false)) {
+    self->has_spare_ = true;
+    self->pool_->prepare();
+  }
   for (;;) {
     loan->connection().expire_at(until);
     AnswerParser parser(request, *self->settings_.proxy_outage, answer_limit(request, self->settings_.max_body),
@@ -305,7 +310,10 @@ asio::awaitable<Result<void>> HttpTransport::Impl::stream(std::shared_ptr<Impl> 
   co_await asio::this_coro::throw_if_cancelled(false);
   const auto text = to_text(request, authorization, self->pool_->server(), self->settings_);
   if (!text) co_return text.error();
-  ConnectionPool::Loan loan = self->pool_->extra(self->settings_.streams_take_idle);
+  self->settings_.expects_stream = false;
+  const bool has_spare = std::exchange(self->has_spare_, false);
+  ConnectionPool::Loan loan = self->pool_->extra(has_spare || self->settings_.streams_take_idle);
+  if (has_spare && loan.reused()) self->pool_->prepare();  // the spare may have failed or expired
   const Stoppable stoppable(sink.stop, loan);
   loan.connection().expire_at(mono_now() + idle);
   if (!loan.connection().usable()) {

@@ -24,6 +24,9 @@ struct TransportSettings {
   std::string user_agent = "konductor";
   std::string path_prefix;         // path in the server's URL, without a slash at the end
   bool streams_take_idle = false;  // a stream may go on with the connection of an earlier request
+  /// A stream will soon run beside the requests. So a spare connection is opened while the server works on the second
+  /// request, when it can resume the TLS session of the first. The first stream then takes one of the two.
+  bool expects_stream = false;
   /// Transports with copies of these settings share what they have learned about the way to the server.
   std::shared_ptr<ProxyOutage> proxy_outage = std::make_shared<ProxyOutage>();
 };

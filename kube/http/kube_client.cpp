@@ -30,6 +30,7 @@ Result<std::unique_ptr<KubeClient>> KubeClient::create(const asio::any_io_execut
 std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& executor, std::size_t connections) const {
   TransportSettings settings = settings_;
   settings.max_connections = connections;
+  settings.expects_stream = false;
   return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
 }
 

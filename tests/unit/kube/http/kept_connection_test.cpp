@@ -27,9 +27,8 @@ class KeptConnection : public testing::Test {
     where->host = "127.0.0.1";
     where->port = server_->port();
     where->origin = server_->url();
-    TransportSettings settings;
-    settings.streams_take_idle = streams_take_idle;
-    transport_.emplace(context_.get_executor(), std::move(where), std::move(settings));
+    settings_.streams_take_idle = streams_take_idle;
+    transport_.emplace(context_.get_executor(), std::move(where), settings_);
   }
   Result<kube::Response> get() {
     kube::Request request;
@@ -44,14 +43,15 @@ class KeptConnection : public testing::Test {
     request.target = "/watch";
     return run(context_, transport_->stream(request, "", sink, 5s));
   }
-  void await_connection() {
-    while (server_->connections() == 0 && context_.run_one_for(10s) != 0) {
+  void await_connection(std::size_t number = 1) {
+    while (server_->connections() < number && context_.run_one_for(10s) != 0) {
     }
   }
 
   boost::asio::io_context context_;
   std::optional<ScriptedServer> server_;
   std::optional<HttpTransport> transport_;
+  TransportSettings settings_;
   std::string bytes_;
 };
 
@@ -114,6 +114,23 @@ TEST_F(KeptConnection, carries_no_stream_otherwise) {
   EXPECT_TRUE(stream().has_value());
   EXPECT_EQ(bytes_, "a");
   EXPECT_EQ(server_->connections(), 2U);
+}
+
+TEST_F(KeptConnection, is_opened_for_an_expected_stream_beside_the_second_request) {
+  ConnectionScript answers;
+  for (int i = 0; i < 4; ++i) answers.insert(answers.end(), {ReadRequest{}, answer(200, "ok")});
+  settings_.expects_stream = true;
+  connect_to({answers, answers, answers});
+  EXPECT_TRUE(get().has_value());
+  EXPECT_EQ(server_->connections(), 1U);
+  EXPECT_TRUE(get().has_value());
+  await_connection(2);
+  EXPECT_EQ(server_->connections(), 2U);
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_TRUE(get().has_value());
+  EXPECT_EQ(server_->connections(), 2U);
+  EXPECT_TRUE(stream().has_value());
+  EXPECT_EQ(server_->connections(), 3U) << "a later stream leaves the requests their connection";
 }
 
 TEST_F(KeptConnection, is_replaced_for_a_stream_if_the_server_closes_it_without_an_answer) {
