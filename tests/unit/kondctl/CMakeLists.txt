@@ -16,6 +16,8 @@ konductor_test(NAME unit_kondctl_claim
     exit_codes_test.cpp
     hold_machine_test.cpp
     join_test.cpp
+    joint_machine_test.cpp
+    joint_world.cpp
     orphans_test.cpp
     progress_test.cpp
     remote_join_test.cpp
