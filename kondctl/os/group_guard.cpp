@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstdint>
+#include <ctime>
+#include <dirent.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <string>
+#include <string_view>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -31,10 +35,25 @@ struct Orders {
   std::int32_t signal = 0;      // 0: the guard is not needed any more
 };
 
-constexpr int inbox = 3;
+/// How the guard recognizes the processes of the command outside of the watched group.
+struct Descendants {
+  std::string_view variable;
+  pid_t session = 0;       // a daemon has left it, and lives on
+  pid_t spared_group = 0;  // that of the guard's parent
+};
 
-// Runs in the guard, which may be forked while this process has other threads. So it only calls what is safe in a
-// signal handler.
+constexpr int inbox = 3;
+constexpr std::int64_t ns_per_second = 1'000'000'000;
+
+std::int64_t ns_since_boot() {
+  timespec now{};
+  clock_gettime(CLOCK_BOOTTIME, &now);
+  return now.tv_sec * ns_per_second + now.tv_nsec;
+}
+
+// The guard may be forked while this process has other threads. So the functions from here to stand_guard() allocate
+// nothing, and only call what is safe in a signal handler.
+
 void leave_everything(int socket) {
   setsid();
   // The guard must survive if somebody kills the program by its name.
@@ -58,45 +77,107 @@ void leave_everything(int socket) {
   for (int file = inbox + 1; file < static_cast<int>(most); ++file) close(file);
 }
 
+bool has_variable(int proc, const char* process, std::string_view variable) {
+  const int directory = openat(proc, process, O_RDONLY | O_DIRECTORY);
+  if (directory < 0) return false;
+  const int file = openat(directory, "environ", O_RDONLY);
+  close(directory);
+  if (file < 0) return false;
+  std::array<char, 4096> bytes{};
+  std::size_t matched = 0;  // bytes of the current entry; npos: it differs
+  bool is_found = false;
+  for (ssize_t size = 0; (size = read(file, bytes.data(), bytes.size())) > 0;) {
+    for (const char byte : std::string_view(bytes.data(), static_cast<std::size_t>(size))) {
+      if (byte == '\0') {
+        is_found = is_found || matched == variable.size();
+        matched = 0;
+      } else {
+        matched = matched < variable.size() && variable[matched] == byte ? matched + 1 : std::string_view::npos;
+      }
+    }
+  }
+  close(file);
+  return is_found;
+}
+
+// Returns whether it has found a group. The parents of these processes may be dead, so only a scan finds them.
+bool kill_groups_of(const Descendants& descendants) {
+  const int proc = open("/proc", O_RDONLY | O_DIRECTORY);
+  if (proc < 0) return false;
+  constexpr std::size_t batch = 8192;
+  alignas(dirent64) std::array<char, batch + sizeof(dirent64)> entries{};
+  bool is_found = false;
+  for (long size = 0; (size = syscall(SYS_getdents64, proc, entries.data(), batch)) > 0;) {
+    for (long offset = 0; offset < size;) {
+      const void* const place = entries.data() + offset;
+      const auto* entry = static_cast<const dirent64*>(place);
+      offset += entry->d_reclen;
+      const std::string_view name = entry->d_name;
+      pid_t process = 0;
+      if (std::from_chars(name.data(), name.data() + name.size(), process).ec != std::errc{}) continue;
+      if (getsid(process) != descendants.session || !has_variable(proc, entry->d_name, descendants.variable)) continue;
+      const pid_t group = getpgid(process);
+      if (group > 1 && group != descendants.spared_group && kill(-group, SIGKILL) == 0) is_found = true;
+    }
+  }
+  close(proc);
+  return is_found;
+}
+
 // `process` is a pidfd of the target, or negative. With it, no later process of the same number gets the signal.
-[[noreturn]] void kill_and_end(const Orders& orders, int process) {
+[[noreturn]] void kill_and_end(const Orders& orders, int process, const Descendants& descendants) {
   const bool is_sent =
       process >= 0 && (syscall(SYS_pidfd_send_signal, process, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
   if (!is_sent && orders.target != 0 && orders.target != -1) kill(orders.target, orders.signal);
+  if (orders.target >= 0) _exit(0);
+  // One scan can miss a group that is made meanwhile, and a process in exec() shows no environment.
+  constexpr int most_scans = 100;
+  constexpr int pause_ms = 10;
+  for (int scan = 0; scan < most_scans && (kill_groups_of(descendants) || scan == 0); ++scan)
+    poll(nullptr, 0, pause_ms);
   _exit(0);
 }
 
-[[noreturn]] void stand_guard(int socket) {
+// Returns the timeout of poll() for a guard without a timer. It is short, because poll() does not count the time
+// during which the machine is suspended.
+int poll_timeout_ms(const Orders& orders) {
+  if (orders.kill_at_ns == 0) return -1;
+  return static_cast<int>(std::clamp<std::int64_t>((orders.kill_at_ns - ns_since_boot()) / 1'000'000 + 1, 0, 100));
+}
+
+[[noreturn]] void stand_guard(int socket, std::string_view variable) {
+  const Descendants descendants{variable, getsid(0), getpgrp()};
   leave_everything(socket);
   const int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
   Orders orders;
   int process = -1;
   std::array<pollfd, 2> files{{{inbox, POLLIN, 0}, {timer, POLLIN, 0}}};
   while (true) {
-    // Without a timer the guard still notices the end of its parent.
-    if (poll(files.data(), files.size(), -1) < 0 && errno != EINTR) kill_and_end(orders, process);
+    if (poll(files.data(), files.size(), timer < 0 ? poll_timeout_ms(orders) : -1) < 0 && errno != EINTR) break;
     if ((files[0].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
       const ssize_t told = recv(inbox, &orders, sizeof orders, 0);
       if (told != static_cast<ssize_t>(sizeof orders)) {
         if (told < 0 && errno == EINTR) continue;
-        kill_and_end(orders, process);
+        break;
       }
       if (orders.signal == 0) _exit(0);
       if (orders.target > 0 && process < 0) process = static_cast<int>(syscall(SYS_pidfd_open, orders.target, 0));
-      constexpr std::int64_t second = 1'000'000'000;
-      const itimerspec at{{0, 0}, {orders.kill_at_ns / second, orders.kill_at_ns % second}};
+      const itimerspec at{{0, 0}, {orders.kill_at_ns / ns_per_second, orders.kill_at_ns % ns_per_second}};
       timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, nullptr);
       continue;  // read newer orders before an old timer counts
     }
     std::uint64_t rung = 0;
-    if ((files[1].revents & POLLIN) != 0 && read(timer, &rung, sizeof rung) > 0) kill_and_end(orders, process);
+    if ((files[1].revents & POLLIN) != 0 && read(timer, &rung, sizeof rung) > 0) break;
+    if (timer < 0 && poll_timeout_ms(orders) == 0) break;
   }
+  kill_and_end(orders, process, descendants);
 }
 
 }  // namespace
 
 Result<std::unique_ptr<GroupGuard>> GroupGuard::start() {
   std::unique_ptr<GroupGuard> guard(new GroupGuard);
+  guard->variable_ = "KONDUCTOR_GUARD=" + std::to_string(getpid()) + "-" + std::to_string(ns_since_boot());
   if (const auto spawned = guard->spawn(); !spawned) return spawned.error();
   return guard;
 }
@@ -123,7 +204,7 @@ Result<void> GroupGuard::spawn() {
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);  // our signal handlers must not run in the guard
   const pid_t child = fork();
-  if (child == 0) stand_guard(ends[1]);
+  if (child == 0) stand_guard(ends[1], variable_);
   const int why = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   close(ends[1]);

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <sys/types.h>
 
 namespace konductor::kondctl {
@@ -26,6 +27,10 @@ class GroupGuard {
   /// Tells the guard which group to kill. The group's leader must be a child of ours that was not collected yet, so
   /// that no other process can have its number.
   void watch(pid_t group);
+  /// Returns NAME=VALUE for the environment of the watched group. The guard also kills each other group of our session
+  /// in which a process has this variable: `timeout` and a shell with job control make such groups. No other guard has
+  /// this value, not even that of a process which takes over our claim.
+  [[nodiscard]] const std::string& variable() const { return variable_; }
   /// Tells the guard to send `signal` to one living process, instead of killing a group.
   void watch_process(pid_t process, int signal);
   /// Sets the time by CLOCK_BOOTTIME. It replaces an earlier one.
@@ -42,6 +47,7 @@ class GroupGuard {
   void tell() const;
   void collect(int flags);
 
+  std::string variable_;
   pid_t pid_ = -1;
   int socket_ = -1;
   pid_t target_ = 0;  // as for kill(2): a group is negative. 0: there is none

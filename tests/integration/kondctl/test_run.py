@@ -21,6 +21,9 @@ from harness.world import BUILD, wait_for
 
 pytestmark = pytest.mark.main
 
+SLEEPER = "sh -c 'echo $$ > $D/{}; exec sleep 60' </dev/null >/dev/null 2>&1"
+DAEMON_AND_TIMEOUT = f"setsid {SLEEPER.format('daemon')} & timeout 60 {SLEEPER.format('work')}; true"
+
 
 def run(world, ns, name, *words, flags=(), expect=0, **options):
     done = world.kondctl("semaphore", "run", name, "-n", ns, *flags, "--", *words, **options)
@@ -136,14 +139,25 @@ def test_signals_go_to_the_whole_group(world, operator, ns):
 
 def test_work_in_another_process_group_ends_with_the_command_and_a_daemon_is_named(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
-    work = "sh -c 'echo $$ > $D/{}; exec sleep 60' </dev/null >/dev/null 2>&1"
-    with Command(world, ns, "q", script=f"setsid {work.format('daemon')} & timeout 60 {work.format('work')}; true") as command:
+    with Command(world, ns, "q", script=DAEMON_AND_TIMEOUT) as command:
         pid, daemon = int(command.wait_for("work")), int(command.wait_for("daemon"))
         try:
             command.signal(signal.SIGTERM)
             said = command.end(143)
             assert is_gone(pid) and not is_gone(daemon)
             assert f"has left process {daemon} (" in said and said.count("has left process") == 1, said
+        finally:
+            os.kill(daemon, signal.SIGKILL)
+
+
+def test_the_guard_of_a_killed_kondctl_ends_work_under_timeout_and_spares_a_daemon(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with Command(world, ns, "q", script=DAEMON_AND_TIMEOUT) as command:
+        pid, daemon = int(command.wait_for("work")), int(command.wait_for("daemon"))
+        try:
+            command.signal(signal.SIGKILL)
+            wait_for("the work has ended", lambda: is_gone(pid), 10)
+            assert not is_gone(daemon)
         finally:
             os.kill(daemon, signal.SIGKILL)
 

@@ -7,12 +7,18 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <future>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <string>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
@@ -127,6 +133,57 @@ TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
   }));
   guard->reset();
   await_end(pid);
+  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+}
+
+/// Returns the signal that ends a process group with this environment, if it gets SIGTERM after the guard has acted.
+int signal_for_other_group(const std::function<std::string(const std::string&)>& variable_from) {
+  const auto guard = GroupGuard::start();
+  CommandGroup command;
+  CommandGroup other;
+  const std::string padding = "A=" + std::string(10'000, 'x');  // more than the guard reads at once
+  if (!guard || start_watched(command, **guard, {"sleep", "1000"}) == 0) return 0;
+  const std::vector<std::string> environment = {padding, variable_from((*guard)->variable())};
+  if (!other.start({"sh", "-c", "kill -STOP $$"}, environment, [](pid_t) {})) return 0;
+  waitpid(other.pid(), nullptr, WUNTRACED);  // from now on /proc shows its environment
+  (*guard)->kill_at(mono_now());
+  await_end((*guard)->pid());
+  other.signal(SIGTERM);
+  other.signal(SIGCONT);
+  await_end(other.pid());
+  return other.look(nothing)->signal;
+}
+
+TEST(GroupGuard, kills_other_groups_only_if_they_have_its_variable) {
+  EXPECT_EQ(signal_for_other_group([](const std::string& own) { return own; }), SIGKILL);
+  EXPECT_EQ(signal_for_other_group([](const std::string& own) { return own + "0"; }), SIGTERM);
+  EXPECT_EQ(signal_for_other_group([](const std::string& own) { return "OLD_" + own; }), SIGTERM);
+  EXPECT_EQ(signal_for_other_group([](const std::string&) { return (*GroupGuard::start())->variable(); }), SIGTERM);
+}
+
+/// Makes timerfd_create() fail in this thread and its children for good. Returns null if there is no seccomp.
+std::unique_ptr<GroupGuard> start_guard_without_timer() {
+  std::array<sock_filter, 4> filter{{{BPF_LD | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
+                                     {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, SYS_timerfd_create},
+                                     {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | ENFILE},
+                                     {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW}}};
+  const sock_fprog program{static_cast<unsigned short>(filter.size()), filter.data()};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0 || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0)
+    return nullptr;
+  auto guard = GroupGuard::start();
+  return std::move(*guard);
+}
+
+TEST(GroupGuard, keeps_its_deadline_without_a_timer) {
+  const auto guard = std::async(std::launch::async, start_guard_without_timer).get();
+  if (!guard) GTEST_SKIP() << "seccomp is not available";
+  CommandGroup command;
+  const pid_t pid = start_watched(command, *guard, {"sleep", "20"});
+  ASSERT_GT(pid, 0);
+  const auto at = mono_now() + milliseconds{250};
+  guard->kill_at(at);
+  await_end(pid);
+  EXPECT_GE(mono_now(), at);
   EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
 }
 
