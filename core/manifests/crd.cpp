@@ -202,8 +202,9 @@ json claim_crd(const KindDeclaration& kind) {
   const auto rules = claim_rules(kind, spec);
   auto schema = root(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, Place::claim));
   lay_on(schema, rules);
-  const json selectable =
-      json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
+  json selectable = json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
+  if (!kind.identity_field.empty() && kind.identity_field != kind.primitive_field && !kind.consumes())
+    selectable.push_back(json::object({{"jsonPath", ".spec." + kind.identity_field}}));
   return definition(kind, Place::claim, std::move(schema), claim_columns(kind), selectable);
 }
 
