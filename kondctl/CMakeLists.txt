@@ -9,6 +9,7 @@ konductor_library(kondctl_claim
     acquire/grant_wait.cpp
     acquire/held_claim.cpp
     acquire/hold_machine.cpp
+    acquire/holder_lookup.cpp
     acquire/joint_grant.cpp
     acquire/joint_machine.cpp
     acquire/lifetime_words.cpp
@@ -58,6 +59,7 @@ konductor_library(kondctl_claim
     acquire/grant_wait.hpp
     acquire/held_claim.hpp
     acquire/hold_machine.hpp
+    acquire/holder_lookup.hpp
     acquire/joint_grant.hpp
     acquire/joint_machine.hpp
     acquire/lifetime_words.hpp

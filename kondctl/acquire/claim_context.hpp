@@ -2,6 +2,7 @@
 
 #include "core/model/primitive.hpp"
 #include "kondctl/acquire/claim_machine.hpp"
+#include "kondctl/claim/holder_names.hpp"
 #include "kondctl/dialogue/dialogue_state.hpp"
 
 #include <optional>
@@ -22,6 +23,11 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
   std::optional<Error> last_error;  // why the last request failed; absent if it succeeded
   std::string used_elsewhere;       // says which host has the claim with the wished name; empty: no other one has
   bool said_unreachable = false;
+  Occupancy occupancy;  // what HolderLookup has found
+  MonoTime occupancy_read_at;
+
+  /// Returns whether a message may still give the numbers and names of `occupancy`.
+  [[nodiscard]] bool is_occupancy_fresh() const { return now.mono - occupancy_read_at <= std::chrono::seconds{10}; }
 
   /// Call this in place of reading a primitive in another namespace.
   void assume_primitive();

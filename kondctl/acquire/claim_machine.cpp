@@ -379,6 +379,8 @@ void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   stage_ = Stage::finished;
   if (outcome.grant) outcome.grant->claim = context_.wish.claim.name;
+  if (outcome.grant && !outcome.grant->is_used_up && waiting_.was_found_holding() && !context_.wish.is_exclusive)
+    context_.note(shared_claim_warning(context_.wish));
   context_.step.finish = std::move(outcome);
 }
 

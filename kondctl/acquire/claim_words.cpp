@@ -1,5 +1,6 @@
 #include "kondctl/acquire/claim_words.hpp"
 
+#include "core/decision/decision.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kube/values/time.hpp"
 
@@ -18,10 +19,15 @@ bool is_held_up(const ClaimContext& known, const ClaimSnapshot& view) {
   return view.may_be_undecided() && !known.not_ready.empty();
 }
 
+/// Returns whether others hold the primitive, and the claim has only the operator's default message.
+bool waits_for_holders(const ClaimContext& known, const ClaimSnapshot& view) {
+  return !known.occupancy.usage.empty() && view.message == core::waiting_of(nullptr).message;
+}
+
 /// Says why there is no grant yet. `view` is the existing claim, or null.
 std::string why_not_yet(const ClaimContext& known, const ClaimSnapshot* view, bool asking) {
   if (known.last_error) return known.last_error->detail;
-  if (view != nullptr) return why_waiting(known, *view);
+  if (view != nullptr) return why_waiting_now(known, *view);
   if (!known.used_elsewhere.empty()) return known.used_elsewhere;
   return asking ? "no answer from " + known.settings.answerer : std::string{};
 }
@@ -62,15 +68,32 @@ std::string why_silent(const ClaimContext& known) {
 std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
   if (view.claim.status.phase == Phase::granted) return "it was granted, but no renewal was answered in time";
   if (is_held_up(known, view)) return why_silent(known);
+  if (waits_for_holders(known, view)) return "in use";
   if (!view.why().empty()) return view.why();
-  return view.answered ? "its turn has not come" : why_silent(known);
+  return view.answered ? core::waiting_of(nullptr).message : why_silent(known);
 }
 
-std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& place) {
-  const std::string why = why_waiting(known, view);
+std::string why_waiting_now(const ClaimContext& known, const ClaimSnapshot& view) {
+  const Occupancy& found = known.occupancy;
+  if (found.holders.empty() || !known.is_occupancy_fresh() || view.claim.status.phase != Phase::pending ||
+      is_held_up(known, view))
+    return why_waiting(known, view);
+  return fmt::format("{}; {}", waits_for_holders(known, view) ? found.usage : why_waiting(known, view), found.holders);
+}
+
+std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& why,
+                           const std::string& place) {
   if (view.claim.status.reason.ends_with("NotFound")) return why + "; waiting for it to be created";
   if (view.claim.status.reason == core::not_available) return why + "; waiting for that to change";
   return "waiting for " + subject_of(known.wish) + ": " + why + (place.empty() ? "" : "; " + place);
+}
+
+std::string shared_claim_warning(const ClaimWish& wish) {
+  const char* who = wish.pod ? "Pod" : "holder";
+  return fmt::format(
+      "this {} already held {}. Its processes share that claim and do not exclude each other: use --slot NAME to give "
+      "each its own claim",
+      who, subject_of(wish));
 }
 
 std::string how_to_release(const ClaimWish& wish) {
@@ -86,7 +109,7 @@ ClaimOutcome failure(const Error& error) {
   return {exit_code_for(error), sentence_for(error), std::nullopt};
 }
 
-ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
+ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view, const std::string& holders) {
   const core::Claim& claim = view.claim;
   const std::string subject = subject_of(wish);
   const std::string why = view.because();
@@ -107,7 +130,10 @@ ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view) {
             fmt::format("{}; check the name, or ask the owner of namespace {}", view.why(), wish.primitive.ns),
             std::nullopt};
   }
-  if (!wish.wait && claim.status.reason == core::not_now) return not_available_now(wish, why);
+  if (!wish.wait && claim.status.reason == core::not_now) {
+    return not_available_now(
+        wish, holders.empty() ? why : fmt::format("{}; its {} is {}", why, wish.kind->identity_field, holders));
+  }
   const std::string advice = claim.status.reason == core::exceeds_limit ? "; " + exceeding_advice(*wish.kind) : "";
   return {ExitCode::refused, subject + " refused the claim" + why + advice, std::nullopt};
 }

@@ -14,11 +14,16 @@ namespace konductor::kondctl {
 
 /// Says why no operator has replied.
 [[nodiscard]] std::string why_silent(const ClaimContext& known);
-/// Says why the existing claim cannot be used yet.
+/// Says why the existing claim cannot be used yet, in words that stay true while it waits.
 [[nodiscard]] std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view);
+/// Like why_waiting(), with how much is in use and by whom, if that was read a moment ago.
+[[nodiscard]] std::string why_waiting_now(const ClaimContext& known, const ClaimSnapshot& view);
 /// Says what the user waits for and why, with the place in line if that is known.
-[[nodiscard]] std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view,
+[[nodiscard]] std::string progress_words(const ClaimContext& known, const ClaimSnapshot& view, const std::string& why,
                                          const std::string& place);
+
+/// Warns that the claim was granted to an earlier process of this holder, which may still rely on it.
+[[nodiscard]] std::string shared_claim_warning(const ClaimWish& wish);
 
 /// Names the command that releases the claim.
 [[nodiscard]] std::string how_to_release(const ClaimWish& wish);
@@ -29,8 +34,9 @@ namespace konductor::kondctl {
 // The functions below return how a ClaimMachine ends, each for one reason.
 
 [[nodiscard]] ClaimOutcome failure(const Error& error);
-/// The claim has ended without a grant.
-[[nodiscard]] ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view);
+/// The claim has ended without a grant. `holders` is held_by() for the claim's identity.
+[[nodiscard]] ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view,
+                                           const std::string& holders = {});
 /// `because` is empty, or begins with a colon.
 [[nodiscard]] ClaimOutcome not_available_now(const ClaimWish& wish, const std::string& because);
 [[nodiscard]] ClaimOutcome deleted_by_somebody(const ClaimWish& wish);

@@ -3,7 +3,6 @@
 #include "core/model/upkeep.hpp"
 #include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/claim/enclosing.hpp"
-#include "kondctl/claim/holder_names.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/dialogue/deadlines.hpp"
 #include "kube/values/time.hpp"
@@ -20,7 +19,6 @@ using core::Phase;
 using nlohmann::json;
 
 constexpr auto between_looks = std::chrono::seconds{30};  // at a primitive that is not ready
-constexpr auto holders_fresh_for = std::chrono::seconds{10};
 
 GrantWait::GrantWait(ClaimContext& context)
     : context_(context),
@@ -54,6 +52,7 @@ void GrantWait::end() {
   slot_.clear();
   renewal_.clear();
   line_.clear();
+  holders_ = {};
   progress_.nothing();
 }
 
@@ -69,7 +68,10 @@ Duration GrantWait::renewal_pause() const {
 // ---- events
 
 GrantWait::Next GrantWait::resume(const DialogueEvent& event) {
-  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+  const auto* answered = std::get_if<Answered>(&event);
+  if (answered != nullptr) holders_.take(*answered, context_, view().claim);
+  if (is_refused_) return refuse();
+  if (answered != nullptr) return on_answer(*answered);
   const auto news = context_.follow(watch_, event);
   if (!news) return {};
   if (!news->object) return deleted_by_somebody(context_.wish);
@@ -174,8 +176,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
     if (auto next = reconsider_denial()) return std::move(*next);
     const bool silent = wish.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
-    if (!wish.wait && !wish.leaves_denial) return GiveUp{decided_against(wish, view)};
-    if (!silent) return decided_against(wish, view);
+    if (!silent) return refuse();
     const std::string how = wish.is_elsewhere()
                                 ? "the claim expired" + view.because()
                                 : fmt::format("the claim was not renewed within its TTL of {}", kube::to_string(ttl()));
@@ -209,6 +210,11 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   if (!wish.wait || !view.answered || claim.stands_by()) return {};
   // At a timeout little time is left to withdraw the claim.
   context_.step.prepare = true;
+  // A claim that only moves up in the queue learns nothing new.
+  if (!holders_.has_begun_for(claim) && (!said_holders_ || !core::waits_for_its_turn(claim))) {
+    said_holders_ = false;
+    holders_.seek(context_, claim);
+  }
   // The line of a primitive in another namespace has claims that this user may not list.
   if (context_.settings.place_in_line && !wish.is_elsewhere()) line_.seek(context_.now.mono);
   return {};
@@ -230,6 +236,20 @@ std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
 Orphans GrantWait::delete_orphans() {
   const ClaimWish& wish = context_.wish;
   return wish.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(wish, claim_.created_after);
+}
+
+/// The claim has ended without a grant. If its identity may be the cause, the message waits for the holder's name.
+GrantWait::Next GrantWait::refuse() {
+  const core::Claim& claim = view().claim;
+  const ClaimWish& wish = context_.wish;
+  is_refused_ = true;
+  if (!wish.wait && claim.status.reason == core::not_now && !core::identity_of(claim, *wish.kind).empty()) {
+    if (!holders_.has_begun_for(claim)) holders_.seek(context_, claim);
+    if (holders_.is_pending(context_.now.mono)) return {};
+  }
+  ClaimOutcome verdict = decided_against(wish, view(), context_.occupancy.holders);
+  if (!wish.wait && !wish.leaves_denial) return GiveUp{std::move(verdict)};
+  return verdict;
 }
 
 /// The claim is revoked before this process could use it. If no earlier process uses it either, this process gives it
@@ -379,6 +399,7 @@ void GrantWait::send_due() {
   context_.send_due_as_holder(slot_, context_.settings.request_time, compose);
   context_.send_due(renewal_, context_.settings.request_time, compose);
   line_.send_due(context_);
+  holders_.send_due(context_);
 }
 
 kube::Request GrantWait::compose_request(Ask ask) {
@@ -396,25 +417,21 @@ kube::Request GrantWait::compose_request(Ask ask) {
 void GrantWait::tell_progress() {
   const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
   if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.nothing();
-  progress_.about(view().claim.status.reason, progress_words(context_, view(), line_.words()));
-  if (auto words = progress_.take_due(context_.now.mono)) {
-    context_.note_waiting(with_holders(std::move(*words)));
-    delete_orphans();
-  }
-}
-
-/// Adds the holders to the first message. They come from the primitive that was read before the claim was created, so
-/// they cost no request. Later messages leave them out, because they may have changed.
-std::string GrantWait::with_holders(std::string words) {
-  const bool is_fresh = context_.now.mono - context_.primitive_read_at <= holders_fresh_for;
-  if (std::exchange(said_holders_, true) || context_.wish.is_elsewhere() || !is_fresh) return words;
-  const std::string holders =
-      held_by_status(*context_.primitive->object, contested_identity(view().claim, *context_.wish.kind));
-  return holders.empty() ? words : fmt::format("{}; {}", words, holders);
+  if (holders_.is_pending(context_.now.mono)) return progress_.nothing();
+  progress_.about(view().claim.status.reason,
+                  progress_words(context_, view(), why_waiting(context_, view()), line_.words()));
+  auto words = progress_.take_due(context_.now.mono);
+  if (!words) return;
+  // Later messages leave the holders out, because they may have changed. The place in line has the present ones.
+  if (!std::exchange(said_holders_, true) && line_.words().empty())
+    words = progress_words(context_, view(), why_waiting_now(context_, view()), {});
+  context_.note_waiting(std::move(*words));
+  delete_orphans();
 }
 
 std::optional<MonoTime> GrantWait::wake_at() const {
-  return earlier(earlier(slot_.due(), renewal_.due()), earlier(line_.due(), progress_.next()));
+  const auto for_messages = earlier(earlier(line_.due(), holders_.wake_at(context_.now.mono)), progress_.next());
+  return earlier(earlier(slot_.due(), renewal_.due()), for_messages);
 }
 
 }  // namespace konductor::kondctl

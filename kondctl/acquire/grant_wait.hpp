@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kondctl/acquire/claim_context.hpp"
+#include "kondctl/acquire/holder_lookup.hpp"
 #include "kondctl/acquire/place_in_line.hpp"
 #include "kondctl/acquire/waiting_claim.hpp"
 #include "kondctl/claim/establishing.hpp"
@@ -62,6 +63,7 @@ class GrantWait {
   Next on_pending(std::optional<MonoTime> sent);
   std::optional<Next> reconsider_denial();
   Orphans delete_orphans();
+  Next refuse();
   Next on_revocation();
   Next on_gone();
   Next use_up();
@@ -72,7 +74,6 @@ class GrantWait {
   Next retry(Ask ask, const Error& error);
 
   void watch();
-  [[nodiscard]] std::string with_holders(std::string words);
   kube::Request compose_request(Ask ask);
   [[nodiscard]] Duration ttl() const;
   [[nodiscard]] Duration renewal_pause() const;
@@ -83,6 +84,7 @@ class GrantWait {
   RequestSlot slot_;
   RequestSlot renewal_;  // for a claim that waits outside of a Pod, or has an intent
   PlaceInLine line_;
+  HolderLookup holders_;
   WatchTurn watch_;
   // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
   // succeed and reset the other one.
@@ -92,6 +94,7 @@ class GrantWait {
   std::optional<MonoTime> looked_again_;  // when look_again() was last called
   bool said_no_renewal_ = false;
   bool said_holders_ = false;
+  bool is_refused_ = false;  // the claim has ended, and only the message still waits for `holders_`
   Progress progress_;
 };
 

@@ -1,5 +1,6 @@
 #include "kondctl/claim/holder_names.hpp"
 
+#include "core/decision/description.hpp"
 #include "core/decision/holder_lines.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -28,21 +29,56 @@ std::string held_by(std::span<const std::string> holders, bool complete) {
   return fmt::format("held by {} and at least {} more", names, holders.size() - named);
 }
 
-std::string_view contested_identity(const core::Claim& claim, const core::KindDeclaration& kind) {
-  // With the reason `queued` the plugin has not said yet what the claim waits for.
-  return waits_for_its_turn(claim) && claim.status.reason != core::queued ? "" : core::identity_of(claim, kind);
-}
-
-std::string held_by_status(const nlohmann::json& primitive, std::string_view identity) {
-  const nlohmann::json* lines = kube::find_path(primitive, "status.holders");
-  if (lines == nullptr || !lines->is_array()) return {};
+Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, const core::KindDeclaration& kind,
+                       const core::Claim& claim, kube::WallTime now) {
+  Occupancy found;
+  const nlohmann::json* lines = kube::find_path(*primitive, "status.holders");
+  if (lines == nullptr || !lines->is_array() || lines->empty()) return found;
+  const std::string_view identity = core::waits_for_its_turn(claim) ? "" : core::identity_of(claim, kind);
   std::vector<std::string> holders;
   for (const nlohmann::json& line : *lines) {
+    found.is_granted = kube::text_at(line, "name") == claim.metadata.key;
+    if (found.is_granted) return found;
     if (!identity.empty() && kube::text_at(line, "identity") != identity) continue;
     const std::string& holder = kube::text_at(line, "holder");
     holders.push_back(holder.empty() ? kube::text_at(line, "name") : holder);
   }
-  return held_by(holders, lines->size() < core::most_holder_lines);
+  found.holders = held_by(holders, lines->size() < core::most_holder_lines);
+  found.usage = "in use";
+  const auto facts = core::describe(kind, primitive, now);
+  if (!facts || !facts->usage.has_limit()) return found;
+  const core::Usage& usage = facts->usage;
+  found.room = claim.spec.units > usage.limit - usage.used ? Occupancy::Room::none : Occupancy::Room::enough;
+  if (usage.summary.empty()) found.usage = fmt::format("{} of {} in use", usage.used, usage.limit);
+  return found;
+}
+
+kube::Request list_holders(const core::KindDeclaration& kind, const kube::NamespacedName& primitive,
+                           std::string_view identity) {
+  std::string escaped;
+  for (const char c : identity) {
+    if (c == '\\' || c == ',' || c == '=') escaped += '\\';
+    escaped += c;
+  }
+  kube::ListOptions options;
+  options.field_selector = fmt::format("spec.{}={},spec.{}={},status.phase!=Pending,status.phase!=Denied",
+                                       kind.primitive_field, primitive.name, kind.identity_field, escaped);
+  options.limit = 0;
+  options.resource_version = "0";
+  return kube::list(kind.claim_resource(), primitive.ns, options);
+}
+
+std::string held_by_claims(const nlohmann::json& list, const core::KindDeclaration& kind,
+                           const kube::NamespacedName& primitive) {
+  const nlohmann::json* items = kube::find_path(list, "items");
+  if (items == nullptr || !items->is_array()) return {};
+  std::vector<std::string> holders;
+  for (const nlohmann::json& item : *items) {
+    const auto claim = core::parse_claim(item, kind);
+    if (claim && claim->spec.primitive == primitive && core::holds(claim->status.phase))
+      holders.push_back(claim->spec.holder.empty() ? claim->metadata.name.name : claim->spec.holder);
+  }
+  return held_by(holders, true);
 }
 
 }  // namespace konductor::kondctl

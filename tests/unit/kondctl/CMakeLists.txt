@@ -11,6 +11,7 @@ konductor_test(NAME unit_kondctl_claim
     claim_owner_test.cpp
     claim_slow_server_test.cpp
     claim_world.cpp
+    holder_lookup_test.cpp
     dialogue_world.cpp
     evaluation_machine_test.cpp
     exit_codes_test.cpp

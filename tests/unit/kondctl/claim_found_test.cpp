@@ -36,6 +36,16 @@ TEST(ClaimMachine, replaces_a_terminal_claim_of_the_same_name) {
   }
 }
 
+TEST(ClaimMachine, warns_that_a_second_acquire_of_one_holder_excludes_nobody) {
+  for (const bool is_exclusive : {false, true}) {
+    ClaimWorld world(true);
+    world.wish.is_exclusive = is_exclusive;
+    world.claim = old_claim("Granted");
+    EXPECT_EQ(world.run().code, ExitCode::done);
+    EXPECT_EQ(testing::Value(world.notes, Contains(HasSubstr("do not exclude each other: use --slot"))), !is_exclusive);
+  }
+}
+
 TEST(ClaimMachine, never_adopts_a_grant_that_is_used_up) {
   ClaimWorld world(true);
   world.claim = old_claim("Granted");

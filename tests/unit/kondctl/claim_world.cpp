@@ -51,8 +51,11 @@ Result<kube::Response> ClaimWorld::execute(const kube::Request& request) {
 }
 
 Result<kube::Response> ClaimWorld::execute_on_claim(const kube::Request& request) {
-  if (words_for(request) == "LIST tickets")
-    return answer(200, {{"items", claim.is_null() ? json::array() : json::array({claim})}});
+  if (words_for(request) == "LIST tickets") {
+    json items = others;
+    if (!claim.is_null()) items.push_back(claim);
+    return answer(200, {{"items", items}});
+  }
   const json body = json::parse(request.body, nullptr, false);
   if (request.method == kube::Method::post) {
     if (!claim.is_null()) return answer(409, status_of(409, "AlreadyExists", "tickets \"q-1\" already exists"));

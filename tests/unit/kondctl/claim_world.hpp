@@ -18,6 +18,7 @@ class ClaimWorld : public WorldOf<ClaimWorld, ClaimMachine> {
   // What the world is like; set before run().
   json primitive;                               // null: there is none
   json claim;                                   // null: there is none
+  json others = json::array();                  // the claims that a list shows before `claim`
   std::function<void(ClaimWorld&)> on_created;  // the operator: called a millisecond after a create
   ClaimWish wish;
   ClaimSettings settings;
