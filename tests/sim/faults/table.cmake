@@ -182,6 +182,12 @@ konductor_fault(NAME refused_asks_again SOURCE jobs/controller/start_check.cpp W
   FINDS "while its start is refused" MEANS "a Pod that admission never starts takes a day's rate")
 konductor_fault(NAME confirmed_one_by_one SOURCE core/model/reservation.cpp WORLD needs BOUND 200
   FINDS "without a start" MEANS "a call uses up one rate while it waits for another")
+konductor_fault(NAME command_reserves_nothing SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 200
+  FINDS "without a start|exceeds the limit" MEANS "a command starts with the grant of a rate that it got long before")
+konductor_fault(NAME command_never_announced SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 400
+  FINDS "after the newer|displaced by" MEANS "an old release continues while the hotfix waits for another lock")
+konductor_fault(NAME loss_during_wait_ignored SOURCE kondctl/acquire/joint_machine.cpp WORLD needs BOUND 400
+  FINDS "after the newer|displaced by|exceeds the limit" MEANS "a command starts under a claim that it lost while it waited")
 konductor_fault(NAME job_is_as_old_as_its_claim SOURCE jobs/claims/work_order.cpp WORLD needs BOUND 200
   FINDS "after the newer|displaced by" MEANS "an old release is deployed after the hotfix")
 konductor_fault(NAME throttled_key_blocks_all SOURCE plugins/ratelimit/decide.cpp WORLD needs BOUND 200
