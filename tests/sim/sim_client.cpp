@@ -17,8 +17,6 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 const kube::Resource pods{"", "v1", "pods"};
-constexpr Duration release_time = seconds{10};
-constexpr Duration lost_release_time = seconds{2};
 constexpr Duration for_ever = std::chrono::hours{1};
 
 // Its clock began with the world.
@@ -117,33 +115,47 @@ void SimClient::acquire() {
   kondctl::ClaimSettings settings;
   settings.seed = ++seed_;
   if (plan_.timeout) settings.deadline = clock_.mono() + *plan_.timeout;
-  tenure_ = std::make_unique<SimTenure>(world_, SimTenure::Start{actor_, wish(), settings, clock_}, hooks());
-  tenure_->start();
+  kondctl::JointNeed need{wish(), settings};
+  need.inspect = [this](kondctl::ClaimStep& step) {
+    if (step.finish) outcome_ = *step.finish;
+  };
+  // Half of the clients without a command act as `hold`, and the others as an SDK.
+  const kondctl::StopSettings stopping{.stop_grace = seconds{2}, .recovers = plan_.runs || plan_.number % 2 == 0};
+  tenure_.emplace(std::vector{need}, stopping, clock_.mono());
+  process_ = std::make_unique<SimDialogue>(
+      world_, SimDialogue::Start{actor_, kind_.declaration.claim_resource(), claim_name(), clock_},
+      std::bind_front(&SimClient::resume, this));
+  wake();
 }
 
-SimTenure::Hooks SimClient::hooks() {
-  return {.refused =
-              [this](const kondctl::ClaimOutcome& outcome) {
-                refusal_ = outcome.code;
-                if (const std::string why = why_unfair(outcome); !why.empty() && on_failure)
-                  on_failure(actor_ + " " + why + ": " + outcome.message);
-                later(Duration{0}, outcome.is_done_already ? &SimClient::stop : &SimClient::refused);
-              },
-          .granted = [this](const kondctl::ClaimOutcome::Grant& grant) { granted(grant); },
-          .renewed = [this](MonoTime lost_at) { renewed(lost_at); },
-          .lost = [this](const kondctl::Loss& loss) { lost(loss); },
-          .released =
-              [this] {
-                if (command_) return command_->released();
-                later(Duration{0}, &SimClient::released);
-              }};
+void SimClient::wake() {
+  if (process_) process_->tell(kondctl::Woken{});
+}
+
+bool SimClient::resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step) {
+  kondctl::TenureStep next = tenure_->resume(event, now);
+  if (next.granted) {
+    const kondctl::ClaimOutcome::Grant& grant = tenure_->claims().granted().front().grant;
+    granted(grant);
+    if (grant.is_used_up) return false;
+  }
+  for (const kondctl::Notice& notice : next.notices) on_notice(notice);
+  if (next.finish) {
+    if (const std::string why = why_unfair(outcome_); !why.empty() && on_failure)
+      on_failure(actor_ + " " + why + ": " + outcome_.message);
+    later(Duration{0}, outcome_.is_done_already ? &SimClient::stop : &SimClient::refused);
+  }
+  if (next.released) later(Duration{0}, &SimClient::released);
+  const bool goes_on = !next.finish && !next.released;
+  step = std::move(next);
+  return goes_on;
 }
 
 void SimClient::crash() {
   if (state_ == State::done || attempt_ == 0) return;
   ++life_;
   ++slot_;
-  tenure_.reset();
+  process_.reset();
   command_.reset();
   uid_.clear();
   state_ = State::asking;
@@ -158,23 +170,23 @@ void SimClient::lose_pod(bool process_lives) {
 
 void SimClient::leave() {
   ++life_;
-  tenure_.reset();
+  process_.reset();
   command_.reset();
   state_ = State::done;
 }
 
 void SimClient::jump_clock(Duration by) {
   clock_.jump(by);
-  if (tenure_) tenure_->jump_clock(by);
+  if (process_) process_->jump_clock(by);
 }
 
 void SimClient::cut_watch() {
-  if (tenure_) tenure_->cut_watch();
+  if (process_) process_->cut_watch();
 }
 
 void SimClient::interrupt() {
   interrupted_at_ = world_.elapsed();
-  if (state_ == State::asking && tenure_) tenure_->interrupt();
+  if (state_ == State::asking && process_) process_->tell(kondctl::Signalled{kondctl::Signal::interrupt});
 }
 
 std::string SimClient::why_unfair(const kondctl::ClaimOutcome& outcome) const {
@@ -184,8 +196,8 @@ std::string SimClient::why_unfair(const kondctl::ClaimOutcome& outcome) const {
     return text.find(part) != std::string::npos;
   };
   if (outcome.code == kondctl::ExitCode::failed && has(cause, "resourcequotas")) return "fails for a quota's conflict";
-  if (has(cause, "install the CRDs") && !tenure_->allowed().empty()) return "believes the 404 of a proxy";
-  for (const std::string& verb : tenure_->allowed()) {
+  if (has(cause, "install the CRDs") && !process_->allowed().empty()) return "believes the 404 of a proxy";
+  for (const std::string& verb : process_->allowed()) {
     const std::string denial = "cannot " + verb + " resource \"" + kind_.declaration.claim.plural;
     if (outcome.code == kondctl::ExitCode::refused && has(cause, denial)) return "ends for a right that it has";
   }
@@ -197,7 +209,7 @@ std::string SimClient::why_unfair(const kondctl::ClaimOutcome& outcome) const {
 }
 
 void SimClient::refused() {
-  if (refusal_ == kondctl::ExitCode::no_such_object) return later(seconds{1}, &SimClient::acquire);
+  if (outcome_.code == kondctl::ExitCode::no_such_object) return later(seconds{1}, &SimClient::acquire);
   try_again();
 }
 
@@ -221,44 +233,41 @@ void SimClient::granted(const kondctl::ClaimOutcome::Grant& grant) {
   state_ = State::holding;
   served_ = true;
   if (on_grant) on_grant(*this, start);
-  if (plan_.runs) run(grant);
+  if (plan_.runs) run();
   if (!plan_.runs || plan_.end != ClientPlan::End::release) later(plan_.hold, &SimClient::end_hold);
 }
 
 // Where it does not end by itself something else ends it.
-void SimClient::run(const kondctl::ClaimOutcome::Grant& grant) {
+void SimClient::run() {
   const Duration work = plan_.end == ClientPlan::End::release ? plan_.hold : for_ever;
-  command_ = std::make_unique<SimCommand>(
-      world_, SimCommand::Start{grant.ttl, grant.lost_at, work, plan_.deaf, plan_.fails ? 1 : 0},
-      SimCommand::Hooks{.release =
-                            [this](MonoTime until, bool succeeded) {
-                              state_ = State::releasing;
-                              tenure_->release(until, succeeded);
-                            },
-                        .exit = [this](int) { later(Duration{0}, &SimClient::released); },
-                        .left_to_the_guard =
-                            [this] {
-                              if (on_failure) on_failure(actor_ + "'s command was left to its guard");
-                            }});
-  command_->start();
+  command_ =
+      std::make_unique<SimCommand>(world_, SimCommand::Start{work, plan_.deaf, plan_.fails ? 1 : 0},
+                                   SimCommand::Hooks{.release = [this](kondctl::WorkEnded end) { release(end); },
+                                                     .left_to_the_guard =
+                                                         [this] {
+                                                           if (on_failure)
+                                                             on_failure(actor_ + "'s command was left to its guard");
+                                                         }});
 }
 
-void SimClient::renewed(MonoTime lost_at) {
-  hold_until_ = elapsed_at(lost_at);
-  if (command_) command_->renewed(lost_at);
+// Work that is no command uses all the time that kondctl names.
+void SimClient::on_notice(const kondctl::Notice& notice) {
+  if (plan_.with_pod) return;
+  lost_ = !notice.allows_work();
+  if (command_) return command_->tell(notice);
+  hold_until_ = elapsed_at(notice.ends_at);
+  if (lost_ && notice.state != kondctl::Notice::State::expiring)
+    later(std::max(hold_until_ - world_.elapsed(), Duration{0}), &SimClient::give_back);
 }
 
-void SimClient::lost(const kondctl::Loss& loss) {
-  lost_ = true;
-  if (command_) return command_->lost(loss);
-  hold_until_ = std::min(hold_until_, elapsed_at(loss.stop_by));
-  later(std::max(hold_until_ - world_.elapsed(), Duration{0}), &SimClient::give_back);
+void SimClient::release(kondctl::WorkEnded end) {
+  state_ = State::releasing;
+  tenure_->release(end);
+  later(Duration{0}, &SimClient::wake);
 }
 
 void SimClient::give_back() {
-  if (state_ != State::holding || !tenure_) return;
-  state_ = State::releasing;
-  tenure_->release(clock_.mono() + (lost_ ? lost_release_time : release_time));
+  if (state_ == State::holding && process_) release({});
 }
 
 void SimClient::end_hold() {
@@ -267,7 +276,7 @@ void SimClient::end_hold() {
   if (plan_.end == ClientPlan::End::release) return give_back();
   if (plan_.in_pod && with_pod) return stop();
   // It says nothing any more, and works on until its own deadline, or its guard's.
-  tenure_.reset();
+  process_.reset();
   if (command_) command_->freeze();
   later(command_ ? command_->runs_for() : std::max(hold_until_ - world_.elapsed(), Duration{0}), &SimClient::stop);
 }
@@ -280,19 +289,19 @@ void SimClient::released() {
 void SimClient::stop() {
   // A silent one leaves its Pod behind; the claim ends by its TTL.
   if (plan_.in_pod && !(served_ && plan_.end == ClientPlan::End::silent)) end_pod();
-  tenure_.reset();
+  process_.reset();
   command_.reset();
   state_ = State::done;
 }
 
 void SimClient::try_again() {
-  tenure_.reset();
+  process_.reset();
   if (attempt_ >= plan_.attempts || !plan_.wait) return stop();
   ask();
 }
 
 void SimClient::on_commit(const Commit& commit) {
-  if (tenure_) tenure_->on_commit(commit);
+  if (process_) process_->on_commit(commit);
 }
 
 }  // namespace konductor::sim

@@ -1,9 +1,10 @@
 #pragma once
 
+#include "kondctl/acquire/tenure.hpp"
 #include "tests/sim/kind_under_test.hpp"
 #include "tests/sim/promises.hpp"
 #include "tests/sim/sim_command.hpp"
-#include "tests/sim/sim_tenure.hpp"
+#include "tests/sim/sim_dialogue.hpp"
 #include "tests/sim/world.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -91,17 +92,18 @@ class SimClient {
   void ask();
   void acquire();
   void interrupt();
-  SimTenure::Hooks hooks();
+  bool resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
+  void wake();
   /// Returns what is wrong with this end of an acquire, or nothing.
   [[nodiscard]] std::string why_unfair(const kondctl::ClaimOutcome& outcome) const;
   void refused();
   void take_again();
   void granted(const kondctl::ClaimOutcome::Grant& grant);
-  void run(const kondctl::ClaimOutcome::Grant& grant);
-  void renewed(MonoTime lost_at);
-  void lost(const kondctl::Loss& loss);
+  void run();
+  void on_notice(const kondctl::Notice& notice);
+  void release(kondctl::WorkEnded end);
   void give_back();
-  void work_alone() { tenure_.reset(); }
+  void work_alone() { process_.reset(); }
   void end_hold();
   void released();
   void stop();
@@ -119,7 +121,8 @@ class SimClient {
   ClientPlan plan_;
   std::string actor_;
   State state_ = State::asking;
-  std::unique_ptr<SimTenure> tenure_;
+  std::optional<kondctl::Tenure> tenure_;
+  std::unique_ptr<SimDialogue> process_;  // drives tenure_; null: kondctl does not run
   std::unique_ptr<SimCommand> command_;
   SimClock clock_;
   int attempt_ = 0;
@@ -134,7 +137,7 @@ class SimClient {
   Duration hold_until_{0};
   Duration asked_at_{0};
   Duration interrupted_at_{0};
-  kondctl::ExitCode refusal_ = kondctl::ExitCode::failed;
+  kondctl::ClaimOutcome outcome_;  // of the last wait for a grant
   bool served_ = false;
   bool lost_ = false;
 };

@@ -14,17 +14,11 @@ namespace {
 
 constexpr int killed = 128 + SIGKILL;
 constexpr int terminated = 128 + SIGTERM;
-constexpr kondctl::RunSettings settings{.stop_grace = seconds{2}};
 
 }  // namespace
 
 SimCommand::SimCommand(World& world, Start start, Hooks hooks)
-    : world_(world),
-      work_(start.work),
-      deaf_(start.deaf),
-      code_(start.code),
-      hooks_(std::move(hooks)),
-      machine_(settings, start.ttl, start.lost_at) {}
+    : world_(world), work_(start.work), deaf_(start.deaf), code_(start.code), hooks_(std::move(hooks)) {}
 
 Duration SimCommand::runs_for() const {
   return runs_ ? std::max(std::chrono::duration_cast<Duration>(kill_at_ - now()), Duration{0}) : Duration{0};
@@ -40,12 +34,10 @@ void SimCommand::tell(const kondctl::RunEvent& event) {
 void SimCommand::execute(const kondctl::RunAction& action) {
   if (const auto* one = std::get_if<kondctl::TellGuard>(&action)) guard(one->kill_at);
   if (const auto* one = std::get_if<kondctl::SignalCommand>(&action)) hear(one->number);
-  if (const auto* one = std::get_if<kondctl::ReleaseClaim>(&action)) hooks_.release(one->until, one->succeeded);
-  if (const auto* one = std::get_if<kondctl::Exit>(&action)) hooks_.exit(one->code);
+  if (const auto* one = std::get_if<kondctl::ReleaseClaim>(&action)) hooks_.release(one->end);
   if (!std::holds_alternative<kondctl::StartCommand>(action)) return;
   runs_ = true;
   later(now() + work_, [this] { end(code_, 0); });
-  tell(kondctl::CommandStarted{});
 }
 
 void SimCommand::hear(int number) {
@@ -76,7 +68,7 @@ void SimCommand::wake_at(std::optional<MonoTime> time) {
   later(*time, [this, time] {
     if (waking_ != time) return;
     waking_.reset();
-    tell(kondctl::TimeCame{});
+    tell(kondctl::Woken{});
   });
 }
 

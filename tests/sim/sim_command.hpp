@@ -1,6 +1,5 @@
 #pragma once
 
-#include "kondctl/acquire/hold_machine.hpp"
 #include "kondctl/acquire/run_machine.hpp"
 #include "tests/sim/world.hpp"
 
@@ -16,23 +15,17 @@ namespace konductor::sim {
 class SimCommand {
  public:
   struct Start {
-    Duration ttl{0};
-    MonoTime lost_at;
     Duration work{0};
     bool deaf = false;
     int code = 0;  // with which it exits after its work
   };
   struct Hooks {
-    std::function<void(MonoTime until, bool succeeded)> release;
-    std::function<void(int code)> exit;
+    std::function<void(kondctl::WorkEnded end)> release;
     std::function<void()> left_to_the_guard;  // although kondctl was there to end it
   };
   SimCommand(World& world, Start start, Hooks hooks);
 
-  void start() { tell(kondctl::TimeCame{}); }
-  void renewed(MonoTime lost_at) { tell(kondctl::ClaimRenewed{lost_at}); }
-  void lost(const kondctl::Loss& loss) { tell(kondctl::ClaimLost{loss.why, loss.stop_by, loss.is_planned}); }
-  void released() { tell(kondctl::ClaimReleased{}); }
+  void tell(const kondctl::RunEvent& event);
   /// kondctl stands still for ever; its guard does not.
   void freeze() { frozen_ = true; }
 
@@ -42,7 +35,6 @@ class SimCommand {
  private:
   struct Life {};
 
-  void tell(const kondctl::RunEvent& event);
   void execute(const kondctl::RunAction& action);
   void hear(int number);
   void end(int code, int signal);

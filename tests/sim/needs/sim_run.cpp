@@ -36,7 +36,10 @@ std::vector<kondctl::JointNeed> needs_of(const Cast& cast, const Work& work) {
 }  // namespace
 
 SimRun::SimRun(World& world, const Cast& cast, Work& work)
-    : world_(world), work_(work), needs_(needs_of(cast, work)), machine_(needs_, world.mono(Duration{0})) {
+    : world_(world),
+      work_(work),
+      needs_(needs_of(cast, work)),
+      tenure_(needs_, {.recovers = true}, world.mono(Duration{0})) {
   for (const auto& need : needs_) {
     const SimDialogue::Start start{
         work.name, need.wish.kind->claim_resource(), need.wish.claim, {world, Duration{0}, Duration{0}}};
@@ -61,17 +64,18 @@ void SimRun::kill() {
 }
 
 bool SimRun::resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step) {
-  kondctl::JointStep next = machine_.resume(event, now);
+  kondctl::TenureStep next = tenure_.resume(event, now);
   for (const auto& error : next.errors) work_.failure += error;
   if (next.finish) work_.ended = world_.wall();
   if (next.granted) {
     work_.started = world_.wall();
     ends_at_ = now.mono + work_.takes;
   }
-  if (ends_at_ && (now.mono >= *ends_at_ || !next.losses.empty())) {
+  const bool may_work = std::ranges::all_of(next.notices, &kondctl::Notice::allows_work);
+  if (ends_at_ && (now.mono >= *ends_at_ || !may_work)) {
     ends_at_.reset();
     work_.ended = world_.wall();
-    machine_.release(now.mono + std::chrono::seconds{10}, true, next.losses.empty());
+    tenure_.release({.succeeded = true});
     next.wake_at = now.mono;
   }
   if (const auto watch = std::exchange(next.watch, std::nullopt)) lanes_[watch->lane].watch(*watch);

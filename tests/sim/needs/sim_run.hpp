@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/joint_machine.hpp"
+#include "kondctl/acquire/tenure.hpp"
 #include "tests/sim/needs/cast.hpp"
 #include "tests/sim/sim_dialogue.hpp"
 
@@ -25,7 +25,7 @@ class SimRun {
   World& world_;
   Work& work_;
   std::vector<kondctl::JointNeed> needs_;
-  kondctl::JointMachine machine_;
+  kondctl::Tenure tenure_;
   std::deque<SimDialogue> lanes_;  // each has the watch of one need; the first one also has the requests and the timer
   std::optional<MonoTime> ends_at_;
 };
