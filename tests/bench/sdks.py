@@ -36,7 +36,7 @@ def sdks(rig: Rig, blocks: int = 4, rounds: int = 20) -> None:
             ns = free_semaphore(rig)
             with (blocks_of([program, world.kubeconfig, ns, 1], {}) as in_go,
                   blocks_of([sys.executable, HERE / "block.py", ns], python_environment(world)) as in_python):
-                measured = in_turns(rounds, in_go, lambda ns=ns: kondctl_run(world, ns), in_python)
+                measured = in_turns(rounds, in_go, lambda ns=ns: kondctl_run(kondctl(world), ns), in_python)
             for samples, block in zip((go, command, python), measured):
                 samples.append(block)
         rig.clear()
@@ -117,9 +117,9 @@ def blocks_of(command: list[object], env: dict[str, str]) -> Iterator[Callable[[
         yield once
 
 
-def kondctl_run(world: World, ns: str) -> float:
+def kondctl_run(program: tuple[object, ...], ns: str) -> float:
     began = time.monotonic()
-    run(*kondctl(world, "semaphore", "run", "q", "--wait", "-q", "-n", ns, "--", "true"))
+    run(*program, "semaphore", "run", "q", "--wait", "-q", "-n", ns, "--", "true")
     return (time.monotonic() - began) * 1000
 
 

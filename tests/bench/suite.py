@@ -3,6 +3,7 @@ import json
 import traceback
 
 import command
+import distance
 import document
 import election
 import finished
@@ -35,6 +36,7 @@ SCENARIOS = {
     "sizes": footprint.sizes,
     "acquire": latency.acquire,
     "command": command.command,
+    "distance": distance.distance,
     "sdks": sdks.sdks,
     "crowd": sdks.crowd,
     "handoff": latency.handoff,

@@ -90,6 +90,9 @@ func floorBlock(ctx context.Context, o *options) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	client, events, err := prepare(ctx, o, much, true)
+	if err == nil && o.client != "" {
+		client, err = connect(&options{kubeconfig: o.client, namespace: o.namespace})
+	}
 	if err != nil {
 		return err
 	}

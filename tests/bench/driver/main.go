@@ -19,6 +19,7 @@ import (
 type options struct {
 	kubeconfig string
 	opener     string
+	client     string
 	namespace  string
 	number     int
 	rounds     int
@@ -97,6 +98,7 @@ func parse(arguments []string) (*command, *options, error) {
 	flags := flag.NewFlagSet(arguments[0], flag.ContinueOnError)
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "how to reach the API server")
 	flags.StringVar(&o.opener, "opener", "", "the kubeconfig with which floor-gated opens gates")
+	flags.StringVar(&o.client, "client", "", "another kubeconfig for the client of floor-block, but not for the stand-in")
 	flags.StringVar(&o.namespace, "namespace", "default", "where to work")
 	flags.IntVar(&o.number, "number", 1000, "how many claims, or watchers")
 	flags.IntVar(&o.rounds, "rounds", 20, "rounds that count; of acquires and handoffs three before them do not")
