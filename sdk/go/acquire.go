@@ -65,7 +65,7 @@ func (r *request) acquireFor(ctx, work context.Context) (held *Held, err error) 
 		if ttl := s.Status.TTL.Duration; ttl < r.ttl {
 			klog.FromContext(ctx).Info("The TTL is shorter than WithTTL asks for: the object's spec.ttl is the limit", "ttl", ttl)
 		}
-		held = newHeld(work, g.claim, s, since, r.stopGrace)
+		held = newHeld(withTurn(work, r.turn()), g.claim, s, since, r.stopGrace)
 		held.keep(g.watching, g.stopWatching, g.feed, since)
 		return nil
 	})
@@ -78,7 +78,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 	if r.invalid != nil {
 		return r.named(r.invalid)
 	}
-	ctx, cancel := r.limit(ctx)
+	ctx, cancel := r.limit(withTurn(ctx, r.turn()))
 	defer cancel()
 	return r.client.with(ctx, r.kind, r.name, func(ctx context.Context, t target) error {
 		for assumed := assumedTTL; ; {

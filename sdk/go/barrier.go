@@ -61,6 +61,7 @@ func (b Barrier) arrive(ctx context.Context, participant string, wait bool) erro
 	if b.round != nil {
 		fields["round"] = *b.round
 	}
+	ctx = withTurn(ctx, turn{"arrive", b.name})
 	return b.client.with(ctx, barrierKind, b.name, func(ctx context.Context, t target) error {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()

@@ -10,6 +10,7 @@ import (
 
 // wait waits until a Barrier or Gate exists, and judge ends the wait.
 func (c *Client) wait(ctx context.Context, k Kind, name string, judge func(*state) verdict) error {
+	ctx = withTurn(ctx, turn{"wait", k.singular() + " " + name})
 	return c.with(ctx, k, name, func(ctx context.Context, t target) error {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()

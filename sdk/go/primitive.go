@@ -74,6 +74,17 @@ func (p primitive) request(wait bool) *request {
 	return r
 }
 
+func (r *request) turn() turn {
+	purpose := "try"
+	if r.wait {
+		purpose = "wait"
+	} else if r.fields["pause"] != nil {
+		purpose = "pause"
+	}
+	key, _ := r.fields["key"].(string)
+	return turn{purpose, r.kind.singular() + " " + r.name, key}
+}
+
 // refuse keeps the first reason why no claim can be made. why may be nil.
 func (r *request) refuse(why error) { r.invalid = cmp.Or(r.invalid, why) }
 

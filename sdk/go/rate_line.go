@@ -13,7 +13,10 @@ import (
 var errDrawUnderWay = errors.New("the request for its units has no answer yet")
 
 // A lineID tells which calls can share their batches.
-type lineID struct{ name, key, fields string }
+type lineID struct {
+	name, key, fields string
+	isForTries        bool // see delaysTries
+}
 
 // A rateLine serves the callers of one RateLimit in the order in which they come.
 // While any of them waits, a goroutine draws one batch after the other.
@@ -25,6 +28,9 @@ type rateLine struct {
 	tickets []*ticket   // the callers that have no answer yet
 	draw    *draw       // nil if no goroutine draws
 	idle    *time.Timer // makes the client forget the line, because a program may use ever new keys
+
+	checked    int  // larger tickets need checkSizes; 0 until the operator has answered a draw
+	isChecking bool // checkSizes runs, or will
 }
 
 // A ticket is a caller that waits.
@@ -53,6 +59,8 @@ type draw struct {
 	isOverdue   bool
 }
 
+func (d *draw) isInLine() bool { return d.inLineSince != 0 && d.first.wait && d.ctx.Err() == nil }
+
 func (c *Client) rateLine(id lineID, rate primitive) *rateLine {
 	if line, found := c.rateLines.Load(id); found {
 		return line.(*rateLine)
@@ -72,6 +80,14 @@ func (l *rateLine) takeNow(n int) (ok bool) {
 		_, ok = l.stock.take(n, clock.Now())
 	}
 	return ok
+}
+
+// delaysTries reports whether a caller that does not wait would get its answer only after callers that do.
+// Such a caller uses a second line, and so asks the operator as another process would.
+func (l *rateLine) delaysTries() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.tickets, func(t *ticket) bool { return t.wait }) && !l.draw.isInLine()
 }
 
 // take waits in line for n units.
@@ -113,6 +129,51 @@ func (l *rateLine) join(t *ticket, isAgain bool) {
 	if !t.wait {
 		l.turnAwayLocked()
 	}
+	l.checkSoonLocked(0, t)
+}
+
+// checkSoonLocked notes a size that is within the burst, and plans checkSizes if one of the tickets needs it.
+func (l *rateLine) checkSoonLocked(fits int, tickets ...*ticket) {
+	l.checked = max(l.checked, fits)
+	if l.checked > 0 && !l.isChecking && slices.ContainsFunc(tickets, func(t *ticket) bool { return t.n > l.checked }) {
+		l.isChecking = true
+		time.AfterFunc(batchCycle, l.checkSizes) // most callers are served by then
+	}
+}
+
+// checkSizes fails the callers that ask for more than the burst, long before their turn.
+// A workload may not be allowed to read the burst, so a claim that does not wait asks for their units.
+func (l *rateLine) checkSizes() {
+	for largest := l.nextToCheck(); largest != nil; largest = l.nextToCheck() {
+		granted, err := l.rate.withUnits(largest.n).request(false).take(context.WithoutCancel(largest.ctx))
+		l.mu.Lock()
+		if exceedsLimit(err) {
+			l.failLocked(err, func(t *ticket) bool { return t.n >= largest.n })
+		} else {
+			l.checked = max(l.checked, largest.n)
+		}
+		if err == nil {
+			l.stock.add(largest.n, granted, 0)
+		}
+		if l.serveLocked(); l.draw != nil {
+			l.withdrawIfUselessLocked()
+		}
+		l.mu.Unlock()
+	}
+}
+
+// nextToCheck leaves out the size of the first ticket, which the draw checks.
+func (l *rateLine) nextToCheck() (largest *ticket) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	n := l.checked
+	for _, t := range l.tickets {
+		if t.wait && 0 < n && n < t.n && t.n != l.tickets[0].n {
+			largest, n = t, t.n
+		}
+	}
+	l.isChecking = largest != nil
+	return largest
 }
 
 // leave removes a ticket, and returns what it was waiting for. The last caller waits until the claim is withdrawn,
@@ -164,6 +225,7 @@ func (l *rateLine) onWaiting(d *draw, why error, inLine bool) {
 		return
 	}
 	d.inLineSince = clock.Now()
+	l.checkSoonLocked(d.size, l.tickets...)
 	l.turnAwayLocked()
 	time.AfterFunc(batchPatience, func() {
 		l.mu.Lock()
@@ -176,6 +238,9 @@ func (l *rateLine) onWaiting(d *draw, why error, inLine bool) {
 
 // concludeLocked applies the result of a draw.
 func (l *rateLine) concludeLocked(d *draw, granted clock.Instant, err error) {
+	if err == nil {
+		l.checkSoonLocked(d.size, l.tickets...)
+	}
 	hasSpare := d.size > d.first.n
 	switch {
 	case err == nil && d.inLineSince == 0:
@@ -195,7 +260,7 @@ func (l *rateLine) concludeLocked(d *draw, granted clock.Instant, err error) {
 func (l *rateLine) nextDrawLocked() *draw {
 	l.serveLocked()
 	if len(l.tickets) == 0 {
-		l.draw = nil
+		l.draw, l.checked = nil, 0 // the burst may change
 		l.idle.Reset(ceilingLifetime)
 		return nil
 	}
@@ -220,7 +285,7 @@ func (l *rateLine) serveLocked() {
 // turnAwayLocked answers the callers that do not wait, if the present draw has to.
 func (l *rateLine) turnAwayLocked() {
 	d := l.draw
-	if d.inLineSince == 0 || !d.first.wait || d.ctx.Err() != nil {
+	if !d.isInLine() {
 		return
 	}
 	why := d.why

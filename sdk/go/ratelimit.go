@@ -26,7 +26,7 @@ func (c *Client) RateLimit(name string, options ...Option) RateLimit {
 func newRateLimit(p primitive) RateLimit {
 	r := p.request(true)
 	key, _ := r.fields["key"].(string)
-	return RateLimit{p, lineID{p.name, key, fmt.Sprint(r.fields)}, r.invalid}
+	return RateLimit{p, lineID{name: p.name, key: key, fields: fmt.Sprint(r.fields)}, r.invalid}
 }
 
 // Key returns the same RateLimit for one key, such as a customer. The RateLimit must have spec.perKey.
@@ -67,6 +67,10 @@ func (l RateLimit) take(ctx context.Context, n int, wait bool) error {
 	if line.takeNow(n) {
 		return nil
 	}
+	if !wait && line.delaysTries() {
+		l.id.isForTries = true
+		line = l.client.rateLine(l.id, l.primitive)
+	}
 	ctx, cancel := l.request(wait).limit(ctx)
 	defer cancel()
 	return line.take(ctx, n, wait)
@@ -97,4 +101,18 @@ func (l RateLimit) Pause(ctx context.Context, d time.Duration) error {
 		}
 	}
 	return nil
+}
+
+// PauseRetryAfter is [RateLimit.Pause] for the value of an HTTP header Retry-After: seconds, also with a fraction, or a
+// date, which it compares with this machine's clock. For 0 or a past date it does nothing.
+// It returns [ErrRefused] if the value is empty, or names no time.
+func (l RateLimit) PauseRetryAfter(ctx context.Context, value string) error {
+	d, ok := parseRetryAfter(value, time.Now())
+	if !ok {
+		return l.named(because(ErrRefused, "Retry-After must be seconds or an HTTP date, not %.80q; if the response has no such header, use Pause", value))
+	}
+	if d == 0 {
+		return nil
+	}
+	return l.Pause(ctx, d)
 }

@@ -49,6 +49,7 @@ func (p primitive) Status(ctx context.Context) (Status, error) {
 		return Status{}, p.named(p.invalid)
 	}
 	var status Status
+	ctx = withTurn(ctx, turn{"status", p.kind.singular() + " " + p.name})
 	err := p.client.with(ctx, p.kind, p.name, func(ctx context.Context, t target) error {
 		defer p.client.lanes.reads.enter(ctx)()
 		var object *unstructured.Unstructured

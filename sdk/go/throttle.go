@@ -34,7 +34,7 @@ func (l concurrencyLimit) halved(inFlight, retryAfter int, now time.Time) concur
 
 // A throttle keeps the requests of a client within its concurrencyLimit.
 type throttle struct {
-	first chan struct{} // full while a request is first in line
+	first lane          // full while a request is first in line
 	freed chan struct{} // wakes that request
 
 	mu       sync.Mutex
@@ -43,17 +43,15 @@ type throttle struct {
 }
 
 func newThrottle() *throttle {
-	return &throttle{first: make(chan struct{}, 1), freed: make(chan struct{}, 1)}
+	return &throttle{first: lane{width: 1}, freed: make(chan struct{}, 1)}
 }
 
 // enter waits for the caller's turn. It also returns when ctx ends; the request then fails by itself.
 func (t *throttle) enter(ctx context.Context) (leave func()) {
-	select {
-	case t.first <- struct{}{}:
-		defer func() { <-t.first }()
-	case <-ctx.Done():
+	if !t.first.take(ctx) {
 		return func() {}
 	}
+	defer t.first.free()
 	for !t.tryEnter() {
 		select {
 		case <-t.freed:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -51,6 +52,57 @@ func TestLongThousandGoroutinesSendFewRequestsAtOnce(t *testing.T) {
 		w.wantEqual(tooMany.Load(), int32(0))
 		w.wantClaims("permits", 0)
 	}
+}
+
+func TestFreeLeasePassesTheCallsForASemaphore(t *testing.T) {
+	w := newWorld(t)
+	w.create(home, "Lease", ``)
+	crowdCtx, dismiss := context.WithCancel(w.ctx)
+	defer dismiss()
+	var creates atomic.Int32
+	pace := time.Tick(100 * time.Millisecond)
+	client := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
+		if !strings.Contains(r.URL.Path, "/permits") {
+			return server.RoundTrip(r)
+		}
+		creates.Add(1)
+		select {
+		case <-pace:
+		case <-crowdCtx.Done():
+		}
+		return &http.Response{StatusCode: http.StatusBadRequest, Body: http.NoBody}, nil
+	})
+	crowd := start(func() error {
+		return inParallel(400, func() error { return client.Semaphore(w.name).Do(crowdCtx, 1, nothing) })
+	})
+	w.until("the calls queue up", func() bool { return creates.Load() > 30 })
+	w.must(client.Lease(w.name).Do(w.ctx, nothing))
+	if n := creates.Load(); n > 350 {
+		w.Errorf("the Lease came after %d calls", n)
+	}
+	dismiss()
+	_ = crowd() // each was refused or cancelled
+}
+
+func TestTryOfARatePassesACallerWithoutAnAnswer(t *testing.T) {
+	w := newWorld(t)
+	w.create(home, "RateLimit", `"limit": 1, "per": "1h", "burst": 2`)
+	var isHeldUp atomic.Bool
+	tried := make(chan struct{})
+	rate := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
+		if strings.HasSuffix(r.URL.Path, "/ratelimitclaims") && !isHeldUp.Swap(true) {
+			<-tried
+		}
+		return server.RoundTrip(r)
+	}).RateLimit(w.name)
+	ctx, cancel := context.WithCancel(w.ctx)
+	waiter := start(func() error { return rate.WaitN(ctx, 2) })
+	w.until("the first claim is on its way", isHeldUp.Load)
+	err := rate.TryN(w.ctx, 1)
+	close(tried)
+	cancel()
+	w.must(err)
+	w.wantError(waiter(), context.Canceled)
 }
 
 func TestThreeSeatsServeFortyHolders(t *testing.T) {

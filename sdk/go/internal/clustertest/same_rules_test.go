@@ -209,13 +209,13 @@ func TestCallerOfARateThatGivesUpLeavesItsTurnToTheNext(t *testing.T) {
 		ctx, cancel := context.WithCancel(w.ctx)
 		large := start(func() error { return rate.WaitN(ctx, 3) })
 		w.until("it waits with just its units", func() bool { return w.untilWaiting(rate, 1).Waiting[0].Units == 3 })
-		tooLarge, small := start(func() error { return rate.WaitN(w.ctx, 4) }), start(func() error { return rate.WaitN(w.ctx, 2) })
+		w.wantError(rate.WaitN(w.ctx, 4), konductor.ErrRefused, "ExceedsLimit") // before its turn
+		small := start(func() error { return rate.WaitN(w.ctx, 2) })
 		impatient := client.RateLimit(w.name, konductor.WithWaitTimeout(100*time.Millisecond))
 		w.wantError(impatient.Wait(w.ctx), context.DeadlineExceeded) // a unit is left, but nobody overtakes
 		cancel()
 		w.wantError(large(), context.Canceled)
 		w.must(small())
-		w.wantError(tooLarge(), konductor.ErrRefused, "ExceedsLimit")
 	})
 }
 
@@ -225,7 +225,9 @@ func TestPauseStopsOneKeyOrAll(t *testing.T) {
 		rate := client.RateLimit(w.name)
 		w.wantError(rate.Wait(w.ctx), konductor.ErrRefused, "name one with Key")
 		w.wantError(rate.Pause(w.ctx, 2*time.Hour), konductor.ErrRefused, "PauseTooLong")
-		w.must(rate.Key("a").Pause(w.ctx, time.Hour))
+		w.wantError(rate.PauseRetryAfter(w.ctx, ""), konductor.ErrRefused, "no such header")
+		w.must(rate.PauseRetryAfter(w.ctx, "0"))
+		w.must(rate.Key("a").PauseRetryAfter(w.ctx, time.Now().Add(time.Hour).Format(time.RFC1123Z)))
 		w.wantRetryAfter(rate.Key("a").TryN(w.ctx, 1), time.Hour)
 		w.must(rate.Key("b").Wait(w.ctx))
 		w.must(rate.Pause(w.ctx, 30*time.Minute))
