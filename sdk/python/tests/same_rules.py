@@ -345,6 +345,20 @@ def rate_limit_grants_its_burst_and_then_is_busy(stage):
 
 
 @case
+def rate_limit_refuses_more_than_its_burst_while_others_wait(stage):
+    stage.rate_limit("r", limit=1, per="1h", burst=3)
+    rate = kondctl.rate_limit("r", timeout=60)
+    rate.take(3)
+
+    async def main():
+        tasks = [asyncio.ensure_future(rate.take_async(count)) for count in (1, 3, 4, 5)]
+        assert [type(error) for error in await asyncio.gather(*tasks[2:], return_exceptions=True)] == [kondctl.Refused] * 2
+        assert all(task.cancel() for task in tasks[:2])
+
+    asyncio.run(main())
+
+
+@case
 def acquire_holds_until_release(stage):
     queue, lock = stage.lease("l"), kondctl.lease("l")
     held = lock.acquire()

@@ -1,10 +1,12 @@
 """`rate_limit` with threads and tasks, on a Fake. A rate of one unit a day gives its burst and no more."""
 
 import asyncio
+import email.utils
 import pickle
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
 
 import pytest
 
@@ -198,9 +200,40 @@ def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
     assert_used_up()
     with pytest.raises(kondctl.Refused, match="at most"):
         asyncio.run(rate.pause_async("2h"))
-    for wrong in (0, "0", None, "soon"):
+    for wrong in (None, "", "soon", False, float("nan")):
         with pytest.raises(kondctl.UsageError, match="a pause"):
             rate.pause(wrong)
+
+
+def test_a_pause_takes_the_header_as_it_comes(fake):
+    fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="2h")
+    for key, header in enumerate(("3600.0", b"3600", email.utils.formatdate(time.time() + 3600, usegmt=True))):
+        rate = kondctl.rate_limit("llm", key=key)
+        rate.pause(header)
+        with pytest.raises(kondctl.Busy) as busy:
+            rate.take(blocking=False)
+        assert busy.value.retry_after == pytest.approx(3600, abs=PATIENCE)
+
+
+@pytest.mark.parametrize("over", [0, -0.5, timedelta(), "0", "Sun, 06 Nov 1994 08:49:37 GMT"])
+def test_a_pause_that_is_over_does_nothing(fake, over):
+    scarce(fake, burst=1)  # it refuses each pause
+    kondctl.rate_limit("llm").pause(over)
+    asyncio.run(kondctl.rate_limit("llm").pause_async(over))
+
+
+def test_a_try_waits_behind_no_caller_of_which_the_operator_says_nothing(fake, monkeypatch):
+    monkeypatch.setattr("kondctl.testing._player.Player.begin_waiting", lambda *_: None)
+    queue, rate = fake.rate_limit("llm", limit=0), kondctl.rate_limit("llm", timeout=PATIENCE)
+
+    async def main():
+        first = asyncio.ensure_future(rate.take_async())
+        await asyncio.to_thread(until, lambda: queue.waiting)
+        with pytest.raises(kondctl.Busy):
+            await rate.take_async(blocking=False)
+        assert first.cancel()
+
+    asyncio.run(main())
 
 
 def test_a_pause_of_one_key_ends_by_itself(fake):

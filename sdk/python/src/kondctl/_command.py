@@ -84,6 +84,13 @@ class Command:
         return _flag_words((name, self.flags.get(name)) for name in names)
 
 
+def seconds_in(text: str) -> float | None:
+    """Reads a text such as "1h30m"."""
+    if not re.fullmatch(f"(?:{_PART})+", text.strip()):
+        return None
+    return sum(float(number) * _SECONDS_OF[unit] for number, unit in re.findall(_PART, text))
+
+
 def duration(what: str, value: Duration | None) -> timedelta | None:
     """The value of the argument `what` as a timedelta. None stays None."""
     if value is None:
@@ -91,8 +98,8 @@ def duration(what: str, value: Duration | None) -> timedelta | None:
     seconds: object = value
     if isinstance(value, timedelta):
         seconds = value.total_seconds()
-    elif isinstance(value, str) and re.fullmatch(f"(?:{_PART})+", value.strip()):
-        seconds = sum(float(number) * _SECONDS_OF[unit] for number, unit in re.findall(_PART, value))
+    elif isinstance(value, str):
+        seconds = seconds_in(value)
     if isinstance(seconds, bool) or not isinstance(seconds, int | float):
         raise UsageError(f'{what} must be seconds, a timedelta, or a text such as "90s" or "1h30m", not {value!r}')
     if not 0 < seconds < timedelta.max.total_seconds():

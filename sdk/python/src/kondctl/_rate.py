@@ -8,6 +8,7 @@ import inspect
 import math
 import operator
 import threading
+import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -28,6 +29,7 @@ from ._command import (
 from ._errors import Timeout, UsageError
 from ._keys import with_keys
 from ._rate_line import Ticket, drop_stocks, line_for
+from ._retry_after import parse_retry_after
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -82,17 +84,20 @@ class RateLimit:
                 if taking.is_done():
                     return
 
-    def pause(self, seconds: Duration) -> None:
+    def pause(self, seconds: Duration | bytes) -> None:
         """Makes the RateLimit grant nothing for so long, or nothing to this object's key. It needs `maxPause`.
 
-        `seconds` may be the digits of a Retry-After header. The call returns when the pause has begun.
+        `seconds` may be the value of a Retry-After header, also a date. 0 or a past date does nothing.
+        The call returns when the pause has begun.
         """
-        run(self._pausing(seconds))
-        drop_stocks(self._command)
+        if command := self._pausing(seconds):
+            run(command)
+            drop_stocks(self._command)
 
-    async def pause_async(self, seconds: Duration) -> None:
-        await run_async(self._pausing(seconds))
-        drop_stocks(self._command)
+    async def pause_async(self, seconds: Duration | bytes) -> None:
+        if command := self._pausing(seconds):
+            await run_async(command)
+            drop_stocks(self._command)
 
     def status(self) -> _status.Status:
         """The waiting claims, of all keys. A process has one for all its callers."""
@@ -145,12 +150,17 @@ class RateLimit:
         flags = {"count": self._count, "wait": self._blocking or None, "timeout": self._timeout}
         return replace(self._command, flags={**self._command.flags, **flags})
 
-    def _pausing(self, seconds: Duration) -> Command:
-        if isinstance(seconds, str) and seconds.strip().isdecimal():
-            seconds = float(seconds)
+    def _pausing(self, given: Duration | bytes) -> Command | None:
+        """None: there is nothing to do. The command has `--for`, because kondctl 0.4.0 has no `--retry-after`."""
+        value = given.decode("latin-1") if isinstance(given, bytes) else given
+        seconds = parse_retry_after(value, time.time()) if isinstance(value, str) else value
+        if isinstance(seconds, timedelta):
+            seconds = seconds.total_seconds()
+        if isinstance(seconds, bool) or not isinstance(seconds, int | float) or not math.isfinite(seconds):
+            raise UsageError(f'a pause must be seconds, a timedelta, an HTTP date, or a text such as "90s", not {given!r:.80}')
+        if seconds <= 0:
+            return None
         length = duration("a pause", seconds)
-        if length is None:
-            raise UsageError("a pause needs its length, not None")
         return replace(self._command, verb="pause", flags={**self._command.flags, "for": [length]})
 
     def _taking(self, count: int | None, blocking: bool | None, timeout: Duration | None) -> _Taking:
@@ -193,6 +203,8 @@ class _Taking:
         self._timeout = timeout.total_seconds() if timeout else math.inf
         self._deadline = now() + self._timeout
         self._line = line_for(command)
+        if not blocking and self._line.delays_tries():
+            self._line = line_for(command, for_tries=True)
 
     def is_done_at_once(self) -> bool:
         return self._line.take_now(self._count)

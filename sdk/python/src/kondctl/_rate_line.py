@@ -9,7 +9,7 @@ import os
 import threading
 import weakref
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
 from . import _call
@@ -57,11 +57,21 @@ class Line:
         self._present: set[Ticket] = set()  # also those that have an outcome, and have not woken up yet
         self._has_thread = False
         self._draw: _Draw | None = None
+        self._checked = 0  # larger tickets need `_check_sizes`; 0 until the operator has answered a draw
+        self._is_checking = False  # it runs, or will
 
     def take_now(self, count: int) -> bool:
         """Takes units of the stock, if it has enough and nobody waits."""
         with self._lock:
             return not self._present and self._take(count) is not None
+
+    def delays_tries(self) -> bool:
+        """Whether a caller that does not block would get its answer only after callers that do.
+
+        Such a caller uses a second Line, and so asks the operator as another process would.
+        """
+        with self._lock:
+            return not self.reason() and any(one.blocking for one in self._tickets)
 
     def join(self, ticket: Ticket) -> None:
         """Call `leave` afterwards, also if this raises."""
@@ -79,6 +89,7 @@ class Line:
             if self._tickets and not self._has_thread:
                 threading.Thread(target=self._draw_for_all, name=f"kondctl {self.command}", daemon=True).start()
                 self._has_thread = True
+            self._check_soon([ticket])
 
     def leave(self, ticket: Ticket) -> None:
         with self._lock:
@@ -121,6 +132,14 @@ class Line:
         ticket.outcome = outcome
         ticket.wake()
 
+    def _check_soon(self, tickets: Iterable[Ticket], fits: int = 0) -> None:
+        self._checked = max(self._checked, fits)
+        if self._checked and not self._is_checking and any(one.count > self._checked for one in tickets):
+            check = threading.Timer(batches.CYCLE, self._check_sizes)  # most callers are served by then
+            check.daemon = True
+            check.start()
+            self._is_checking = True
+
     def _on_failure(self, draw: _Draw, error: Exception) -> None:
         first = draw.first
         has_spare = draw.size > first.count
@@ -151,6 +170,7 @@ class Line:
                 self._draw = _Draw(batches.batch_size(self._stock, first.count, now()), first)
             else:
                 self._draw, self._has_thread = None, False
+                self._checked = 0  # the burst may change
             return self._draw
 
     def _draw_one(self, draw: _Draw) -> None:
@@ -163,6 +183,7 @@ class Line:
                 return
             with self._lock:
                 draw.reason = event["message"]
+                self._check_soon(self._tickets, fits=draw.size)
                 for ticket in [one for one in self._tickets if not one.blocking]:
                     self._answer(ticket, Busy(draw.reason))
             if draw.waits_since is None:
@@ -182,7 +203,36 @@ class Line:
             self._draw = None
             self._stock = batches.after_grant(self._stock, draw.size, granted, throttled)
             self._serve()
+            self._check_soon(self._tickets, fits=draw.size)
         draw.call.end()
+
+    def _check_sizes(self) -> None:
+        """Refuses the callers that ask for more than the burst, long before their turn.
+
+        A workload may not be allowed to read the burst, so a claim that does not wait asks for their units.
+        """
+        while count := self._next_to_check():
+            try:
+                outcome = _call.run(replace(self.command, flags={**self.command.flags, "count": count}))["now"]
+            except Exception as error:  # noqa: BLE001 (if it lasts, the callers get it in their turn)
+                outcome = error
+            with self._lock:
+                if isinstance(outcome, Refused | UsageError):
+                    for ticket in [one for one in self._tickets if one.count >= count]:
+                        self._answer(ticket, copy.copy(outcome))
+                else:
+                    self._checked = max(self._checked, count)
+                if not isinstance(outcome, Exception):
+                    self._stock = batches.after_grant(self._stock, count, outcome, 0)
+                self._serve()
+            self._withdraw_if_useless()
+
+    def _next_to_check(self) -> int | None:
+        """Leaves out the count of the first ticket, which the draw checks."""
+        with self._lock:
+            largest = max((one.count for one in self._tickets if one.blocking and one.count != self._tickets[0].count), default=0)
+            self._is_checking = 0 < self._checked < largest
+            return largest if self._is_checking else None
 
     def _withdraw_if_useless(self) -> None:
         with self._lock:
@@ -196,7 +246,7 @@ class Line:
 
 
 # By what starts kondctl, so that no units get from one `testing.Fake` to the next.
-_lines: weakref.WeakKeyDictionary[object, dict[tuple[str, ...], Line]] = weakref.WeakKeyDictionary()
+_lines: weakref.WeakKeyDictionary[object, dict[tuple[object, ...], Line]] = weakref.WeakKeyDictionary()
 _made = itertools.count(1)
 _SWEEP_AFTER = 1024  # new Lines
 
@@ -204,8 +254,8 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_lines.clear)  # the units stay the parent's
 
 
-def line_for(command: Command) -> Line:
-    lines, key = _lines.setdefault(_call.start, {}), tuple(command.words())
+def line_for(command: Command, *, for_tries: bool = False) -> Line:
+    lines, key = _lines.setdefault(_call.start, {}), (*command.words(), for_tries)
     if line := lines.get(key):
         return line
     if next(_made) % _SWEEP_AFTER == 0:  # a program may use ever new keys
