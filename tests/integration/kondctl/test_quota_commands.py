@@ -1,7 +1,9 @@
 """The commands for rates with keys, pauses, orders and resets of one key."""
 import concurrent.futures
+import email.utils
 import json
 import sys
+import time
 
 from harness.jobs import starting_jobs
 from harness.kinds import ONCE, POOL, RATE_LIMIT, SEMAPHORE, phase
@@ -70,6 +72,17 @@ def test_a_pause_takes_no_unit_and_leaves_the_holders_other_claim_alone(world, n
         waiting, = (one["metadata"]["name"] for one in api.claims() if phase(one) == "Pending")
         answer = why(world, ns, f"ratelimitclaim/{waiting}")
         assert "paused" in answer and "its turn comes in" in answer and "held by" not in answer, answer
+
+
+def test_a_pause_takes_the_value_of_retry_after(world, ns, operator):
+    api = Primitive(world, ns, RATE_LIMIT, "api").create(**KEYED, maxPause="1h")
+    assert "nothing to do" in api.kondctl("pause", "--retry-after", "Sun Nov  6 08:49:37 1994").stderr
+    assert json.loads(api.kondctl("pause", "--retry-after=0", "-ojson").stdout) == {}
+    assert "use --for" in api.kondctl("pause", "--retry-after", "", expect=2).stderr
+    assert api.claims() == []
+    assert "pause 30m" in api.kondctl("pause", "--key=a", "--retry-after", " 1800.0\r").stdout
+    api.kondctl("pause", "--key=b", "--retry-after", email.utils.formatdate(time.time() + 1800, usegmt=True))
+    assert "paused its key" in api.kondctl("take", "--key=b", expect=3).stderr
 
 
 def test_python_takes_with_a_key_and_pauses(world, ns, operator):

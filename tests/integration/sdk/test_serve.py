@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from conformance.network import http_proxy, refusing
 from harness.credentials import Kubeconfig, allow, user
-from harness.kinds import semaphore
+from harness.kinds import LEASE, RATE_LIMIT, semaphore
 from harness.tcp_proxy import proxy_to
 from harness.world import BUILD, Client, wait_for
 
@@ -80,6 +80,24 @@ def test_few_requests_are_in_flight_and_no_renewal_waits_for_them(world, operato
         proxy.delays.clear()
         assert len({served.until("granted", number)["token"] for number in range(2, 40)}) == 38
         assert not served.seen["lost", 1]
+
+
+def test_a_free_lease_a_refusal_and_a_pause_pass_400_calls_for_a_semaphore(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 0))
+    world.api.create(ns, "leases", LEASE.primitive("free"))
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("r", maxPause="1h"))
+    with http_proxy(world, world.kubeconfig) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
+        proxy.delays["POST"] = 1  # of Permits
+        for number in range(1, 401):
+            served.begin(number, "semaphore", "hold", "q", "--wait")
+        served.begin(401, "lease", "hold", "free", "--wait")
+        served.begin(402, "semaphore", "hold", "q", "--timeout=1m")
+        for number, header in enumerate(("2.0", "0", "soon"), 403):
+            served.begin(number, "ratelimit", "pause", "r", f"--retry-after={header}", "--timeout=1m")
+        served.until("granted", 401)
+        assert [served.until("ended", number)["exitCode"] for number in range(402, 406)] == [3, 0, 0, 2]
+        assert served.seen["granted", 403] and not served.seen["granted", 404]
+        assert proxy.asked["POST"] < 350
 
 
 def test_grants_come_after_the_watch_was_cut(world, operator, ns):
