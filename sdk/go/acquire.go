@@ -92,7 +92,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 			if errors.Is(err, errExpired) {
 				assumed = max(assumed/4, shortestTTL)
 			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) && !c.sweepAfterDenial(ctx, err) {
-				return errors.Join(err, left)
+				return errors.Join(r.explainDenial(ctx, t, err), left)
 			}
 			klog.FromContext(ctx).Info("Asking again", "reason", errors.Join(err, left).Error())
 		}
@@ -121,6 +121,7 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		go r.keepPlace(inLine, c, g.feed, c.sent, assumed)
 	}
 	wasFound := false
+	var reason *waitReason
 	g.state, err = g.feed.until(ctx, func(u update, waited time.Duration) verdict {
 		g.since = max(g.since, u.renewed)
 		if r.wait && r.kind.isConsumed() && u.state == nil && !u.isDeletion {
@@ -136,6 +137,10 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		}
 		if !v.isOver && !isMissing && v.err != errNoOperator {
 			c.sweepWhileWaiting(ctx, u.state)
+			if why := u.state.condition("Granted"); reason == nil || reason.why != why {
+				reason = r.explainWait(inLine, c.target, why)
+			}
+			v.err = reason
 		}
 		return v
 	})
@@ -164,19 +169,31 @@ func (r *request) keepPlace(ctx context.Context, c *claim, f *feed, since clock.
 	c.keepRenewing(ctx, since, min(cmp.Or(r.ttl, ttl), ttl), func(u update) { f.send(ctx, u) })
 }
 
-// readTTL returns the TTL of the primitive, or 0 if it cannot be read. Claims that ask within a second share one request.
+// readTTL returns the TTL of the primitive, or 0 if it cannot be read.
 func (t target) readTTL(ctx context.Context, timeout time.Duration) time.Duration {
+	primitive := t.readShared(ctx, timeout)
+	if primitive == nil {
+		return 0
+	}
+	ttl, _ := time.ParseDuration(at[string](primitive, "spec.ttl"))
+	return cmp.Or(ttl, defaultTTL)
+}
+
+const sharedReadAge = time.Second
+
+// readShared returns the primitive, or nil if it cannot be read. Claims that ask within sharedReadAge share one request.
+func (t target) readShared(ctx context.Context, timeout time.Duration) fields {
 	o := t.primitive()
-	read, _ := t.client.ttlReads.LoadOrStore(o.api.scope, sync.OnceValue(func() time.Duration {
-		defer time.AfterFunc(time.Second, func() { t.client.ttlReads.Delete(o.api.scope) })
+	read, _ := t.client.reads.LoadOrStore(o.api.scope, sync.OnceValue(func() fields {
+		defer time.AfterFunc(sharedReadAge, func() { t.client.reads.Delete(o.api.scope) })
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 		defer cancel()
-		if primitive, _ := o.get(attempt); primitive != nil {
-			return cmp.Or(primitive.Spec.TTL.Duration, defaultTTL)
+		if primitive, err := o.api.get(attempt, o.name); err == nil {
+			return primitive.Object
 		}
-		return 0
+		return nil
 	}))
-	return read.(func() time.Duration)()
+	return read.(func() fields)()
 }
 
 // confirm makes sure that at least half of the TTL of a granted claim is left. It renews the claim if necessary.

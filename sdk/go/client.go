@@ -30,7 +30,7 @@ type Client struct {
 	namespace string
 	identity  atomic.Pointer[identity] // nil until the first use
 	lanes     lanes
-	ttlReads  sync.Map // see readTTL
+	reads     sync.Map // see readShared
 	rateLines sync.Map // a *rateLine for each lineID
 	sweeps    sync.Map // a *sweep for each scope
 

@@ -40,8 +40,7 @@ type metadata struct {
 }
 
 type spec struct {
-	TTL      metav1.Duration `json:"ttl"`
-	Reusable bool            `json:"reusable"`
+	Reusable bool `json:"reusable"`
 }
 
 type status struct {
