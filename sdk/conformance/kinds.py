@@ -1,4 +1,5 @@
 """What the clients of each other kind must do. They also play the scenarios in scenarios.OF_HELD_KINDS."""
+import email.utils
 import itertools
 import time
 from collections.abc import Callable
@@ -113,6 +114,16 @@ def pauses_only_its_key(stage: Stage) -> None:
     paused.is_refused(BUSY)
     without.is_refused(REFUSED)
     assert other.exits(0).lines(), f"{other} has not worked"
+
+
+@scenario_of(RATE_LIMIT)
+def pauses_for_each_form_of_retry_after(stage: Stage) -> None:
+    stage.create(0, limit=100, perKey={"limit": 100}, maxPause="1h")
+    later, earlier = (email.utils.formatdate(time.time() + seconds, usegmt=True) for seconds in (1800, -1800))
+    for key, header in (("number", "1800.0"), ("date", later), ("free", "0"), ("free", earlier)):
+        stage.start(f"--key={key}", f"--retry-after={header}").is_refused(0)
+    for key, code in (("number", BUSY), ("date", BUSY), ("free", 0)):
+        stage.start(f"--key={key}").exits(code)
 
 
 @scenario_of(RATE_LIMIT)

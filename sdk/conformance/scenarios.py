@@ -1,6 +1,7 @@
 """What every client must do. After each scenario Stage.judge also checks the limit and the tokens."""
 import email.utils
 import itertools
+import re
 import time
 from collections.abc import Callable
 
@@ -17,6 +18,7 @@ SCENARIOS: list[Scenario] = []  # for a Semaphore
 OF_HELD_KINDS: list[Scenario] = []  # those that also suit each other kind whose grants are held
 SHORT_TTL = 6  # seconds, of a claim that is to be lost
 SLOW = 3  # seconds that a request takes on a busy API server
+SILENT_WAIT = 9  # seconds after which a client may report a wait whose cause it does not know
 USAGE, BUSY, NOT_FOUND, REFUSED, TIMEOUT, LOST, KILLED, CANCELLED = 2, 3, 4, 5, 124, 125, 137, 143
 
 
@@ -104,6 +106,19 @@ def withdraws_if_the_wait_is_cancelled(stage: Stage) -> None:
 
 
 @scenario
+def leaves_no_claim_if_it_is_cancelled_at_the_grant(stage: Stage) -> None:
+    """The client may notice either of them first."""
+    stage.semaphore(1)
+    first, second = stage.holds(), stage.waits()
+    with second.frozen():
+        first.finish()
+        wait_for("its claim is granted", lambda: [phase(claim) for claim in stage.claims()] == ["Granted"], PATIENCE)
+        second.process.terminate()
+    second.finish(CANCELLED)
+    stage.has_claims(0)
+
+
+@scenario
 def withdraws_a_create_that_is_under_way(stage: Stage) -> None:
     stage.semaphore(1)
     proxy = stage.http_proxy()
@@ -134,6 +149,39 @@ def waits_only_for_its_key(stage: Stage) -> None:
     stage.holds("--key=another")
     first.finish()
     follows(second, first)
+
+
+@of_held_kinds
+def names_the_holder_only_if_it_has_to_wait(stage: Stage) -> None:
+    stage.for_one_holder()
+    first = stage.holds("--holder=ann-1")
+    assert "waiting" not in first.said() or first.first > first.started + SILENT_WAIT, f"{first} had no need to wait"
+    second = stage.waits()
+    second.goes_on_until("it names the holder", lambda: "ann-1" in second.said())
+
+
+@scenario
+def names_the_holder_of_its_key(stage: Stage) -> None:
+    """The status of the Semaphore shows only ten holders. A field selector must escape this key."""
+    stage.semaphore(20, perKey={"permits": 1})
+    for number in range(1, 13):
+        key = f"team={number},é\\"
+        spec = {"semaphore": "q", "holder": f"pr-{number}", "key": key}
+        stage.world.api.create(stage.ns, "permits", {"apiVersion": "sync.konductor.io/v1", "kind": "Permit",
+                                                     "metadata": {"name": f"p{number:02}"}, "spec": spec})
+    wait_for("all keys are held", lambda: {phase(claim) for claim in stage.claims()} == {"Granted"}, PATIENCE)
+    refused, waiter = stage.start(f"--key={key}").exits(BUSY), stage.waits(f"--key={key}")
+    waiter.goes_on_until("it names a holder", lambda: "pr-" in waiter.said())
+    for holder in (refused, waiter):
+        assert set(re.findall(r"\bpr-\d+", holder.said())) == {"pr-12"}, f"{holder} should name pr-12 alone"
+
+
+@scenario
+def excludes_another_process_of_its_pod(stage: Stage) -> None:
+    stage.semaphore(1)
+    first = stage.holds(pod="pod-a")
+    stage.start(pod="pod-a").is_refused(BUSY, USAGE)
+    first.works(after=time.time()).finish()
 
 
 @scenario

@@ -1,6 +1,7 @@
 """The holder program for the Python SDK: `with`, or `async with` if --asyncio is given."""
 import argparse
 import asyncio
+import logging
 import os
 import select
 import signal
@@ -72,8 +73,9 @@ async def until_sigterm(work: Any) -> None:
 def parse_arguments() -> dict[str, Any]:
     """Flags that are not given are left out."""
     parser = argparse.ArgumentParser(argument_default=argparse.SUPPRESS)
-    for flag in ("--kind", "--namespace", "--ttl", "--timeout", "--key", "--holder", "--pause", "name"):
+    for flag in ("--kind", "--namespace", "--ttl", "--timeout", "--key", "--holder", "name"):
         parser.add_argument(flag)
+    parser.add_argument("--pause", "--retry-after")
     for flag in ("--permits", "--count", "--times"):
         parser.add_argument(flag, type=int)
     for flag in ("--fail", "--asyncio"):
@@ -84,6 +86,7 @@ def parse_arguments() -> dict[str, Any]:
 
 
 def main() -> int:
+    logging.basicConfig(level=logging.INFO)
     options = parse_arguments()
     kind, is_async = options.pop("kind", "semaphore"), options.pop("asyncio", False)
     plain: Any = take if kind == "ratelimit" else work

@@ -161,7 +161,8 @@ def test_the_same_holder_finds_the_same_claim_again(world, operator, ns):
     first = acquired(world, ns, "q", "--holder", "ci-job-77")
     again = acquired(world, ns, "q", "--holder", "ci-job-77")
     assert again["adopted"] and (again["claim"], again["uid"], again["token"]) == (first["claim"], first["uid"], first["token"])
-    assert "still granted" in acquire(world, ns, "q", "--holder", "ci-job-77").stdout
+    third = acquire(world, ns, "q", "--holder", "ci-job-77")
+    assert "still granted" in third.stdout and "do not exclude each other: use --slot" in third.stderr, third
     process, claim = waiting(world, ns, "q", "--holder", "ci-job-77", "--slot", "second")
     assert claim != first["claim"], "a slot is another claim"
     process.kill()
@@ -207,9 +208,9 @@ def test_a_timeout_is_kept_to_a_tenth_of_a_second(world):
     timeouts = Timeouts(world)
     with world.operator(), world.namespace() as ns, silent_server() as silent:
         world.api.create(ns, "semaphores", semaphore("q", 1))
-        first = json.loads(acquire(world, ns, "q", "-o", "json").stdout)
+        first = json.loads(acquire(world, ns, "q", "--holder", "ann", "-o", "json").stdout)
         common = ("semaphore", "acquire", "q", "-n", ns, "--wait")
-        told = "its turn has not come; the claim is withdrawn"
+        told = "1 of 1 in use; held by ann; the claim is withdrawn"
         for _ in range(6):  # a slow operator leaves no time to say why
             held = timeouts.measure("a held semaphore", 1.7, *common)
             assert "timed out after 1.7s" in held.stderr, held.stderr
@@ -458,6 +459,13 @@ def test_who_waits_hears_that_the_semaphore_is_gone(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     code, out, err = end_of(process)
     assert code == 0 and f"there is no semaphore {ns}/q; waiting for it to be created" in err, f"{code}: {err}"
+
+
+def test_a_new_free_lease_is_granted_without_a_waiting_line(world, operator, ns):
+    for name in "abc":  # the operator marks only claims as Queued that may be as old as their Lease
+        kondctl(world, ns, "lease", "create", name)
+        said = world.kondctl("lease", "run", name, "-n", ns, "--wait", "--", "true", check=True).stderr
+        assert "waiting for" not in said, said
 
 
 def test_the_place_in_line_is_that_of_the_moment(world, operator, ns):

@@ -98,6 +98,7 @@ def test_in_a_pod_a_container_that_is_told_to_end_before_its_turn_keeps_its_plac
     kondctl(world, ns, "semaphore", "release", "q", "--holder", "first")
     done = json.loads(folder.kondctl("semaphore", "acquire", "q", "--wait", "-o", "json").stdout)
     assert done["uid"] in uids and done["adopted"] and done["holder"] == "worker", done
+    assert "this Pod already held" in folder.kondctl("semaphore", "acquire", "q").stderr
     process = folder.start("semaphore", "acquire", "q", "--wait", "--as", "b")
     until_said(process, "waiting for")
     process.send_signal(signal.SIGINT)

@@ -30,6 +30,7 @@ var (
 	fail      = flag.Bool("fail", false, "let the work fail")
 	times     = flag.Int("times", 1, "how often to take units")
 	pause     = flag.Duration("pause", 0, "pause the rate instead")
+	header    = flag.String("retry-after", "", "pause the rate for this value of the header instead")
 	key       = flag.String("key", "", "key of the claim")
 	holder    = flag.String("holder", "", "name of the holder")
 )
@@ -121,6 +122,9 @@ func workAndRelease(held *konductor.Held, err error) error {
 func take(ctx context.Context, rate konductor.RateLimit) error {
 	if *pause != 0 {
 		return rate.Pause(ctx, *pause)
+	}
+	if *header != "" {
+		return rate.PauseRetryAfter(ctx, *header)
 	}
 	takeN := rate.TryN
 	if *wait {
