@@ -19,7 +19,8 @@ konductor_library(kondctl_claim
     acquire/serve_lines.cpp
     acquire/standby.cpp
     acquire/stdio_lines.cpp
-    acquire/stdio_machine.cpp
+    acquire/stop_machine.cpp
+    acquire/tenure.cpp
     acquire/waiting_claim.cpp
     acquire/withdrawal.cpp
     claim/claim_codec.cpp
@@ -69,7 +70,8 @@ konductor_library(kondctl_claim
     acquire/serve_lines.hpp
     acquire/standby.hpp
     acquire/stdio_lines.hpp
-    acquire/stdio_machine.hpp
+    acquire/stop_machine.hpp
+    acquire/tenure.hpp
     acquire/waiting_claim.hpp
     acquire/withdrawal.hpp
     claim/claim_codec.hpp
@@ -90,6 +92,7 @@ konductor_library(kondctl_claim
     dialogue/dialogue.hpp
     dialogue/dialogue_state.hpp
     dialogue/exit_codes.hpp
+    dialogue/note.hpp
     dialogue/outage.hpp
     dialogue/progress.hpp
     dialogue/request_slot.hpp
@@ -356,9 +359,9 @@ konductor_library(kondctl_os
 konductor_library(kondctl
   SOURCES
     app.cpp
+    client/call.cpp
     client/cluster_kinds.cpp
     client/console.cpp
-    client/dialogue_driver.cpp
     client/elections.cpp
     client/evaluation_run.cpp
     client/identity.cpp
@@ -369,24 +372,21 @@ konductor_library(kondctl
     client/watch_stream.cpp
     client/watches.cpp
     commands/explanation.cpp
-    holding/circle_look.cpp
-    holding/claim_lock.cpp
-    holding/command_run.cpp
-    holding/hold_run.cpp
-    holding/joint_tenure.cpp
+    holding/claim_call.cpp
+    holding/command_call.cpp
+    holding/parent.cpp
+    holding/parent_call.cpp
     holding/reentry.cpp
-    holding/stdio_run.cpp
-    holding/tenure.cpp
-    serve/call.cpp
-    serve/claim_call.cpp
-    serve/parent_guard.cpp
+    holding/sidecar_call.cpp
     serve/request_queue.cpp
+    serve/served_call.cpp
     serve/server.cpp
     serve/wait_call.cpp
     serve/watch_hub.cpp
     verbs/acquire.cpp
     verbs/advise.cpp
     verbs/check.cpp
+    verbs/claiming.cpp
     verbs/common.cpp
     verbs/completing.cpp
     verbs/dashboard.cpp
@@ -408,7 +408,6 @@ konductor_library(kondctl
     verbs/plugin_verify.cpp
     verbs/release.cpp
     verbs/renew.cpp
-    verbs/run.cpp
     verbs/show.cpp
     verbs/showing.cpp
     verbs/surveying.cpp
@@ -417,12 +416,13 @@ konductor_library(kondctl
     verbs/wait.cpp
     verbs/waiting.cpp
     verbs/why.cpp
+    why/deadlock_search.cpp
     why/survey.cpp
   HEADERS
     app.hpp
+    client/call.hpp
     client/cluster_kinds.hpp
     client/console.hpp
-    client/dialogue_driver.hpp
     client/elections.hpp
     client/evaluation_run.hpp
     client/identity.hpp
@@ -434,21 +434,19 @@ konductor_library(kondctl
     client/watch_stream.hpp
     client/watches.hpp
     commands/explanation.hpp
-    holding/circle_look.hpp
-    holding/claim_lock.hpp
-    holding/command_run.hpp
-    holding/hold_run.hpp
-    holding/joint_tenure.hpp
+    holding/claim_call.hpp
+    holding/command_call.hpp
+    holding/parent.hpp
+    holding/parent_call.hpp
     holding/reentry.hpp
-    holding/stdio_run.hpp
-    holding/tenure.hpp
-    serve/call.hpp
-    serve/parent_guard.hpp
+    holding/sidecar_call.hpp
     serve/request_queue.hpp
+    serve/served_call.hpp
     serve/server.hpp
     serve/watch_hub.hpp
     verbs/actions.hpp
     verbs/check.hpp
+    verbs/claiming.hpp
     verbs/deletion_warning.hpp
     verbs/evaluation.hpp
     verbs/follow.hpp
@@ -459,6 +457,7 @@ konductor_library(kondctl
     verbs/showing.hpp
     verbs/surveying.hpp
     verbs/waiting.hpp
+    why/deadlock_search.hpp
     why/survey.hpp
   LINK konductor::kondctl_check konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json

@@ -19,6 +19,7 @@
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/check.hpp"
+#include "kondctl/verbs/claiming.hpp"
 #include "kondctl/verbs/history.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
@@ -70,12 +71,12 @@ struct Understood {
 };
 
 // Errors, help and `-v` are about all plugins. An observed kind may be about objects of other kinds. So may the
-// deadlock that a `run` inside a `run` looks for.
+// deadlock that a wait inside a `run` searches for.
 bool is_about_one_kind(const CommandLine& line) {
   const auto* invocation = std::get_if<Invocation>(&line);
   return invocation != nullptr && invocation->purpose == Invocation::Purpose::action && invocation->kind != nullptr &&
          invocation->kind->mode != core::Mode::observed && invocation->global.verbosity == 0 &&
-         (invocation->action != core::Action::run || variable(enclosing_variable).empty());
+         (!invocation->claim.wait || variable(enclosing_variable).empty());
 }
 
 // Lines that a plugin prints would destroy the picture.
@@ -129,9 +130,9 @@ ExitCode act(Session& session, std::span<const core::KindDeclaration> kinds, Plu
   }
   warnings.print_on(session.console);
   switch (session.invocation.action) {
-    case core::Action::acquire: return acquire(session);
-    case core::Action::run: return run(session, kinds);
-    case core::Action::hold: return hold(session);
+    case core::Action::acquire:
+    case core::Action::run:
+    case core::Action::hold: return get_claims(session, kinds);
     case core::Action::renew: return renew(session);
     case core::Action::release: return release(session);
     case core::Action::hand_over:

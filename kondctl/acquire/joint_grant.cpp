@@ -1,7 +1,11 @@
 #include "kondctl/acquire/joint_grant.hpp"
 
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/acquire/stop_machine.hpp"
 #include "kondctl/claim/enclosing.hpp"
+#include "kondctl/dialogue/advice.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -23,6 +27,27 @@ Duration margin_of(Duration ttl) {
   return MonoTime{} - stop_times(MonoTime{}, ttl, Duration{0}).kill;
 }
 
+nlohmann::json facts_of_grant(const GrantedClaim& claim) {
+  const auto& [wish, grant] = claim;
+  nlohmann::json facts = {{"kind", wish.kind->names.kind},
+                          {"name", wish.primitive.name},
+                          {"namespace", wish.primitive.ns},
+                          {"claim", wish.claim.name},
+                          {"uid", grant.uid},
+                          {"token", grant.token},
+                          {"tokenString", std::to_string(grant.token)},
+                          {"units", grant.units},
+                          {"ttl", kube::to_string(grant.ttl)},
+                          {"lifetime", to_string(grant.lifetime)},
+                          {"holder", wish.holder},
+                          {"adopted", grant.adopted},
+                          {"release", release_command(*wish.kind, wish.primitive, wish.claim)}};
+  if (!grant.given.empty()) facts["given"] = grant.given;
+  if (grant.is_used_up)
+    for (const char* member : {"ttl", "lifetime", "release"}) facts.erase(member);
+  return facts;
+}
+
 }  // namespace
 
 JointTerm joint_term(std::span<const GrantedClaim> claims) {
@@ -33,14 +58,15 @@ JointTerm joint_term(std::span<const GrantedClaim> claims) {
   return term;
 }
 
-std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, std::size_t main, const std::string& ns) {
-  const ClaimWish& named = claims[main].wish;
-  std::map<std::string, std::string> values = {{"TOKEN", std::to_string(claims[main].grant.token)},
+std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, const GrantedClaim& main,
+                                      const std::string& ns) {
+  const ClaimWish& named = main.wish;
+  std::map<std::string, std::string> values = {{"TOKEN", std::to_string(main.grant.token)},
                                                {"CLAIM", named.claim.name},
                                                {"CLAIM_NAMESPACE", named.claim.ns},
                                                {"PRIMITIVE", named.primitive.name},
                                                {"NAMESPACE", named.primitive.ns}};
-  if (const std::string& given = claims[main].grant.given; !given.empty())
+  if (const std::string& given = main.grant.given; !given.empty())
     values["GIVEN"] = values[as_variable(named.kind->given_word)] = given;
   std::vector<std::string> held = claims.front().wish.enclosing;
   std::vector<std::string> callers = named.callers;
@@ -60,6 +86,14 @@ std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, std:
                                         std::string(callers_variable) + "=" + enclosing_list(callers)};
   for (const auto& [name, value] : values) variables.push_back("KONDUCTOR_" + as_variable(name) + "=" + value);
   return variables;
+}
+
+nlohmann::json facts_of_grants(std::span<const GrantedClaim> claims) {
+  nlohmann::json facts = facts_of_grant(claims.front());
+  if (claims.size() == 1) return facts;
+  for (const GrantedClaim& claim : claims)
+    facts["parts"].emplace_back(facts_of_grant(claim))["claimNamespace"] = claim.wish.claim.ns;
+  return facts;
 }
 
 }  // namespace konductor::kondctl

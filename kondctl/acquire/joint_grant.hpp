@@ -22,8 +22,11 @@ struct JointTerm {
 [[nodiscard]] JointTerm joint_term(std::span<const GrantedClaim> claims);
 
 /// Returns "NAME=VALUE" for the command, enclosing_variable first. Variables without the name of a primitive are about
-/// `claims[main]`. `ns` is the namespace that these names leave out.
-[[nodiscard]] std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, std::size_t main,
+/// `main`. `ns` is the namespace that these names leave out.
+[[nodiscard]] std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, const GrantedClaim& main,
                                                     const std::string& ns);
+
+/// Returns the first grant as -o json shows it. If there are several, `parts` has them all.
+[[nodiscard]] nlohmann::json facts_of_grants(std::span<const GrantedClaim> claims);
 
 }  // namespace konductor::kondctl

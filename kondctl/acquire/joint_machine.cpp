@@ -2,7 +2,7 @@
 
 #include "core/model/asking_order.hpp"
 #include "kondctl/acquire/claim_words.hpp"
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/acquire/stop_machine.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -116,8 +116,8 @@ void JointMachine::on_outcome(std::size_t index, const ClaimOutcome& outcome) {
     const bool is_dropped = std::exchange(attempt, {}).is_leaving;
     if (!is_dropped && !failure_) failure_ = outcome.is_done_already ? ExitCode::done : outcome.code;
     if ((is_dropped && !outcome.leaves_claim) || outcome.message.empty()) return;
-    (outcome.is_done_already ? step_.notes : step_.errors).push_back(outcome.message);
-    return;
+    if (outcome.is_done_already) return step_.notes.push_back({outcome.message});
+    return step_.errors.push_back(outcome.message);
   }
   attempt.asking.reset();
   attempt.grant = *outcome.grant;
@@ -128,8 +128,9 @@ void JointMachine::on_outcome(std::size_t index, const ClaimOutcome& outcome) {
   if (attempt.is_announced && !attempt.grant.adopted) return drop(index);
   if (wish.intent == core::Intent::reserve)
     step_.notes.push_back(
-        subject_of(wish) +
-        " was used up at once, also if the command does not start: upgrade the operator, which cannot reserve");
+        {subject_of(wish) +
+             " was used up at once, also if the command does not start: upgrade the operator, which cannot reserve",
+         Topic::setup});
   on_holding(index, Woken{});
 }
 
@@ -261,7 +262,7 @@ bool JointMachine::wind_up() {
   }
   is_finished_ = std::ranges::all_of(parts_, &Attempt::is_idle, &Part::attempt);
   if (is_finished_) step_.finish = failure_;
-  if (is_finished_ && !problems_.empty()) step_.notes.push_back(problems_);
+  if (is_finished_ && !problems_.empty()) step_.notes.push_back({problems_});
   return false;
 }
 
@@ -291,7 +292,7 @@ void JointMachine::drop(std::size_t index) {
   Attempt& attempt = parts_[index].attempt;
   attempt.is_leaving = true;
   if (!attempt.holding) return drive(index, Signalled{Signal::terminate});
-  attempt.holding->give_back(now_.mono + RunSettings{}.release_time);
+  attempt.holding->give_back(now_.mono + release_timeout);
   drive(index, Woken{});
 }
 

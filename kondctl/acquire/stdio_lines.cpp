@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <chrono>
+#include <sstream>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -17,22 +18,35 @@ double seconds_since_boot(MonoTime time) {
   return std::chrono::duration<double>(time.time_since_epoch()).count();
 }
 
-std::string_view name_of(Notice::Event event) {
-  switch (event) {
-    case Notice::Event::granted: return "granted";
-    case Notice::Event::renewed: return "renewed";
-    case Notice::Event::revoking: return "revoking";
-    case Notice::Event::lost: break;
+std::string_view name_of(Notice::State state) {
+  switch (state) {
+    case Notice::State::granted: return "granted";
+    case Notice::State::renewed: return "renewed";
+    case Notice::State::revoking: return "revoking";
+    default: return "lost";
   }
-  return "lost";
 }
 
 }  // namespace
 
 nlohmann::json members_of(const Notice& notice) {
-  nlohmann::json members = {{"event", name_of(notice.event)}, {"deadline", seconds_since_boot(notice.deadline)}};
-  if (notice.stop_at) members["stopAt"] = seconds_since_boot(*notice.stop_at);
+  nlohmann::json members = {{"event", name_of(notice.state)}, {"deadline", seconds_since_boot(notice.times.kill)}};
+  if (notice.allows_work()) members["stopAt"] = seconds_since_boot(notice.times.terminate);
   if (!notice.message.empty()) members["message"] = notice.message;
+  return members;
+}
+
+nlohmann::json members_of(const Note& note) {
+  return {{"event", "note"}, {"message", kube::trimmed(note.text)}};
+}
+
+nlohmann::json members_of(const Ending& ending) {
+  std::string message = ending.code == ExitCode::interrupted ? ending.how_interrupted : "";
+  std::istringstream errors(ending.errors);
+  for (std::string line; std::getline(errors, line);) message += (message.empty() ? "" : "; ") + line;
+  nlohmann::json members = {{"event", "ended"}, {"exitCode", static_cast<int>(ending.exit_code())}};
+  if (!message.empty()) members["message"] = message;
+  if (!ending.warning.empty()) members["warning"] = ending.warning;
   return members;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kondctl/acquire/stdio_machine.hpp"
+#include "kondctl/acquire/stop_machine.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -12,8 +12,21 @@
 /// The format of `hold --stdio`, which docs/stdio.md promises to other programs.
 namespace konductor::kondctl {
 
-/// Returns the members of the line for a notice.
+/// How a call has ended.
+struct Ending {
+  ExitCode code = ExitCode::done;
+  std::string how_interrupted = {};
+  std::string errors = {};  // one on each line
+  std::string warning = {};
+
+  /// A wait that the parent ends is no Ctrl-C.
+  [[nodiscard]] ExitCode exit_code() const { return code == ExitCode::interrupted ? ExitCode::terminated : code; }
+};
+
+/// Each returns the fields of a line.
 [[nodiscard]] nlohmann::json members_of(const Notice& notice);
+[[nodiscard]] nlohmann::json members_of(const Note& note);
+[[nodiscard]] nlohmann::json members_of(const Ending& ending);
 
 /// Returns what a line of standard input says. Letter case, and blanks around the word, do not count. Returns nothing
 /// for an unknown word.

@@ -9,8 +9,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <sstream>
-
 namespace konductor::kondctl {
 
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
@@ -45,8 +43,7 @@ std::string missing_kind_in(std::span<const std::string> args, std::span<const c
   Invocation invocation;
   for (const std::string& file : given_to("--kubeconfig", args)) invocation.global.kubeconfig = file;
   for (const std::string& context : given_to("--context", args)) invocation.global.context = context;
-  std::ostringstream unheard;
-  Console silent(unheard, unheard, invocation.global);
+  Console silent([](const Note&) {}, invocation.global);
   const auto session = Session::open(invocation, silent, kube::mono_now(), Session::Asks::nothing);
   if (!session) return {};
   const MissingKinds missing = find_missing_kinds(**session, loaded);

@@ -20,32 +20,32 @@ constexpr std::chrono::milliseconds moment{20};
 }  // namespace
 
 void Console::print(std::string_view text) {
-  if (finds_room(StandardFile::output)) out_ << text << std::flush;
+  if (!sink_ && finds_room(StandardFile::output)) *out_ << text << std::flush;
 }
 
 bool Console::has_failed() const {
-  return !out_;
+  return !sink_ && !*out_;
 }
 
-void Console::error(std::string_view sentence) {
-  if (said_.size() < longest_memory) said_.append(sentence).append("\n");
-  say(sentence);
+void Console::write(const Note& printed) {
+  if (sink_) return sink_(printed);
+  if (finds_room(StandardFile::error)) *err_ << printed.text << std::flush;
 }
 
-void Console::say(std::string_view sentence) {
-  if (finds_room(StandardFile::error))
-    err_ << "kondctl: " + kube::one_line(sentence, longest_sentence) + '\n' << std::flush;
+void Console::say(std::string_view sentence, Topic topic) {
+  write({"kondctl: " + kube::one_line(sentence, longest_sentence) + '\n', topic});
 }
 
-void Console::note(std::string_view sentence) {
-  if (!quiet_) say(sentence);
+void Console::note(std::string_view sentence, Topic topic) {
+  if (topic == Topic::error && said_.size() < longest_memory) said_.append(sentence).append("\n");
+  if (topic == Topic::error || !quiet_) say(sentence, topic);
 }
 
 void Console::warning(std::string_view text) {
   if (quiet_ || warnings_.size() == most_warnings) return;
   const auto [line, is_new] = warnings_.insert(kube::one_line(text, longest_warning));
   if (!is_new) return;
-  if (finds_room(StandardFile::error)) err_ << "Warning: " + *line + '\n' << std::flush;
+  write({"Warning: " + *line + '\n', Topic::setup});
   if (warnings_.size() == most_warnings) say("further warnings of the API server are not shown");
 }
 
@@ -54,8 +54,8 @@ void Console::detail(std::string_view sentence) {
 }
 
 void Console::lines(std::string_view sentence, std::string_view text) {
-  note(sentence);
-  if (!quiet_ && finds_room(StandardFile::error)) err_ << text << std::flush;
+  note(sentence, Topic::setup);
+  if (!quiet_) write({std::string(text), Topic::setup});
 }
 
 bool Console::finds_room(StandardFile file) const {

@@ -1,12 +1,15 @@
 #pragma once
 
 #include "kondctl/commands/options.hpp"
+#include "kondctl/dialogue/note.hpp"
 #include "kondctl/os/file.hpp"
 
+#include <functional>
 #include <iosfwd>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace konductor::kondctl {
 
@@ -14,19 +17,22 @@ namespace konductor::kondctl {
 class Console {
  public:
   Console(std::ostream& out, std::ostream& err, const GlobalOptions& options)
-      : out_(out), err_(err), verbosity_(options.verbosity), quiet_(options.quiet) {}
+      : out_(&out), err_(&err), verbosity_(options.verbosity), quiet_(options.quiet) {}
+  /// `sink` gets what `err` would get. Results are dropped.
+  Console(std::function<void(const Note& printed)> sink, const GlobalOptions& options)
+      : sink_(std::move(sink)), verbosity_(options.verbosity), quiet_(options.quiet) {}
 
   /// Prints a result, unchanged.
   void print(std::string_view text);
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
   [[nodiscard]] bool has_failed() const;
   /// Says why the exit code is not 0.
-  void error(std::string_view sentence);
+  void error(std::string_view sentence) { note(sentence, Topic::error); }
   /// Returns whether an earlier error contained these words.
   [[nodiscard]] bool has_said(std::string_view words) const { return said_.find(words) != std::string::npos; }
   [[nodiscard]] const std::string& errors() const { return said_; }
-  /// Prints a sentence that is worth knowing. Not with -q.
-  void note(std::string_view sentence);
+  /// Prints a sentence that is worth knowing. With -q it prints only errors.
+  void note(std::string_view sentence, Topic topic = Topic::none);
   /// Prints a warning of the API server as kubectl does: "Warning: TEXT". Prints each text once, and only the first
   /// few. Not with -q.
   void warning(std::string_view text);
@@ -40,11 +46,13 @@ class Console {
   void never_wait() { waits_ = false; }
 
  private:
-  void say(std::string_view sentence);
+  void say(std::string_view sentence, Topic topic = Topic::none);
+  void write(const Note& printed);
   [[nodiscard]] bool finds_room(StandardFile file) const;
 
-  std::ostream& out_;
-  std::ostream& err_;
+  std::ostream* out_ = nullptr;  // both are null if there is a sink
+  std::ostream* err_ = nullptr;
+  std::function<void(const Note& printed)> sink_;
   int verbosity_;
   bool quiet_;
   bool waits_ = true;

@@ -62,7 +62,7 @@ void EvaluationRun::start(std::function<void(const WaitOutcome& outcome)> finish
 void EvaluationRun::tell(const EvaluationEvent& event) {
   if (outcome_) return;
   EvaluationStep step = machine_.resume(event, session_.client->now());
-  for (const std::string& note : step.notes) session_.console.note(note);
+  for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
   outcome_ = std::move(step.finish);
   // Post this, because a watch may have called us and must not change now.
   boost::asio::post(session_.io, [this] {

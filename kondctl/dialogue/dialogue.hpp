@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kondctl/dialogue/note.hpp"
 #include "kondctl/dialogue/request_slot.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/error.hpp"
@@ -83,7 +84,7 @@ struct DialogueStep {
   std::optional<Watching> watch;    // start this watch, and stop the earlier one of its lane
   bool prepare = false;             // open a connection for later requests: the watch may have taken the only one
   std::optional<MonoTime> wake_at;  // send Woken at this time, unless another event comes first
-  std::vector<std::string> notes;   // messages for stderr
+  std::vector<Note> notes;
 };
 
 }  // namespace konductor::kondctl

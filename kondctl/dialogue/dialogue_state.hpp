@@ -42,7 +42,7 @@ struct DialogueState {
     now = at;
     step = {};
   }
-  void note(std::string text) { step.notes.push_back(std::move(text)); }
+  void note(std::string text, Topic topic = Topic::none) { step.notes.push_back({std::move(text), topic}); }
 
   void plan(RequestSlot& slot, NextAsk next) {
     // An overloaded server asks for up to 32 s. By then the claim may have expired, or the time to delete it is over.

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <fmt/format.h>
-#include <functional>
 
 namespace konductor::kondctl {
 namespace {
@@ -85,13 +84,6 @@ boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Ses
       session.async_ask(kube::get(wish.kind->primitive_resource(), wish.primitive), doing(Ask::look_up, wish), until);
   auto object = co_await std::move(asking);
   co_return judge_reentry(session, wish, held, std::move(object));
-}
-
-std::optional<ClaimOutcome> refusal_of_reentry(Session& session, const ClaimWish& wish) {
-  std::optional<ClaimOutcome> refusal;
-  if (std::ranges::any_of(wish.callers, std::bind_front(may_be_of, std::cref(wish))))
-    session.complete_unless_signalled(keep(async_refusal_of_reentry(session, wish), refusal));
-  return refusal;
 }
 
 }  // namespace konductor::kondctl

@@ -1,6 +1,6 @@
 #include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/evaluation_run.hpp"
-#include "kondctl/serve/call.hpp"
+#include "kondctl/serve/served_call.hpp"
 #include "kondctl/verbs/evaluation.hpp"
 #include "kondctl/verbs/waiting.hpp"
 #include "kondctl/wait/remote_join_machine.hpp"
@@ -14,62 +14,24 @@
 namespace konductor::kondctl {
 namespace {
 
-/// Joins a primitive, waits for it, or does both.
-class WaitCall : public Call {
- public:
-  using Call::Call;
-
- private:
-  void on_turn() override {
-    WaitWish wish = wish_to_wait(session());
-    if (session().invocation.action == core::Action::join) {
-      const auto place = place_claim(session(), session().invocation);
-      if (!place) return end(report(session().console, place.error()));
-      wish = wish_to_join(session(), *place);
-    }
-    if (wish.join && wish.join->is_elsewhere()) {
-      remote_.emplace(wish, dialogue_settings(session()), patient_from());
-    } else {
-      local_.emplace(wish, dialogue_settings(session()), patient_from());
-    }
-    tell(Woken{});
-  }
-
-  void resume(const DialogueEvent& event, DialogueStep& step) override {
-    if (!remote_ && !local_) return;
-    const Now now = session().client->exact_now();
-    auto next = remote_ ? remote_->resume(event, now) : local_->resume(event, now);
-    const auto outcome = std::move(next.finish);
-    step = std::move(next);
-    if (!outcome) return;
-    if (!outcome->message.empty()) session().console.error(outcome->message);
-    end(outcome->code);
-  }
-
-  void on_finish(WorkEnded /*end*/) override { tell(Signalled{Signal::interrupt}); }
-
-  std::optional<WaitMachine> local_;
-  std::optional<RemoteJoinMachine> remote_;
-};
-
 /// Waits for conditions. An EvaluationRun has its own watches and timer.
 class EvaluationCall : public Call {
  public:
-  using Call::Call;
+  EvaluationCall(Session& session, std::span<const core::KindDeclaration> kinds) : Call(session), kinds_(kinds) {}
 
  private:
-  void on_turn() override { spawn(start()); }
-  void resume(const DialogueEvent& /*event*/, DialogueStep& /*step*/) override {}
+  void begin() override { spawn(evaluate()); }
+  DialogueStep resume(const DialogueEvent& /*event*/, Now /*now*/) override { return {}; }
 
-  void on_finish(WorkEnded /*end*/) override {
+  void on_signal(int /*number*/) override {
     if (!run_) return end(ExitCode::interrupted);
     run_->signal(Signal::interrupt);
   }
 
-  boost::asio::awaitable<void> start() {
-    Evaluation& evaluation = evaluation_.emplace(session(), services().kinds);
+  boost::asio::awaitable<void> evaluate() {
+    Evaluation& evaluation = evaluation_.emplace(session(), kinds_);
     if (evaluation.has_unknown_types()) {
-      const MissingKinds missing = co_await async_find_missing_kinds(session(), services().kinds);
+      const MissingKinds missing = co_await async_find_missing_kinds(session(), kinds_);
       if (!has_ended()) evaluation.warn_of(missing);
     }
     if (has_ended()) co_return;
@@ -91,15 +53,28 @@ class EvaluationCall : public Call {
     }
   }
 
+  std::span<const core::KindDeclaration> kinds_;
   std::optional<Evaluation> evaluation_;
   std::optional<EvaluationRun> run_;
 };
 
 }  // namespace
 
-std::shared_ptr<Call> make_wait_call(Services& services, CallId id, Invocation invocation) {
-  if (invocation.name.empty()) return std::make_shared<EvaluationCall>(services, id, std::move(invocation));
-  return std::make_shared<WaitCall>(services, id, std::move(invocation));
+Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const core::KindDeclaration> kinds,
+                                             MonoTime started) {
+  if (session.invocation.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
+  WaitWish wish = wish_to_wait(session);
+  if (session.invocation.action == core::Action::join) {
+    const auto place = place_claim(session, session.invocation);
+    if (!place) return place.error();
+    wish = wish_to_join(session, *place);
+  }
+  const auto call_of = [&session](auto machine) -> std::unique_ptr<Call> {
+    return std::make_unique<MachineCall<decltype(machine)>>(session, std::move(machine));
+  };
+  const DialogueSettings settings = dialogue_settings(session);
+  if (wish.join && wish.join->is_elsewhere()) return call_of(RemoteJoinMachine(wish, settings, started));
+  return call_of(WaitMachine(wish, settings, started));
 }
 
 }  // namespace konductor::kondctl

@@ -19,10 +19,6 @@
 /// One function for each action that kondctl has code for. Each prints what it did, and returns the exit code.
 namespace konductor::kondctl {
 
-ExitCode acquire(Session& session);
-/// `kinds` has all kinds if this process runs inside another `run`.
-ExitCode run(Session& session, std::span<const core::KindDeclaration> kinds);
-ExitCode hold(Session& session);
 ExitCode renew(Session& session);
 ExitCode release(Session& session);
 /// Hands the claim over to the claim of --to, or to whichever is next.
@@ -94,17 +90,8 @@ void name_own_claim(ClaimPlace& place, const std::string& name);
 
 /// Prints what was done to a claim, in the format of -o: `facts` as JSON or YAML, or otherwise the sentence. If the
 /// claim is in another namespace than its primitive, the JSON also says in which.
-void print_claim(Session& session, const ClaimPlace& place, const nlohmann::json& facts, const std::string& sentence);
-/// Returns a grant as -o json shows it.
-[[nodiscard]] nlohmann::json facts_of_grant(const core::KindDeclaration& kind, const ClaimPlace& place,
-                                            const ClaimOutcome::Grant& grant);
-/// Returns a grant as the line `granted` of docs/stdio.md shows it.
-[[nodiscard]] nlohmann::json members_of_grant(const core::KindDeclaration& kind, ClaimPlace place,
-                                              const ClaimOutcome::Grant& grant);
-/// Fails if --parent-pid is not our parent, or if --signal-parent cannot reach it.
-Result<void> check_parent(const HoldingOptions& asked);
-/// Prints a grant as the result.
-void print_grant(Session& session, const ClaimPlace& place, const ClaimOutcome::Grant& grant);
+void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
+                 const std::string& sentence);
 
 /// Returns the existing claim that a command line means. Fails if the command line does not say enough.
 Result<ClaimPlace> place_known_claim(const Session& session);
@@ -117,9 +104,6 @@ Result<void> check_meant(const Session& session, const ClaimPlace& place, const 
                          const ClaimSnapshot& view);
 /// Prints an error, and returns its exit code. The code is 124 if the user's own --timeout is over.
 ExitCode give_up(Session& session, const Error& error, kube::MonoTime until);
-
-/// Returns the exit code of an attempt to get a claim. --conflict-exit-code replaces the code for "not available".
-[[nodiscard]] ExitCode code_of(const Session& session, ExitCode code);
 
 /// Returns what -o name prints: "widget.sync.konductor.io/q" and a line break.
 std::string resource_line(const std::string& singular, const std::string& group, const std::string& name);

@@ -7,9 +7,8 @@
 #include "kondctl/claim/claim_name.hpp"
 #include "kondctl/claim/claim_owner.hpp"
 #include "kondctl/client/elections.hpp"
-#include "kondctl/holding/tenure.hpp"
-#include "kondctl/os/signals.hpp"
 #include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/claiming.hpp"
 #include "kube/client/election_record.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/api_catalogue.hpp"
@@ -17,7 +16,6 @@
 #include <nlohmann/json.hpp>
 
 #include <random>
-#include <sstream>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -78,46 +76,43 @@ void read_permissions(EvidenceReader& read, const Session& session, Evidence& se
   }
 }
 
-/// Takes and releases a claim by the code of `run`. This closes the connections of the session.
+/// Releases its claim at the grant.
+class TrialCall : public ClaimCall {
+ public:
+  using ClaimCall::ClaimCall;
+  // After SIGTERM the claim of a Pod would stay in the queue.
+  void on_signal(int /*number*/) override {
+    if (!was_granted()) ClaimCall::on_signal(SIGINT);
+  }
+
+ private:
+  void on_notice(const Notice& /*notice*/) override { release({}); }
+};
+
+/// This closes the connections of the session.
 TriedClaim try_claim(const Session& checking, Invocation asked) {
   asked.claim.slot = random_slot(std::random_device{}());  // never adopts, and then releases, a claim of this Pod
-  std::ostringstream unheard;
-  Console silent(unheard, unheard, asked.global);
+  Console silent([](const Note&) {}, asked.global);
   const kube::MonoTime began = kube::mono_now();
   const auto session = checking.sibling(asked, silent, began);
   TriedClaim tried{asked.kind->word() + "/" + kube::to_string(session->primitive())};
-  const auto place = place_claim(*session, asked);
-  if (!place) {
-    tried.outcome.message = place.error().detail;
+  auto plan = plan_claims(*session);
+  if (!plan) {
+    tried.outcome.message = plan.error().detail;
     return tried;
   }
-  ClaimWish wish = wish_for(asked, *place);
+  ClaimWish& wish = plan->needs.front().wish;
   wish.holder = "kondctl-check";
   wish.leaves_denial = false;
   wish.callers.clear();  // only the operator's own answer proves something
-  std::optional<Tenure> tenure;
-  Tenure::Hooks hooks;
-  hooks.asking = [&](const ClaimStep& step) {
+  plan->needs.front().inspect = [&](const ClaimStep& step) {
     tried.to_answer = kube::mono_now() - began;
     if (step.finish) tried.outcome = *step.finish;
   };
-  hooks.granted = [&](const ClaimOutcome::Grant&) { tenure->release(kube::mono_now() + withdrawal_patience); };
-  hooks.released = [&](const std::string& problem) {
-    tried.to_release = kube::mono_now() - began - tried.to_answer;
-    tried.release_error = problem;
-    tenure->end(0);
-  };
-  hooks.renewed = [](MonoTime) {};
-  hooks.lost = [](const Loss&) {};
-  hooks.look = [] { return std::optional<MonoTime>(); };
-  tenure.emplace(*session, std::move(wish), std::move(hooks));
-  boost::asio::signal_set signals(session->io);
-  hear(signals, ending_signals);
-  // After Signal::terminate the claim of a Pod would stay in the queue.
-  await_signals(signals, [&tenure](int) {
-    if (!tenure->was_granted()) tenure->signal(Signal::interrupt);
-  });
-  tenure->run(claim_settings(*session, asked));
+  TrialCall call(*session, std::move(*plan));
+  run_alone(call);
+  tried.to_release = kube::mono_now() - began - tried.to_answer;
+  tried.release_error = call.warning();
   return tried;
 }
 

@@ -158,22 +158,19 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   return wish;
 }
 
-ExitCode code_of(const Session& session, ExitCode code) {
-  return code == ExitCode::not_available ? static_cast<ExitCode>(session.invocation.claim.conflict_exit_code) : code;
-}
-
-void print_claim(Session& session, const ClaimPlace& place, const nlohmann::json& facts, const std::string& sentence) {
+void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,
+                 const std::string& sentence) {
   const Format format = session.invocation.global.output;
   switch (format) {
     case Format::json:
     case Format::yaml: {
       nlohmann::json all = facts;
-      if (place.claim.ns != facts.value("namespace", "")) all["claimNamespace"] = place.claim.ns;
+      if (claim.ns != facts.value("namespace", "")) all["claimNamespace"] = claim.ns;
       return session.console.print(to_text(all, format));
     }
     case Format::name:
       return session.console.print(
-          resource_line(session.invocation.kind->claim.singular, session.invocation.kind->group, place.claim.name));
+          resource_line(session.invocation.kind->claim.singular, session.invocation.kind->group, claim.name));
     case Format::table:
     case Format::wide: break;
   }

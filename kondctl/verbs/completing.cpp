@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
 
 namespace konductor::kondctl {
 
@@ -108,10 +107,9 @@ std::string completion_line(const std::string& text, const std::string& help) {
 
 void offer_names(const Completion& completion, const std::vector<Offer>& offers, Console& console,
                  kube::MonoTime started) {
-  std::ostringstream unheard;
   Invocation invocation;
   invocation.global = completion.global;
-  Console silent(unheard, unheard, invocation.global);
+  Console silent([](const Note&) {}, invocation.global);
   const auto session = Session::open(invocation, silent, started, Session::Asks::nothing);
   if (!session) return;
   for (const std::string& name : names_of(offers, **session)) {

@@ -142,7 +142,7 @@ void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnaps
                              : successor->claim.spec.holder + " (claim " + successor->shown_name() + ")";
   ClaimPlace place;
   place.claim = claim.metadata.name;
-  print_claim(session, place, facts,
+  print_claim(session, place.claim, facts,
               "asked " + kube::one_line(claim.spec.holder) + " (claim " + holder.shown_name() + ") to hand " +
                   subject_of(session) + " over to " + kube::one_line(to) + "\n");
 }

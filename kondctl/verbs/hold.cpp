@@ -1,75 +1,80 @@
-#include "kondctl/holding/hold_run.hpp"
-#include "kondctl/holding/stdio_run.hpp"
+#include "kondctl/holding/parent_call.hpp"
+#include "kondctl/holding/sidecar_call.hpp"
 #include "kondctl/verbs/actions.hpp"
-#include "kube/os/process.hpp"
+#include "kondctl/verbs/claiming.hpp"
+#include "kube/values/line_splitter.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <csignal>
 #include <fmt/format.h>
-#include <functional>
 #include <utility>
 
 namespace konductor::kondctl {
 
 namespace {
 
-ExitCode hold_for_parent(Session& session, const ClaimPlace& place) {
-  const HoldingOptions& asked = session.invocation.claim.holding;
-  if (const auto ok = check_parent(asked); !ok) return report(session.console, ok.error());
-  auto guard = asked.parent_signal == 0 ? std::unique_ptr<GroupGuard>{} : GroupGuard::start();
-  if (!guard) return report(session.console, guard.error());
-  RunSettings settings;
-  settings.stop_grace = asked.stop_grace.value_or(settings.stop_grace);
-  const auto describe = std::bind_front(members_of_grant, std::cref(*session.invocation.kind), place);
-  StdioRun holding(session, wish_for(session.invocation, place), settings, describe, std::move(*guard));
-  return static_cast<ExitCode>(holding.run(claim_settings(session, session.invocation)));
+constexpr std::size_t longest_input_line = 1024;
+
+/// A ParentCall that has standard input and the signals to itself.
+class StdioCall : public ParentCall {
+ public:
+  using ParentCall::ParentCall;
+
+  [[nodiscard]] const std::string& how_finished() const { return how_finished_; }
+
+  void finish_once(WorkEnded work, const std::string& how) {
+    if (!how_finished_.empty()) return;
+    how_finished_ = how;
+    finish(work);
+  }
+
+  void on_input(std::string_view bytes) {
+    Console& console = session().console;
+    const auto lines = input_.feed(bytes.empty() ? "\n" : bytes);  // the last line may lack its line break
+    if (!lines) {
+      input_ = kube::LineSplitter(longest_input_line);
+      return console.note(fmt::format("ignoring a line of standard input of over {} bytes", longest_input_line));
+    }
+    for (const std::string& line : *lines) {
+      if (const auto work = parse_stdio_line(line))
+        return finish_once(*work, "the parent process has asked for the release");
+      console.note("ignoring the line " + kube::quoted(line) + " of standard input: write release or succeeded");
+    }
+  }
+
+  // Ctrl-C and a service manager signal the parent too. Its work may continue for a while.
+  void on_signal(int /*number*/) override {
+    if (!was_granted() || is_terminal(StandardFile::input)) return finish_once({}, "kondctl got a signal");
+    session().console.note("got a signal, but keeps the claim until standard input ends");
+  }
+
+ private:
+  kube::LineSplitter input_{longest_input_line};
+  std::string how_finished_;
+};
+
+ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& run) {
+  std::optional<StdioCall> call;
+  Parent parent(session, {.read = [&call](std::string_view bytes) { call->on_input(bytes); },
+                          .left = [&call](const std::string& how) { call->finish_once({}, how); }});
+  if (session.invocation.claim.holding.parent_signal != 0) {
+    if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
+  }
+  const ExitCode code = run(call.emplace(session, std::move(plan), parent, CallId{0}));
+  const Ending ending{code, call->how_finished(), session.console.errors() + session.advice_on_pod(), call->warning()};
+  parent.say(0, members_of(ending));
+  parent.flush();
+  return ending.exit_code();
 }
 
 }  // namespace
 
-// After its parent's death a process gets another parent, which must not get the signal.
-Result<void> check_parent(const HoldingOptions& asked) {
-  if (asked.parent && *asked.parent != kube::parent_process()) {
-    return Error{Errc::bad_config,
-                 fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
-                             "ended, or a script between them must start kondctl with exec",
-                             *asked.parent, kube::parent_process()),
-                 0};
-  }
-  if (asked.parent == 1 && asked.parent_signal == SIGKILL) {
-    return Error{Errc::bad_config,
-                 "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
-                 "whose handler exits, or start the program under an init process",
-                 0};
-  }
-  return {};
-}
-
-nlohmann::json members_of_grant(const core::KindDeclaration& kind, ClaimPlace place, const ClaimOutcome::Grant& grant) {
-  place.claim.name = grant.claim;
-  nlohmann::json facts = facts_of_grant(kind, place, grant);
-  facts["claimNamespace"] = place.claim.ns;
-  return facts;
-}
-
-ExitCode hold(Session& session) {
-  auto place = place_claim(session, session.invocation);
-  if (!place) return report(session.console, place.error());
-  const HoldingOptions& asked = session.invocation.claim.holding;
-  if (asked.stdio) return hold_for_parent(session, *place);
-  HoldOptions options;
-  options.ready_file = asked.ready_file;
-  options.probe_address = asked.probe_address;
-  options.stop_grace = asked.stop_grace.value_or(options.stop_grace);
-  options.keep = asked.keep;
-  HoldRun holding(session, wish_for(session.invocation, *place), std::move(options),
-                  [&](const ClaimOutcome::Grant& grant) {
-                    place->claim.name = grant.claim;
-                    print_grant(session, *place, grant);
-                  });
-  const auto code = static_cast<ExitCode>(holding.run(claim_settings(session, session.invocation)));
-  return holding.was_granted() ? code : code_of(session, code);
+ExitCode hold(Session& session, ClaimPlan plan, const RunClaimCall& run) {
+  if (session.invocation.claim.holding.stdio) return hold_for_parent(session, std::move(plan), run);
+  SidecarCall call(session, std::move(plan), std::bind_front(print_grants, std::ref(session)));
+  if (const auto ok = call.open(); !ok) return report(session.console, ok.error());
+  return run(call);
 }
 
 }  // namespace konductor::kondctl

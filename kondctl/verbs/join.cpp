@@ -1,4 +1,4 @@
-#include "kondctl/client/dialogue_driver.hpp"
+#include "kondctl/client/call.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/waiting.hpp"
 #include "kondctl/wait/remote_join_machine.hpp"
@@ -62,7 +62,6 @@ ExitCode join(Session& session) {
   const WaitOutcome outcome = wish.join->is_elsewhere()
                                   ? drive(session, RemoteJoinMachine(wish, dialogue_settings(session), session.ready()))
                                   : drive(session, WaitMachine(wish, dialogue_settings(session), session.ready()));
-  if (!outcome.message.empty()) session.console.error(outcome.message);
   if (outcome.code == ExitCode::done) print_joined(session, wish, outcome);
   if (outcome.joined && !place->identity.lasting && session.invocation.claim.participant.empty()) {
     session.console.note(

@@ -59,7 +59,7 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
     facts["token"] = view.claim.status.token;
     facts["tokenString"] = std::to_string(view.claim.status.token);
   }
-  print_claim(session, place, facts, sentence(kind, place, view.claim.status.phase));
+  print_claim(session, place.claim, facts, sentence(kind, place, view.claim.status.phase));
 }
 
 /// Nothing stops a workload whose claim is deleted.

@@ -41,7 +41,7 @@ void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapsho
                                 {"ttl", kube::to_string(ttl)},
                                 {"uid", view.claim.metadata.uid},
                                 {"renewTime", view.claim.spec.renew_time}};
-  print_claim(session, place, facts,
+  print_claim(session, place.claim, facts,
               "renewed " + kind.names.singular + " " + kube::to_string(place.primitive) + ": claim " +
                   place.claim.name + ", token " + std::to_string(view.claim.status.token) + ", for " +
                   kube::to_string(ttl) + "\n");

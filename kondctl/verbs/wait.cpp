@@ -1,4 +1,4 @@
-#include "kondctl/client/dialogue_driver.hpp"
+#include "kondctl/client/call.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/waiting.hpp"
 
@@ -9,7 +9,6 @@ namespace konductor::kondctl {
 ExitCode wait(Session& session) {
   const WaitWish wish = wish_to_wait(session);
   const WaitOutcome outcome = drive(session, WaitMachine(wish, dialogue_settings(session), session.ready()));
-  if (!outcome.message.empty()) session.console.error(outcome.message);
   if (outcome.code != ExitCode::done) return outcome.code;
   const Format format = session.invocation.global.output;
   if (format == Format::json || format == Format::yaml) {

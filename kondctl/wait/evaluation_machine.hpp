@@ -36,7 +36,7 @@ using EvaluationEvent = std::variant<Woken, ObjectObserved, TypesListed, Signall
 struct EvaluationStep {
   std::optional<WaitOutcome> finish;  // set once, when the machine has ended
   std::optional<MonoTime> wake_at;    // send Woken at this time, unless another event comes first
-  std::vector<std::string> notes;     // messages for stderr
+  std::vector<Note> notes;
 };
 
 /// Waits until a primitive reaches a phase, although it exists in no cluster. The user gives its spec, and this machine

@@ -52,10 +52,10 @@ USES = {
     "kondctl/why/advice": ["kondctl/why/graph"],
     "kondctl/why/views": ["kondctl/why/advice"],
     "kondctl/why": ["kondctl/why/views", "kondctl/client"],
-    "kondctl/holding": ["kondctl/why"],
+    "kondctl/holding": ["kondctl/client", "kondctl/tables"],
     "kondctl/verify": ["kondctl/commands"],
     "kondctl/check": ["kondctl/why/graph", "jobs/manifests"],
-    "kondctl/verbs": ["kondctl/holding", "kondctl/check", "kondctl/verify", "kondctl/history"],
+    "kondctl/verbs": ["kondctl/holding", "kondctl/why", "kondctl/check", "kondctl/verify", "kondctl/history"],
     "kondctl/serve": ["kondctl/verbs"],
     "kondctl": ["kondctl/serve"],
 }

@@ -25,7 +25,7 @@ konductor_test(NAME unit_kondctl_claim
     run_machine_test.cpp
     same_holder_test.cpp
     shared_watch_test.cpp
-    stdio_machine_test.cpp
+    stop_machine_test.cpp
     succession_test.cpp
     turn_queue_test.cpp
     wait_faults_test.cpp

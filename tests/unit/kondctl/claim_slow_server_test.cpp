@@ -33,8 +33,8 @@ TEST(ClaimSlowServer, is_told_of_no_grant_for_which_run_would_start_no_command) 
     const ClaimOutcome outcome = world.run();
     if (!outcome.grant) continue;
     ++reported;
-    RunMachine run({}, outcome.grant->ttl, outcome.grant->lost_at);
-    const RunStep step = run.resume(TimeCame{}, world.now());
+    StopMachine stop({}, {outcome.grant->ttl, outcome.grant->lost_at});
+    const RunStep step = RunMachine().resume(stop.resume(Woken{}, world.now()).notices.at(0), world.now());
     const bool starts = std::ranges::any_of(
         step.actions, [](const RunAction& action) { return std::holds_alternative<StartCommand>(action); });
     EXPECT_TRUE(starts) << way << " ms: " << testing::PrintToString(step.errors);

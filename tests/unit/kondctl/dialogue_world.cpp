@@ -46,7 +46,7 @@ void DialogueWorld::tell(const DialogueEvent& event) {
   DialogueStep step;
   over_ = !resume(event, {now_, clock_stands ? epoch : epoch + (now_ - start)}, step);
   wake_at_ = step.wake_at;
-  notes.insert(notes.end(), step.notes.begin(), step.notes.end());
+  for (const Note& note : step.notes) notes.push_back(note.text);
   prepared = prepared || step.prepare;
   if (step.watch) {
     watched.push_back(step.watch->request.target);

@@ -109,6 +109,11 @@ class Mobile {
   }
   [[nodiscard]] std::vector<std::string> unchecked() const { return machine_->unchecked_namespaces(); }
   [[nodiscard]] const json& status() const { return machine_->status(); }
+  [[nodiscard]] std::vector<std::string> notes() const {
+    std::vector<std::string> texts;
+    for (const Note& note : step.notes) texts.push_back(note.text);
+    return texts;
+  }
 
   EvaluationStep step;
   int decisions = 0;
@@ -137,9 +142,9 @@ TEST(EvaluationMachine, watches_what_the_decision_asks_for_until_its_phase_is_re
   EXPECT_THAT(mobile.watched(), ElementsAre("team/a", "team/b"));
   EXPECT_FALSE(mobile.step.finish);
   mobile.show("a", "holds");
-  EXPECT_THAT(mobile.step.notes, IsEmpty()) << "not all is known yet";
+  EXPECT_THAT(mobile.notes(), IsEmpty()) << "not all is known yet";
   mobile.show("b", "swings");
-  EXPECT_THAT(mobile.step.notes, ElementsAre("waiting: 1 of 2 threads hold"));
+  EXPECT_THAT(mobile.notes(), ElementsAre("waiting: 1 of 2 threads hold"));
   mobile.show("b", "holds");
   ASSERT_TRUE(mobile.step.finish);
   EXPECT_EQ(mobile.step.finish->code, ExitCode::done);
@@ -219,7 +224,7 @@ TEST(EvaluationMachine, says_that_the_namespace_is_missing_while_it_waits) {
   Mobile mobile(by({"a"}));
   mobile.show("a", "");
   mobile.show("team", "");
-  EXPECT_THAT(mobile.step.notes, ElementsAre(HasSubstr("namespace team does not exist")));
+  EXPECT_THAT(mobile.notes(), ElementsAre(HasSubstr("namespace team does not exist")));
   EXPECT_THAT(mobile.watched(), ElementsAre("team/a"));
   EXPECT_FALSE(mobile.step.finish);
 }
@@ -229,9 +234,9 @@ TEST(EvaluationMachine, says_each_warning_of_the_decision_once) {
   spec["creaks"] = true;
   Mobile mobile(spec);
   mobile.show("a", "swings");
-  EXPECT_THAT(mobile.step.notes, ElementsAre("warning: it creaks", HasSubstr("waiting")));
+  EXPECT_THAT(mobile.notes(), ElementsAre("warning: it creaks", HasSubstr("waiting")));
   mobile.show("a", "holds");
-  EXPECT_THAT(mobile.step.notes, IsEmpty());
+  EXPECT_THAT(mobile.notes(), IsEmpty());
 }
 
 TEST(EvaluationMachine, keeps_its_timeout_and_hears_signals) {
@@ -259,12 +264,12 @@ TEST(EvaluationMachine, says_once_that_the_server_is_away_where_that_lasts) {
   Mobile mobile(by({"a"}));
   mobile.fail("a", Errc::unavailable, "connection refused");
   mobile.pass(seconds{2});
-  EXPECT_THAT(mobile.step.notes, IsEmpty());
+  EXPECT_THAT(mobile.notes(), IsEmpty());
   mobile.pass(seconds{1});
-  EXPECT_THAT(mobile.step.notes, ElementsAre("connection refused; trying again"));
+  EXPECT_THAT(mobile.notes(), ElementsAre("connection refused; trying again"));
   mobile.pass(seconds{9});
   mobile.fail("a", Errc::unavailable, "connection refused");
-  EXPECT_THAT(mobile.step.notes, testing::Not(testing::Contains(HasSubstr("refused"))));
+  EXPECT_THAT(mobile.notes(), testing::Not(testing::Contains(HasSubstr("refused"))));
   mobile.show("a", "holds");
   EXPECT_EQ(mobile.step.finish->code, ExitCode::done);
 }
@@ -275,7 +280,7 @@ TEST(EvaluationMachine, says_why_the_types_cannot_be_listed) {
   Mobile mobile(by({"a"}), settings);
   mobile.tell(TypesListed{Error{Errc::unavailable, "a proxy answered 404", 0}});
   mobile.pass(seconds{3});
-  EXPECT_THAT(mobile.step.notes, ElementsAre("a proxy answered 404; trying again"));
+  EXPECT_THAT(mobile.notes(), ElementsAre("a proxy answered 404; trying again"));
   mobile.pass(seconds{1});
   ASSERT_TRUE(mobile.step.finish);
   EXPECT_THAT(mobile.step.finish->message, HasSubstr("while waiting: a proxy answered 404"));

@@ -1,6 +1,7 @@
 #include "kondctl/acquire/run_machine.hpp"
 
 #include "kondctl/acquire/renewals.hpp"
+#include "kondctl/dialogue/deadlines.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -31,71 +32,79 @@ std::string words_for(const RunAction& action, MonoTime since) {
   if (std::holds_alternative<StartCommand>(action)) return "start";
   if (const auto* one = std::get_if<SignalCommand>(&action)) return "signal " + std::to_string(one->number);
   if (const auto* one = std::get_if<TellGuard>(&action)) return "guard " + span(one->kill_at);
-  if (const auto* one = std::get_if<ReleaseClaim>(&action)) return "release " + span(one->until);
-  return "exit " + std::to_string(std::get<Exit>(action).code);
+  const auto* one = std::get_if<ReleaseClaim>(&action);
+  if (one == nullptr) return "exit";
+  return one->end.succeeded ? "succeeded" : (one->end.has_begun ? "release " : "unused ") + std::to_string(one->code);
 }
 
-TEST(RunMachine, reports_success_only_for_a_command_that_ends_well_by_itself) {
-  const auto succeeds = [](const std::vector<RunEvent>& events) {
-    RunMachine machine({}, ttl, start + ttl);
-    RunStep step = machine.resume(TimeCame{}, start);
-    step = machine.resume(CommandStarted{}, start);
-    for (const RunEvent& event : events) step = machine.resume(event, start);
-    return std::get<ReleaseClaim>(step.actions.back()).succeeded;
-  };
-  EXPECT_TRUE(succeeds({CommandEnded{0, 0}}));
-  EXPECT_TRUE(succeeds({SignalCame{SIGWINCH}, CommandEnded{0, 0}}));
-  EXPECT_FALSE(succeeds({CommandEnded{1, 0}}));
-  EXPECT_FALSE(succeeds({SignalCame{SIGTERM}, CommandEnded{0, 0}}));
-  EXPECT_FALSE(succeeds({ClaimLost{"deleted", start + ttl}, CommandEnded{0, 0}}));
-}
+using AnyEvent = std::variant<Woken, ClaimRenewed, Loss, CommandNotStarted, CommandEnded, SignalCame>;
 
-/// A machine, and how it came to be in its state.
+/// A machine that gets the notices of a StopMachine.
 class Told {
  public:
-  explicit Told(RunSettings settings = {}) : machine_(settings, ttl, start + ttl) {}
+  explicit Told(Duration stop_grace = seconds{10}) : stop_({stop_grace, true}, {ttl, start + ttl}) {}
 
   /// What it says to do, in words; times count from the start.
-  std::vector<std::string> tell(const RunEvent& event, Duration at = {}) {
-    const RunStep step = machine_.resume(event, start + at);
-    wake_at = step.wake_at;
-    errors.insert(errors.end(), step.errors.begin(), step.errors.end());
-    notes.insert(notes.end(), step.notes.begin(), step.notes.end());
+  std::vector<std::string> tell(const AnyEvent& event, Duration at = {}) {
+    std::vector<RunEvent> events;
+    StopEvent of_claim;
+    const auto route = [&](const auto& one) {
+      if constexpr (std::is_convertible_v<decltype(one), StopEvent>) {
+        of_claim = one;
+      } else {
+        events.emplace_back(one);
+      }
+    };
+    std::visit(route, event);
+    const StopStep news = stop_.resume(of_claim, start + at);
+    events.insert(events.end(), news.notices.begin(), news.notices.end());
+    events.emplace_back(Woken{});
     std::vector<std::string> words;
-    for (const RunAction& action : step.actions) words.push_back(words_for(action, start));
+    for (const RunEvent& one : events) {
+      const RunStep step = machine_.resume(one, start + at);
+      wake_at = earlier(news.wake_at, step.wake_at);
+      errors.insert(errors.end(), step.errors.begin(), step.errors.end());
+      for (const RunAction& action : step.actions) words.push_back(words_for(action, start));
+    }
     return words;
   }
 
   Told& running() {
-    tell(TimeCame{});
-    tell(CommandStarted{});
+    tell(Woken{});
     return *this;
   }
   Told& stopping() {
-    running().tell(TimeCame{}, seconds{49});
+    running().tell(Woken{}, seconds{49});
     return *this;
   }
   Told& releasing() {
     running().tell(CommandEnded{7, 0}, seconds{1});
     return *this;
   }
-  Told& finished() {
-    releasing().tell(ClaimReleased{}, seconds{1});
-    return *this;
-  }
 
   std::optional<MonoTime> wake_at;
   std::vector<std::string> errors;
-  std::vector<std::string> notes;
 
  private:
+  StopMachine stop_;
   RunMachine machine_;
 };
 
+TEST(RunMachine, reports_success_only_for_a_command_that_ends_well_by_itself) {
+  const auto after = [](const AnyEvent& event) {
+    Told run;
+    run.running().tell(event);
+    return run.tell(CommandEnded{0, 0}).at(0);
+  };
+  EXPECT_EQ(after(Woken{}), "succeeded");
+  EXPECT_EQ(after(SignalCame{SIGWINCH}), "succeeded");
+  EXPECT_EQ(after(SignalCame{SIGTERM}), "release 0");
+  EXPECT_EQ(after(Loss{"deleted", start + ttl}), "release 125");
+}
+
 TEST(RunMachine, starts_the_command_once_the_guard_knows) {
   Told run;
-  EXPECT_THAT(run.tell(TimeCame{}), ElementsAre("guard 59500ms", "start"));
-  EXPECT_THAT(run.tell(CommandStarted{}), IsEmpty());
+  EXPECT_THAT(run.tell(Woken{}), ElementsAre("guard 59500ms", "start"));
   EXPECT_EQ(run.wake_at, start + seconds{49});
 }
 
@@ -125,14 +134,10 @@ TEST(RunMachine, answers_each_event_in_each_state) {
     std::function<void(Told&)> reach;
     Duration now;
   };
-  const std::vector<State> states{{"starting", [](Told& run) { run.tell(TimeCame{}); }, seconds{1}},
-                                  {"running", [](Told& run) { run.running(); }, seconds{1}},
+  const std::vector<State> states{{"running", [](Told& run) { run.running(); }, seconds{1}},
                                   {"stopping", [](Told& run) { run.stopping(); }, seconds{50}},
-                                  {"releasing", [](Told& run) { run.releasing(); }, seconds{2}},
-                                  {"finished", [](Told& run) { run.finished(); }, seconds{3}}};
-  const std::map<std::string, RunEvent> events{{"time", TimeCame{}},
-                                               {"started", CommandStarted{}},
-                                               {"not started", CommandNotStarted{127, "not found"}},
+                                  {"releasing", [](Told& run) { run.releasing(); }, seconds{2}}};
+  const std::map<std::string, AnyEvent> events{{"time", Woken{}},
                                                {"ended", CommandEnded{7, 0}},
                                                {"killed", CommandEnded{137, SIGKILL}},
                                                {"interrupt", SignalCame{SIGINT}},
@@ -140,35 +145,25 @@ TEST(RunMachine, answers_each_event_in_each_state) {
                                                {"user 1", SignalCame{SIGUSR1}},
                                                {"renewed", ClaimRenewed{start + seconds{100}}},
                                                {"renewed late", ClaimRenewed{start + seconds{20}}},
-                                               {"lost", ClaimLost{"why", start}},
-                                               {"revoked", ClaimLost{"why", start + seconds{55}}},
-                                               {"released", ClaimReleased{}},
-                                               {"not released", ClaimReleased{"problem"}}};
+                                               {"lost", Loss{"why", start}},
+                                               {"revoked", Loss{"why", start + seconds{55}}}};
   const std::map<std::string, Words> expected{
-      {"starting/not started", {"release 11000ms"}},
-      {"starting/interrupt", {"release 11000ms"}},
-      {"starting/terminate", {"release 11000ms"}},
-      {"starting/renewed", {"guard 99500ms"}},
-      {"starting/lost", {"release 3000ms"}},
-      {"starting/revoked", {"release 3000ms"}},
-      {"running/ended", {"release 11000ms"}},
-      {"running/killed", {"release 11000ms"}},
+      {"running/ended", {"release 7"}},
+      {"running/killed", {"release 137"}},
       {"running/interrupt", {"signal 2"}},
       {"running/terminate", {"signal 15"}},
       {"running/user 1", {"signal 10"}},
       {"running/renewed", {"guard 99500ms"}},
       {"running/lost", {"guard 1000ms", "signal 9"}},
-      {"running/revoked", {"guard 54500ms", "signal 15", "signal 18"}},
-      {"stopping/ended", {"release 52000ms"}},
-      {"stopping/killed", {"release 52000ms"}},
+      {"running/revoked", {"guard 11500ms", "signal 15", "signal 18"}},
+      {"stopping/ended", {"release 125"}},
+      {"stopping/killed", {"release 125"}},
       {"stopping/interrupt", {"signal 2"}},
       {"stopping/terminate", {"signal 15"}},
       {"stopping/user 1", {"signal 10"}},
       {"stopping/renewed", {"guard 99500ms"}},
       {"stopping/lost", {"guard 50000ms", "signal 9"}},
       {"stopping/revoked", {"guard 54500ms"}},
-      {"releasing/released", {"exit 7"}},
-      {"releasing/not released", {"exit 7"}},
   };
   for (const State& state : states) {
     for (const auto& [name, event] : events) {
@@ -182,21 +177,19 @@ TEST(RunMachine, answers_each_event_in_each_state) {
 }
 
 TEST(RunMachine, says_what_the_command_says) {
-  for (const int code : {0, 3, 125, 137, 143}) {
+  for (const int code : {1, 3, 125, 137, 143}) {
     Told run;
-    run.running().tell(CommandEnded{code, code > 128 ? code - 128 : 0}, seconds{5});
-    EXPECT_THAT(run.tell(ClaimReleased{}, seconds{5}), ElementsAre("exit " + std::to_string(code)));
+    EXPECT_THAT(run.running().tell(CommandEnded{code, code > 128 ? code - 128 : 0}, seconds{5}),
+                ElementsAre("release " + std::to_string(code)));
     EXPECT_THAT(run.errors, IsEmpty());
   }
 }
 
 TEST(RunMachine, gives_back_before_it_says_that_there_is_no_such_command) {
   Told run;
-  run.tell(TimeCame{});
-  EXPECT_THAT(run.tell(CommandNotStarted{126, "\"x\" could not be run"}), ElementsAre("release 10000ms"));
-  EXPECT_THAT(run.tell(ClaimReleased{"it stays"}), ElementsAre("exit 126"));
+  run.tell(Woken{});
+  EXPECT_THAT(run.tell(CommandNotStarted{126, "\"x\" could not be run"}), ElementsAre("unused 126"));
   EXPECT_THAT(run.errors, ElementsAre("\"x\" could not be run"));
-  EXPECT_THAT(run.notes, ElementsAre("it stays"));
 }
 
 TEST(TimeLeft, is_short_enough_to_read) {
@@ -209,14 +202,13 @@ TEST(TimeLeft, is_short_enough_to_read) {
 TEST(RunMachine, terminates_then_kills_when_renewals_fail) {
   Told run;
   run.running();
-  EXPECT_THAT(run.tell(TimeCame{}, milliseconds{48999}), IsEmpty());
-  EXPECT_THAT(run.tell(TimeCame{}, seconds{49}), ElementsAre("signal 15", "signal 18"));
+  EXPECT_THAT(run.tell(Woken{}, milliseconds{48999}), IsEmpty());
+  EXPECT_THAT(run.tell(Woken{}, seconds{49}), ElementsAre("guard 59500ms", "signal 15", "signal 18"));
   EXPECT_EQ(run.wake_at, start + seconds{59});
-  EXPECT_THAT(run.tell(TimeCame{}, milliseconds{58999}), IsEmpty());
-  EXPECT_THAT(run.tell(TimeCame{}, seconds{59}), ElementsAre("signal 9"));
-  EXPECT_THAT(run.tell(TimeCame{}, seconds{60}), IsEmpty());
-  run.tell(CommandEnded{137, SIGKILL}, seconds{60});
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{61}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.tell(Woken{}, milliseconds{58999}), IsEmpty());
+  EXPECT_THAT(run.tell(Woken{}, seconds{59}), ElementsAre("guard 59000ms", "signal 9"));
+  EXPECT_THAT(run.tell(Woken{}, seconds{60}), IsEmpty());
+  EXPECT_THAT(run.tell(CommandEnded{137, SIGKILL}, seconds{60}), ElementsAre("release 125"));
   EXPECT_THAT(run.errors, ElementsAre(HasSubstr("could not be renewed, and expires in 11s")));
 }
 
@@ -234,25 +226,21 @@ TEST(RunMachine, goes_on_after_each_renewal) {
 TEST(RunMachine, is_lost_although_the_command_ends_well_once_it_was_told_to_end) {
   Told run;
   run.stopping().tell(ClaimRenewed{start + seconds{109}}, milliseconds{49500});
-  run.tell(CommandEnded{0, 0}, seconds{50});
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{50}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.tell(CommandEnded{0, 0}, seconds{50}), ElementsAre("release 125"));
 }
 
 TEST(RunMachine, knows_by_the_time_that_the_guard_has_killed_the_command) {
   Told run;
-  run.running().tell(CommandEnded{137, SIGKILL}, seconds{300});
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{300}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.running().tell(CommandEnded{137, SIGKILL}, seconds{300}), ElementsAre("release 125"));
   EXPECT_THAT(run.errors, ElementsAre(HasSubstr("guard killed the command")));
   Told well;
-  well.running().tell(CommandEnded{0, 0}, seconds{300});
-  EXPECT_THAT(well.tell(ClaimReleased{}, seconds{300}), ElementsAre("exit 0"));
+  EXPECT_THAT(well.running().tell(CommandEnded{0, 0}, seconds{300}), ElementsAre("succeeded"));
 }
 
 TEST(RunMachine, takes_no_renewal_for_good_that_it_hears_of_after_the_guards_time) {
   Told run;
   run.running().tell(ClaimRenewed{start + seconds{80}}, milliseconds{59500});
-  run.tell(CommandEnded{137, SIGKILL}, milliseconds{59501});
-  EXPECT_THAT(run.tell(ClaimReleased{}, milliseconds{59502}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.tell(CommandEnded{137, SIGKILL}, milliseconds{59501}), ElementsAre("release 125"));
 }
 
 TEST(RunMachine, hurries_at_the_second_interrupt_and_kills_at_the_third) {
@@ -262,9 +250,8 @@ TEST(RunMachine, hurries_at_the_second_interrupt_and_kills_at_the_third) {
   EXPECT_EQ(run.wake_at, start + seconds{49});
   EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{3}), ElementsAre("signal 2"));
   EXPECT_EQ(run.wake_at, start + seconds{5});
-  EXPECT_THAT(run.tell(TimeCame{}, seconds{5}), ElementsAre("signal 9"));
-  run.tell(CommandEnded{137, SIGKILL}, seconds{5});
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{5}), ElementsAre("exit 137"));
+  EXPECT_THAT(run.tell(Woken{}, seconds{5}), ElementsAre("signal 9"));
+  EXPECT_THAT(run.tell(CommandEnded{137, SIGKILL}, seconds{5}), ElementsAre("release 137"));
   Told impatient;
   impatient.running().tell(SignalCame{SIGINT}, seconds{1});
   impatient.tell(SignalCame{SIGINT}, seconds{1});
@@ -275,40 +262,33 @@ TEST(RunMachine, does_not_wait_for_the_release_after_two_interrupts) {
   Told run;
   run.releasing();
   EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), IsEmpty());
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), ElementsAre("exit 7"));
+  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), ElementsAre("exit"));
 }
 
 TEST(RunMachine, starts_nothing_in_the_last_part_of_a_ttl) {
   Told run;
-  EXPECT_THAT(run.tell(TimeCame{}, seconds{49}), ElementsAre("release 51000ms"));
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{50}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.tell(Woken{}, seconds{49}), ElementsAre("unused 125"));
 }
 
 TEST(RunMachine, kills_within_the_grace_that_is_left) {
-  RunSettings settings;
-  settings.stop_grace = seconds{3};
-  Told run(settings);
+  Told run(seconds{3});
   run.running();
-  EXPECT_THAT(run.tell(ClaimLost{"asked back", start + seconds{30}}, seconds{10}),
-              ElementsAre("guard 29500ms", "signal 15", "signal 18"));
+  EXPECT_THAT(run.tell(Loss{"asked back", start + seconds{30}}, seconds{10}),
+              ElementsAre("guard 13500ms", "signal 15", "signal 18"));
   EXPECT_EQ(run.wake_at, start + seconds{13}) << "its own grace is shorter";
   Told patient;
-  patient.running().tell(ClaimLost{"asked back", start + seconds{15}}, seconds{10});
+  patient.running().tell(Loss{"asked back", start + seconds{15}}, seconds{10});
   EXPECT_EQ(patient.wake_at, start + seconds{14}) << "what the claim leaves is shorter";
 }
 
 TEST(RunMachine, does_not_call_a_hand_over_a_loss) {
-  const ClaimLost asked{"widget team/q asks this holder to leave", start + seconds{30}, true};
+  const Loss asked{"widget team/q asks this holder to leave", start + seconds{30}, false, true};
   Told run;
   run.running().tell(asked, seconds{10});
-  run.tell(CommandEnded{0, 0}, seconds{11});
-  EXPECT_THAT(run.tell(ClaimReleased{}, seconds{11}), ElementsAre("exit 125"));
+  EXPECT_THAT(run.tell(CommandEnded{0, 0}, seconds{11}), ElementsAre("release 125"));
   EXPECT_THAT(run.errors, ElementsAre("stopping the command: widget team/q asks this holder to leave"));
-  Told early;
-  early.tell(asked);
-  EXPECT_THAT(early.errors, ElementsAre("the command was not started: widget team/q asks this holder to leave"));
   Told lost;
-  lost.running().tell(ClaimLost{"somebody deleted it", start}, seconds{10});
+  lost.running().tell(Loss{"somebody deleted it", start}, seconds{10});
   EXPECT_THAT(lost.errors, ElementsAre("stopping the command: the claim is lost: somebody deleted it"));
 }
 

@@ -1,5 +1,5 @@
 #include "kondctl/acquire/joint_grant.hpp"
-#include "kondctl/acquire/run_machine.hpp"
+#include "kondctl/acquire/stop_machine.hpp"
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/with_flag.hpp"
 #include "tests/unit/kondctl/widgets.hpp"
@@ -88,7 +88,7 @@ TEST(JointGrant, gives_the_command_all_tokens) {
   claims[1].wish.primitive = {"team", "my-q"};
   claims[1].grant.uid = "second";
   claims[1].grant.token = 2;
-  EXPECT_THAT(variables_of(claims, 1, "team"),
+  EXPECT_THAT(variables_of(claims, claims[1], "team"),
               IsSupersetOf({"KONDUCTOR_TOKEN=2", "KONDUCTOR_PRIMITIVE=my-q", "KONDUCTOR_TOKEN_WIDGET_MY_Q=2",
                             "KONDUCTOR_TOKEN_WIDGET_TEAM_A__DB=1", "KONDUCTOR_HELD=outer,first,second"}));
 }

@@ -1,4 +1,4 @@
-#include "kondctl/acquire/stdio_machine.hpp"
+#include "kondctl/acquire/stop_machine.hpp"
 
 #include "kondctl/acquire/stdio_lines.hpp"
 
@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <fmt/format.h>
 #include <random>
@@ -31,43 +32,46 @@ double second_of(MonoTime time) {
   return std::chrono::duration<double>(time.time_since_epoch()).count();
 }
 
-std::vector<std::string> words_of(const StdioStep& step) {
+std::vector<std::string> words_of(const StopStep& step) {
   std::vector<std::string> words;
   for (const Notice& notice : step.notices) {
-    const std::string stop = notice.stop_at ? fmt::format(" {:g}", second_of(*notice.stop_at)) : "";
-    words.push_back(
-        fmt::format("{}{} by {:g}", members_of(notice).value("event", ""), stop, second_of(notice.deadline)));
+    constexpr std::array names{"granted", "renewed", "expiring", "revoking", "lost", "overdue"};
+    std::string& word = words.emplace_back(names.at(static_cast<std::size_t>(notice.state)));
+    if (notice.allows_work()) word += fmt::format(" {:g}", second_of(notice.times.terminate));
+    if (notice.state != Notice::State::overdue) word += fmt::format(" by {:g}", second_of(notice.times.kill));
   }
-  if (step.is_overdue) words.emplace_back("overdue");
-  if (step.release) words.emplace_back(step.release->succeeded ? "succeeded" : "release");
+  if (step.release) words.emplace_back(step.release->end.succeeded ? "succeeded" : "release");
   return words;
 }
 
 class StdioHolder : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_THAT(tell(TimeCame{}, 0), ElementsAre("granted 49 by 59")); }
-  std::vector<std::string> tell(const StdioEvent& event, double second) {
-    return words_of(machine.resume(event, at(second)));
+  void SetUp() override { ASSERT_THAT(tell(Woken{}, 0), ElementsAre("granted 49 by 59")); }
+  std::vector<std::string> tell(const StopEvent& event, double second) {
+    const StopStep step = machine.resume(event, at(second));
+    if (!step.notices.empty()) last = step.notices.back();
+    return words_of(step);
   }
 
-  StdioMachine machine{{}, ttl, at(60)};
+  StopMachine machine{{}, {ttl, at(60)}};
+  Notice last;
 };
 
 TEST_F(StdioHolder, moves_both_times_with_a_renewal_and_releases_when_the_work_has_ended) {
   EXPECT_THAT(tell(ClaimRenewed{at(80)}, 20), ElementsAre("renewed 69 by 79"));
-  EXPECT_THAT(tell(TimeCame{}, 68), IsEmpty());
+  EXPECT_THAT(tell(Woken{}, 68), IsEmpty());
   EXPECT_THAT(tell(WorkEnded{true}, 68), ElementsAre("succeeded"));
   EXPECT_THAT(tell(WorkEnded{}, 99), IsEmpty());
-  EXPECT_EQ(machine.loss(), "");
+  EXPECT_EQ(last.message, "");
 }
 
 TEST_F(StdioHolder, reports_a_loss_in_time_and_never_takes_it_back) {
-  EXPECT_THAT(tell(TimeCame{}, 49), ElementsAre("lost by 59"));
+  EXPECT_THAT(tell(Woken{}, 49), ElementsAre("lost by 59"));
   EXPECT_THAT(tell(ClaimRenewed{at(110)}, 50), IsEmpty());
-  EXPECT_THAT(tell(TimeCame{}, 59), ElementsAre("overdue"));
-  EXPECT_THAT(tell(ClaimLost{"expired", at(60)}, 60), IsEmpty());
+  EXPECT_THAT(tell(Woken{}, 59), ElementsAre("overdue"));
+  EXPECT_THAT(tell(Loss{"expired", at(60)}, 60), IsEmpty());
   EXPECT_THAT(tell(WorkEnded{true}, 500), ElementsAre("release"));
-  EXPECT_THAT(machine.loss(), testing::HasSubstr("could not be renewed"));
+  EXPECT_THAT(last.message, testing::HasSubstr("could not be renewed"));
 }
 
 TEST_F(StdioHolder, believes_the_clock_before_an_answer_that_waited_during_a_freeze) {
@@ -79,35 +83,58 @@ TEST_F(StdioHolder, records_no_success_and_sends_no_signal_for_work_that_ended_d
 }
 
 TEST_F(StdioHolder, leaves_no_time_if_the_claim_was_deleted) {
-  EXPECT_THAT(tell(TimeCame{}, 49), ElementsAre("lost by 59"));
-  EXPECT_THAT(tell(ClaimLost{"deleted", at(51)}, 51), ElementsAre("lost by 50", "overdue"));
+  EXPECT_THAT(tell(Woken{}, 49), ElementsAre("lost by 59"));
+  EXPECT_THAT(tell(Loss{"deleted", at(51)}, 51), ElementsAre("lost by 50", "overdue"));
 }
 
 TEST_F(StdioHolder, keeps_a_revoked_claim_until_the_work_has_ended) {
-  EXPECT_THAT(tell(ClaimLost{"hand-over", at(35), true}, 5), ElementsAre("revoking by 15"));
-  EXPECT_THAT(tell(TimeCame{}, 15), ElementsAre("lost by 15", "overdue"));
+  EXPECT_THAT(tell(Loss{"hand-over", at(35), false, true}, 5), ElementsAre("revoking by 15"));
+  EXPECT_THAT(tell(Woken{}, 15), ElementsAre("lost by 15", "overdue"));
   EXPECT_THAT(tell(WorkEnded{}, 30), ElementsAre("release"));
-  EXPECT_EQ(machine.loss(), "hand-over");
+  EXPECT_EQ(last.message, "hand-over");
 }
 
-TEST(StdioMachine, promises_no_time_beyond_the_claim_and_is_overdue_before_its_end) {
+class RecoveringHolder : public StdioHolder {
+ protected:
+  RecoveringHolder() { machine = StopMachine({.recovers = true}, {ttl, at(60)}); }
+};
+
+TEST_F(RecoveringHolder, holds_again_after_a_late_renewal_that_leaves_time_to_stop) {
+  EXPECT_THAT(tell(Woken{}, 49), ElementsAre("expiring by 59"));
+  EXPECT_THAT(tell(ClaimRenewed{at(61)}, 51), IsEmpty());
+  EXPECT_THAT(tell(ClaimRenewed{at(110)}, 59.5), ElementsAre("renewed 99 by 109"));
+}
+
+TEST_F(RecoveringHolder, loses_the_claim_at_its_deadline) {
+  EXPECT_THAT(tell(ClaimRenewed{at(110)}, 59), ElementsAre("expiring by 59", "lost by 58", "overdue"));
+  EXPECT_EQ(last.ends_at, at(59));
+}
+
+TEST_F(RecoveringHolder, stays_revoked_when_another_claim_is_renewed) {
+  tell(Woken{}, 49);
+  EXPECT_THAT(tell(Loss{"hand-over", at(80), false, true}, 50), ElementsAre("revoking by 59"));
+  EXPECT_THAT(tell(ClaimRenewed{at(110)}, 51), IsEmpty());
+  EXPECT_EQ(last.ends_at, at(60));
+}
+
+TEST(StopMachine, promises_no_time_beyond_the_claim_and_is_overdue_before_its_end) {
   for (unsigned seed = 0; seed < 500; ++seed) {
     std::mt19937 random(seed);
     const Duration life = seconds{1 + random() % 120};
     MonoTime now;
     MonoTime lost_at = now + life;
-    StdioMachine machine({.stop_grace = seconds{random() % 20}}, life, lost_at);
-    StdioStep step = machine.resume(TimeCame{}, now);
-    while (!step.is_overdue) {
+    StopMachine machine({.stop_grace = seconds{random() % 20}, .recovers = seed % 2 == 0}, {life, lost_at});
+    StopStep step = machine.resume(Woken{}, now);
+    while (step.notices.empty() || step.notices.back().state != Notice::State::overdue) {
       ASSERT_TRUE(step.wake_at && !step.release) << "seed " << seed;
       const MonoTime next = now + life * static_cast<int>(random() % 90) / 100;
       now = std::min(next, *step.wake_at);
-      StdioEvent event = TimeCame{};
+      StopEvent event = Woken{};
       if (now == next) event = ClaimRenewed{lost_at = now + life};
-      if (now == next && random() % 8 == 0) event = ClaimLost{"hand-over", now + life / 2, true};
+      if (now == next && random() % 8 == 0) event = Loss{"hand-over", now + life / 2, false, true};
       step = machine.resume(event, now);
-      for (const Notice& notice : step.notices) ASSERT_LT(notice.deadline, lost_at) << "seed " << seed;
-      ASSERT_LT(step.guard_at.value_or(now), lost_at) << "seed " << seed;
+      for (const Notice& notice : step.notices)
+        ASSERT_TRUE(notice.times.kill < notice.times.guard && notice.times.guard < lost_at) << "seed " << seed;
     }
   }
 }

@@ -1,0 +1,119 @@
+#include "kondctl/client/call.hpp"
+
+#include "kondctl/client/watch_stream.hpp"
+#include "kube/os/background.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <map>
+
+namespace konductor::kondctl {
+
+namespace {
+
+class DirectHost : public Call::Host {
+ public:
+  explicit DirectHost(Call& call) : call_(call), session_(call.session()) {}
+
+  void send(DialogueStep::Sending sending) override {
+    log(sending.request);
+    kube::run_in_background(session_.io.get_executor(), exchange(std::move(sending)));
+  }
+
+  void watch(DialogueStep::Watching watching) override {
+    log(watching.request);
+    const auto changed = [this, id = watching.id](const kube::WatchEvent& event) {
+      if (event.type == kube::WatchEventType::deleted) return call_.tell(ObjectGone{id});
+      if (event.type != kube::WatchEventType::bookmark) call_.tell(ObjectSeen{id, event.object});
+    };
+    const auto ended = [this, id = watching.id](const std::optional<Error>& why) { call_.tell(WatchEnded{id, why}); };
+    streams_[watching.lane].emplace(session_, std::move(watching.request), WatchStream::Hooks{changed, ended});
+  }
+
+  void prepare_connection() override { session_.client->prepare(); }
+
+  void on_end(ExitCode /*code*/, const std::string& warning) override {
+    if (!warning.empty()) session_.console.note(warning);
+    session_.io.stop();
+  }
+
+ private:
+  boost::asio::awaitable<void> exchange(DialogueStep::Sending sending) {
+    auto answer = co_await session_.client->send(sending.request, sending.time);
+    session_.learn_rights(sending.request.method, answer);
+    call_.tell(Answered{sending.id, std::move(answer)});
+  }
+
+  void log(const kube::Request& request) {
+    session_.console.detail(std::string(to_string(request.method)) + " " + request.target);
+  }
+
+  Call& call_;
+  Session& session_;
+  std::map<std::size_t, std::optional<WatchStream>> streams_;  // by lane
+};
+
+}  // namespace
+
+void Call::start(Host& host) {
+  host_ = &host;
+  begin();
+}
+
+void Call::tell(const DialogueEvent& event) {
+  if (has_ended()) return;
+  must_wake_ = is_in_step_;
+  if (std::exchange(is_in_step_, true)) return;
+  DialogueStep step = resume(event, session_.client->exact_now());
+  is_in_step_ = false;
+  const bool is_last = has_ended();
+  if (!is_last) carry_out(step);
+  // Notes come last, because the reader of stderr may have stopped reading.
+  for (const Note& note : step.notes) session_.console.note(note.text, note.topic);
+  if (is_last) host_->on_end(code(), warning_);
+}
+
+void Call::carry_out(DialogueStep& step) {
+  timer_.cancel();
+  if (must_wake_) step.wake_at = kube::mono_now();
+  if (step.wake_at) {
+    timer_.expires_at(*step.wake_at);
+    timer_.async_wait([this, host = host_->weak_from_this()](const boost::system::error_code& error) {
+      if (const auto alive = host.lock(); alive && !error) tell(Woken{});
+    });
+  }
+  for (DialogueStep::Sending& sending : step.send) host_->send(std::move(sending));
+  if (step.watch && !has_ended()) host_->watch(std::move(*step.watch));
+  if (step.prepare) host_->prepare_connection();
+}
+
+void Call::on_signal(int number) {
+  tell(Signalled{number == SIGINT ? Signal::interrupt : Signal::terminate});
+}
+
+void Call::spawn(boost::asio::awaitable<void> work) {
+  boost::asio::co_spawn(session_.io, std::move(work),
+                        [alive = host_->shared_from_this()](const std::exception_ptr& why) { kube::end_loop_by(why); });
+}
+
+void Call::end(ExitCode code, std::string warning) {
+  if (has_ended()) return;
+  code_ = code;
+  warning_ = std::move(warning);
+  if (!is_in_step_) host_->on_end(code, warning_);
+}
+
+ExitCode run_alone(Call& call) {
+  Session& session = call.session();
+  boost::asio::signal_set heard(session.io);
+  hear(heard, call.signals());
+  await_signals(heard, std::bind_front(&Call::on_signal, &call));
+  const auto host = std::make_shared<DirectHost>(call);
+  session.io.restart();
+  call.start(*host);
+  session.io.run();
+  session.client->close();
+  return call.code();
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,58 @@
+#pragma once
+
+#include "kondctl/acquire/tenure.hpp"
+#include "kondctl/client/call.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace konductor::kondctl {
+
+struct ClaimPlan {
+  std::vector<JointNeed> needs;  // in the order of core::asking_rank()
+  StopSettings stop;
+  MonoTime started;  // kondctl's own timeouts count from here
+
+  /// Returns whether other claims stay held while these wait, so that the wait may be part of a deadlock.
+  [[nodiscard]] bool is_nested() const { return !needs.front().wish.enclosing.empty(); }
+};
+
+/// Gets the claims of a command line and holds them, by a Tenure. A subclass adds only the work that they are for.
+class ClaimCall : public Call {
+ public:
+  ClaimCall(Session& session, ClaimPlan plan);
+
+  /// Returns the claim that waits at the moment, or null.
+  [[nodiscard]] const ClaimWish* awaited() const { return tenure_ ? claims().awaited() : nullptr; }
+  [[nodiscard]] bool was_granted() const { return tenure_ && !claims().granted().empty(); }
+  /// Returns the claims in the order of the command line, once all are granted.
+  [[nodiscard]] std::vector<GrantedClaim> granted() const;
+
+ protected:
+  void begin() override;
+  /// Sees each step of each claim, up to its grant or refusal.
+  virtual void on_asking(const ClaimStep& /*step*/) {}
+  virtual void on_notice(const Notice& notice) = 0;
+  /// Called after each event. Returns when to call it again at the latest.
+  virtual std::optional<MonoTime> on_time(MonoTime /*now*/) { return std::nullopt; }
+
+  /// Releases the claims, and then ends the call with exit_code().
+  void release(WorkEnded work);
+  [[nodiscard]] virtual ExitCode exit_code() const { return is_lost_ ? ExitCode::lost : ExitCode::done; }
+  [[nodiscard]] Duration stop_grace() const { return plan_.stop.stop_grace; }
+  [[nodiscard]] bool is_lost() const { return is_lost_; }
+  [[nodiscard]] const JointMachine& claims() const { return tenure_->claims(); }
+
+ private:
+  DialogueStep resume(const DialogueEvent& event, Now now) final;
+  boost::asio::awaitable<void> ask_unless_reentered();
+  void ask();
+  void inspect(ClaimStep& step, const std::string& ns);
+  void end_without_grant(ExitCode code);
+
+  ClaimPlan plan_;  // its needs move into the Tenure
+  std::optional<Tenure> tenure_;
+  bool is_lost_ = false;
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,91 @@
+#include "kondctl/holding/parent.hpp"
+
+#include "kondctl/os/signals.hpp"
+#include "kube/os/process.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+// After its parent's death a process gets another parent, which must not get the signal.
+Result<void> check_parent(const HoldingOptions& asked) {
+  if (asked.parent && *asked.parent != kube::parent_process()) {
+    return Error{Errc::bad_config,
+                 fmt::format("--parent-pid is {}, but the parent of kondctl is process {}: either the parent has "
+                             "ended, or a script between them must start kondctl with exec",
+                             *asked.parent, kube::parent_process()),
+                 0};
+  }
+  if (asked.parent == 1 && asked.parent_signal == SIGKILL) {
+    return Error{Errc::bad_config,
+                 "--signal-parent KILL cannot end process 1, which gets only signals that it handles: name a signal "
+                 "whose handler exits, or start the program under an init process",
+                 0};
+  }
+  return {};
+}
+
+Parent::Parent(Session& session, const Hooks& hooks)
+    : link_(session.io.get_executor(), session.invocation.claim.holding.parent.value_or(kube::parent_process()),
+            {.read =
+                 [hooks](std::string_view bytes) {
+                   hooks.read(bytes);
+                   if (bytes.empty()) hooks.left("standard input has ended");
+                 },
+             .orphaned = [hooks] { hooks.left("the parent process has ended"); },
+             .next = [this] { return backlog_.take(); }}),
+      child_signals_(session.io) {
+  std::signal(SIGCHLD, SIG_DFL);  // our parent may have made us ignore it
+  hear(child_signals_, std::array{SIGCHLD});
+  await_signals(child_signals_, [this, &console = session.console](int) {
+    if (guard_ && link_.has_parent() && !guard_->look())
+      console.error("the guard process has ended, and kondctl cannot start it again");
+  });
+}
+
+void Parent::say(CallId call, nlohmann::json members) {
+  backlog_.add(call, std::move(members), kube::mono_now());
+  link_.write();
+}
+
+Result<void> Parent::start_guard() {
+  if (guard_) return {};
+  auto started = GroupGuard::start();
+  if (!started) return started.error();
+  guard_ = std::move(*started);
+  return {};
+}
+
+Result<void> Parent::signal_at(CallId call, MonoTime time, int signal) {
+  remove(call);
+  by_time_.insert(by_call_[call] = {time, signal, call});
+  if (const auto ok = start_guard(); !ok) return ok;
+  tell_guard();
+  return {};
+}
+
+void Parent::cancel_signal(CallId call) {
+  remove(call);
+  if (!guard_) return;
+  if (!by_time_.empty()) return tell_guard();
+  guard_->done();
+  guard_.reset();
+  told_.reset();
+}
+
+void Parent::remove(CallId call) {
+  if (const auto old = by_call_.extract(call)) by_time_.erase(old.mapped());
+}
+
+void Parent::tell_guard() {
+  if (told_ == *by_time_.begin()) return;
+  told_ = *by_time_.begin();
+  const auto [time, signal, call] = *told_;
+  guard_->kill_at(time);
+  guard_->watch_process(pid(), signal);
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,49 @@
+#include "kondctl/holding/parent_call.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace konductor::kondctl {
+
+void ParentCall::finish(WorkEnded work) {
+  // Signal::terminate would leave a Pod's claim in line for a restarted container, which asks with another one.
+  if (!was_granted()) return tell(Signalled{Signal::interrupt});
+  signal_ = 0;
+  parent_.cancel_signal(id_);
+  release(work);
+}
+
+void ParentCall::on_asking(const ClaimStep& step) {
+  if (!step.waiting.empty()) parent_.say(id_, {{"event", "waiting"}, {"message", step.waiting}});
+  if (step.finish && step.finish->is_done_already)
+    parent_.say(id_, {{"event", "done"}, {"message", step.finish->message}});
+}
+
+void ParentCall::on_notice(const Notice& notice) {
+  if (notice.state == Notice::State::overdue) {
+    if (signal_ != 0) parent_.signal_now(signal_);
+    return parent_.cancel_signal(id_);
+  }
+  nlohmann::json line = nlohmann::json::object();
+  if (notice.state == Notice::State::granted) {
+    const std::vector<GrantedClaim> all = granted();
+    line = facts_of_grants(all);
+    line["claimNamespace"] = all.front().wish.claim.ns;
+    if (std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant)) {
+      line.update({{"event", "granted"}, {"usedUp", true}});
+      parent_.say(id_, std::move(line));
+      return end(ExitCode::done);
+    }
+  }
+  Console& console = session().console;
+  if (signal_ != 0) {
+    if (const auto ok = parent_.signal_at(id_, notice.times.guard, signal_); !ok)
+      console.note("warning: " + ok.error().detail, Topic::setup);
+  }
+  line.update(members_of(notice));
+  parent_.say(id_, std::move(line));
+  if (!notice.allows_work() && !console.has_said(notice.message)) console.error(notice.message);
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "kondctl/holding/claim_call.hpp"
+#include "kondctl/holding/parent.hpp"
+
+#include <utility>
+
+namespace konductor::kondctl {
+
+/// Holds claims for work in the parent process, and tells it each event as a line: `hold --stdio`, and such a call of
+/// `serve`.
+class ParentCall : public ClaimCall {
+ public:
+  /// `id` is 0 for `hold --stdio`.
+  ParentCall(Session& session, ClaimPlan plan, Parent& parent, CallId id)
+      : ClaimCall(session, std::move(plan)), parent_(parent), id_(id) {}
+
+  /// Ends the wait, or releases the claims.
+  void finish(WorkEnded work);
+
+ private:
+  void on_asking(const ClaimStep& step) override;
+  void on_notice(const Notice& notice) override;
+
+  Parent& parent_;
+  CallId id_;
+  int signal_ = session().invocation.claim.holding.parent_signal;  // 0: the parent gets none, or no longer
+};
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,87 @@
+#include "kondctl/holding/sidecar_call.hpp"
+
+#include <csignal>
+#include <utility>
+
+namespace konductor::kondctl {
+
+SidecarCall::SidecarCall(Session& session, ClaimPlan plan, OnGrant on_grant)
+    : ClaimCall(session, std::move(plan)),
+      options_(session.invocation.claim.holding),
+      on_grant_(std::move(on_grant)),
+      ready_file_(options_.ready_file) {}
+
+Result<void> SidecarCall::open() {
+  if (!options_.ready_file.empty()) {
+    if (const auto cleared = ready_file_.clear(); !cleared)
+      return Error{cleared.error().code, "--ready-file: " + cleared.error().detail};
+  }
+  if (options_.probe_address.empty() || options_.probe_address == "off") return {};
+  auto probe = kube::ProbeServer::listen(session().io.get_executor(), options_.probe_address,
+                                         std::bind_front(&SidecarCall::answer, this), "--probe-address");
+  if (!probe) return probe.error();
+  probe_ = std::move(*probe);
+  session().console.detail("probes on port " + std::to_string(probe_->port()));
+  return {};
+}
+
+void SidecarCall::on_notice(const Notice& notice) {
+  if (state_ == State::revoking || state_ == State::lost) release_at_ = earlier(release_at_, notice.ends_at);
+  if (state_ != State::waiting && !is_held()) return;
+  if (notice.allows_work()) {
+    set(State::held);
+    if (notice.state == Notice::State::granted && is_held()) on_grant_(granted());
+    return;
+  }
+  if (notice.state == Notice::State::expiring) {
+    set(State::expiring);
+  } else {
+    set(notice.state == Notice::State::revoking ? State::revoking : State::lost);
+    release_at_ = notice.ends_at;
+  }
+  session().console.error(notice.message);
+}
+
+std::optional<MonoTime> SidecarCall::on_time(MonoTime now) {
+  if (now < release_at_.value_or(MonoTime::max())) return release_at_;
+  release_at_.reset();
+  release({});
+  return std::nullopt;
+}
+
+void SidecarCall::on_signal(int number) {
+  if (state_ == State::waiting) return ClaimCall::on_signal(number);
+  const bool skips_release = is_held() ? options_.keep : number == SIGINT;  // a second Ctrl-C does not wait
+  if (is_held()) set(State::releasing);
+  if (skips_release) return end(exit_code());
+  release({});
+}
+
+void SidecarCall::set(State state) {
+  if (std::exchange(state_, state) == state || options_.ready_file.empty()) return;
+  if (state != State::held) return ready_file_.remove();
+  const ClaimOutcome::Grant grant = granted().front().grant;
+  const auto written = ready_file_.write(grant.claim + "\n" + (grant.given.empty() ? "" : grant.given + "\n"));
+  if (written) return;
+  // Without the file nobody would know that the claim is held.
+  session().console.error(written.error().detail);
+  failure_ = exit_code_for(written.error());
+  state_ = State::releasing;
+  release({});
+}
+
+kube::ProbeAnswer SidecarCall::answer(std::string_view path) const {
+  if (path == "/healthz") return {.status = 200, .body = "ok\n"};
+  if (path != "/readyz") return {.status = 404, .body = "not found: use /healthz or /readyz\n"};
+  switch (state_) {
+    case State::held: return {.status = 200, .body = "held\n"};
+    case State::waiting: return {.status = 503, .body = "waiting\n"};
+    case State::expiring: return {.status = 503, .body = "held, but could not be renewed in time\n"};
+    case State::revoking: return {.status = 503, .body = "asked to leave\n"};
+    case State::lost: return {.status = 503, .body = "lost\n"};
+    case State::releasing: break;
+  }
+  return {.status = 503, .body = "releasing\n"};
+}
+
+}  // namespace konductor::kondctl

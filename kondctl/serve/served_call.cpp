@@ -1,0 +1,129 @@
+#include "kondctl/serve/served_call.hpp"
+
+#include "kondctl/claim/enclosing.hpp"
+#include "kondctl/verbs/actions.hpp"
+#include "kondctl/verbs/claiming.hpp"
+#include "kube/values/time.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+/// Returns for how long an answer is as good as a new one. A ClaimMachine copes with a primitive that has changed.
+Duration reuse_for(Ask ask) {
+  if (ask == Ask::identify) return std::chrono::minutes{1};
+  return std::chrono::seconds{ask == Ask::look_up ? 1 : 0};
+}
+
+void add_enclosing(std::vector<std::string>& all, const std::vector<std::string>& more) {
+  for (std::string& one : parse_enclosing(enclosing_list(more))) all.push_back(std::move(one));
+}
+
+}  // namespace
+
+ServedCall::ServedCall(Services& services, BeginCall line, Invocation invocation)
+    : services_(services),
+      line_(std::move(line)),
+      invocation_(std::move(invocation)),
+      console_([this](const Note& note) { services_.parent.say(line_.id, members_of(note)); }, invocation_.global),
+      session_(services.session.sibling(invocation_, console_, kube::mono_now())),
+      queue_timer_(session_->io.get_executor()) {}
+
+void ServedCall::queue() {
+  services_.requests.admit(turn_of(invocation_), while_open([this] { on_turn(); }));
+  if (call_ || !invocation_.claim.timeout) return;
+  queue_timer_.expires_at(session_->started + *invocation_.claim.timeout);
+  queue_timer_.async_wait(while_open([this](const boost::system::error_code& error) {
+    if (!error && !call_) on_timeout();
+  }));
+}
+
+void ServedCall::on_timeout() {
+  const std::string awaited = services_.requests.is_logged_in() ? "the earlier calls of this process"
+                                                                : "the exec plugin " + session_->exec_plugin();
+  console_.error(fmt::format("{} {}: timed out after {} waiting for {}", invocation_.kind->word(), invocation_.name,
+                             kube::to_string(invocation_.claim.timeout.value_or(Duration{0})), awaited));
+  on_end(ExitCode::timed_out, {});
+}
+
+void ServedCall::on_turn() {
+  // The time in the queue counts only for --timeout.
+  const MonoTime started = invocation_.claim.timeout ? session_->started : kube::mono_now();
+  const bool claims = invocation_.action == core::Action::hold || invocation_.action == core::Action::acquire;
+  auto call = claims ? make_claim_call(started) : make_wait_call(*session_, services_.kinds, started);
+  if (!call) return on_end(report(console_, call.error()), {});
+  call_ = std::move(*call);
+  call_->start(*this);
+}
+
+Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
+  auto plan = plan_claims(*session_);
+  if (!plan) return plan.error();
+  plan->started = started;
+  has_label_ = invocation_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
+  for (JointNeed& need : plan->needs) {
+    add_enclosing(need.wish.callers, line_.callers);
+    if (!has_label_) continue;
+    need.wish.process = services_.watches.process();
+    need.inspect = [this, kind = need.wish.kind, claim = need.wish.claim](const ClaimStep& step) {
+      if (!step.finish || !step.finish->leaves_claim) return;
+      // Its UID may be unknown, but a random name is that of no other claim.
+      const kube::Request deletion = kube::delete_object(kind->claim_resource(), claim, {});
+      undecided_deletions_.emplace(deletion.target, deletion);
+    };
+  }
+  if (plan->is_nested()) services_.deadlocks.add(console_, [this] { return holder_->awaited(); });
+  auto call = std::make_unique<ParentCall>(*session_, std::move(*plan), services_.parent, line_.id);
+  holder_ = call.get();
+  return std::unique_ptr<Call>(std::move(call));
+}
+
+void ServedCall::finish(WorkEnded work, const std::string& how) {
+  if (has_ended_ || !how_finished_.empty()) return;
+  how_finished_ = how;
+  if (holder_ != nullptr) return holder_->finish(work);
+  if (call_) return call_->on_signal(SIGINT);
+  on_end(ExitCode::interrupted, {});
+}
+
+void ServedCall::send(DialogueStep::Sending sending) {
+  const std::string withdrawn = sending.ask == Ask::withdraw ? sending.request.target : "";
+  if (!withdrawn.empty()) undecided_deletions_.emplace(withdrawn, sending.request);
+  const auto reply = [this, id = sending.id, method = sending.request.method,
+                      withdrawn](const Result<kube::Response>& answer) {
+    if (!withdrawn.empty() && !is_undecided(answer)) undecided_deletions_.erase(withdrawn);
+    session_->learn_rights(method, answer);
+    if (answer)
+      for (const std::string& warning : answer->warnings) console_.warning(warning);
+    call_->tell(Answered{id, answer});
+  };
+  const Duration reuse = holder_ != nullptr ? reuse_for(sending.ask) : Duration{0};
+  services_.requests.send(turn_of(invocation_), {std::move(sending), weak_from_this(), while_open(reply), reuse});
+}
+
+void ServedCall::watch(DialogueStep::Watching watching) {
+  SharedWatch::Key& key = watches_[watching.lane];
+  services_.watches.unsubscribe(key);
+  key = services_.watches.subscribe(watching, has_label_, while_open(std::bind_front(&Call::tell, call_.get())));
+}
+
+void ServedCall::on_end(ExitCode code, const std::string& warning) {
+  has_ended_ = true;
+  services_.deadlocks.remove(console_);
+  for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
+  for (const auto& [target, deletion] : undecided_deletions_) services_.requests.insist(deletion);
+  advise(*session_, code, services_.kinds);
+  Ending ending{code, how_finished_, console_.errors(), warning};
+  if (!undecided_deletions_.empty())
+    ending.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
+                     "; kondctl keeps trying while this process runs";
+  services_.parent.say(line_.id, members_of(ending));
+  services_.ended(line_.id);
+}
+
+}  // namespace konductor::kondctl

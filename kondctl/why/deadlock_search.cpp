@@ -1,0 +1,112 @@
+#include "kondctl/why/deadlock_search.hpp"
+
+#include "jobs/workloads/workload_table.hpp"
+#include "kondctl/client/elections.hpp"
+#include "kondctl/why/advice/findings.hpp"
+#include "kondctl/why/graph/build.hpp"
+#include "kondctl/why/graph/lookup.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+constexpr kube::Duration first_pause = std::chrono::seconds{30};
+constexpr kube::Duration longest_pause = std::chrono::minutes{10};
+constexpr std::size_t most_traced = 16;  // calls for each survey: each walks the graph, while renewals wait
+constexpr const char* cannot_search = "this wait may be a deadlock, but kondctl cannot check that: ";
+
+/// Returns whether there is nothing more to tell this call.
+bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimWish& wish, Console& console, kube::WallTime now) {
+  const Question ours{{wish.kind->claim.singular, wish.claim.ns, wish.claim.name}, wish.kind};
+  const auto subject = look_up(graph, ours, inventory);
+  if (!subject) {
+    if (subject.error().code == Errc::not_found) return false;
+    console.note(cannot_search + subject.error().detail);
+    return true;
+  }
+  if (graph.deadlocks.empty()) return false;
+  for (const Finding& finding : findings_for(graph, *subject, now)) {
+    if (finding.cause.reason != deadlock_reason) continue;
+    console.note(finding.cause.message, Topic::deadlock);
+    console.note(finding.cause.advice, Topic::deadlock);
+    console.note("to avoid this, take all at once, as `run NAME --with KIND/NAME` does", Topic::deadlock);
+    return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+DeadlockSearch::DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds)
+    : session_(session), catalogue_{kinds, jobs::workload_types()}, timer_(session.io.get_executor()) {}
+
+void DeadlockSearch::add(Console& console, Awaited awaited) {
+  waiters_[&console] = {std::move(awaited), first_pause, kube::mono_now() + first_pause};
+  if (!std::exchange(is_active_, true)) search_after(first_pause);
+}
+
+void DeadlockSearch::search_after(kube::Duration pause) {
+  timer_.expires_after(pause);
+  timer_.async_wait([this](const boost::system::error_code& error) {
+    if (!error) search();
+  });
+}
+
+void DeadlockSearch::search() {
+  const kube::MonoTime now = kube::mono_now();
+  std::erase_if(waiters_, [now](const auto& one) { return one.second.due <= now && one.second.awaited() == nullptr; });
+  is_active_ = !waiters_.empty();
+  if (!is_active_) return;
+  const Waiter& first = std::ranges::min_element(waiters_, {}, [](const auto& one) { return one.second.due; })->second;
+  if (first.due > now)
+    return search_after(std::clamp<kube::Duration>(first.due - now, std::chrono::seconds{1}, first_pause));
+  const std::string ns = first.awaited()->claim.ns;
+  Inventory inventory(catalogue_, ns, first_sources(catalogue_, ns, operator_namespace(), Pods::in_part));
+  survey_.emplace(session_, std::move(inventory), Survey::Mode::once,
+                  Survey::Hooks{.changed = std::bind_front(&DeadlockSearch::report, this, ns),
+                                .failed = std::bind_front(&DeadlockSearch::fail, this, ns)});
+}
+
+void DeadlockSearch::report(const std::string& ns) {
+  survey_->stop();
+  search_after(first_pause);
+  const kube::WallTime now = session_.client->server_now();
+  Graph graph = build_graph(survey_->inventory(), Workers::involved, now);
+  std::set<kube::NamespacedName> deadlocked;
+  for (const Link& link : graph.links)
+    if (graph.nodes[link.from].is_deadlocked) deadlocked.insert(link.claim);
+  auto calls = take_due(ns);
+  std::ranges::partition(calls, [&deadlocked](const auto& one) { return deadlocked.contains(one.second->claim); });
+  calls.resize(std::min(calls.size(), most_traced));
+  for (const auto& [console, wish] : calls)
+    if (trace_wait(graph, survey_->inventory(), *wish, *console, now)) remove(*console);
+}
+
+void DeadlockSearch::fail(const std::string& ns, const Error& error) {
+  search_after(first_pause);
+  for (const auto& [console, wish] : take_due(ns)) {
+    if (is_retryable(error.code)) continue;
+    console->note(cannot_search + error.detail);
+    remove(*console);
+  }
+}
+
+std::vector<std::pair<Console*, const ClaimWish*>> DeadlockSearch::take_due(const std::string& ns) {
+  const kube::MonoTime now = kube::mono_now();
+  std::vector<std::pair<Console*, const ClaimWish*>> due;
+  for (auto& [console, waiter] : waiters_) {
+    const ClaimWish* wish = waiter.awaited();
+    if (waiter.due > now || wish == nullptr || wish->claim.ns != ns) continue;
+    waiter.pause = std::min(waiter.pause * 2, longest_pause);
+    waiter.due = now + waiter.pause;
+    due.emplace_back(console, wish);
+  }
+  return due;
+}
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "kondctl/claim/claim_codec.hpp"
+#include "kondctl/why/survey.hpp"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+
+namespace konductor::kondctl {
+
+/// Tells calls that wait while their callers hold claims if they are in a deadlock, or behind one. A call is first
+/// checked after 30 s, and then ever less often. One survey serves all calls of a namespace, and surveys are at least
+/// 30 s apart, because each lists all claims.
+class DeadlockSearch {
+ public:
+  /// Returns the claim that waits at the moment, or null.
+  using Awaited = std::function<const ClaimWish*()>;
+
+  DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds);
+
+  /// A call is known by its console.
+  void add(Console& console, Awaited awaited);
+  void remove(Console& console) { waiters_.erase(&console); }
+
+ private:
+  struct Waiter {
+    Awaited awaited;
+    kube::Duration pause;
+    kube::MonoTime due;
+  };
+
+  void search_after(kube::Duration pause);
+  void search();
+  void report(const std::string& ns);
+  void fail(const std::string& ns, const Error& error);
+  /// Returns the due calls that wait in this namespace, and sets the time of their next check.
+  std::vector<std::pair<Console*, const ClaimWish*>> take_due(const std::string& ns);
+
+  Session& session_;
+  Catalogue catalogue_;
+  std::map<Console*, Waiter> waiters_;
+  kube::BootTimer timer_;
+  bool is_active_ = false;  // the timer or a survey runs
+  std::optional<Survey> survey_;
+};
+
+}  // namespace konductor::kondctl
