@@ -43,7 +43,7 @@ Result<nlohmann::json> ClaimContext::read(const Answered& event, Ask asked) {
 
 void ClaimContext::retry(RequestSlot& slot, Ask ask, const Error& error) {
   plan(slot, {ask, error});
-  if (!std::exchange(said_unreachable, true)) note_waiting(error.detail + "; trying again");
+  if (!std::exchange(said_unreachable, true)) note_waiting(error.detail + "; trying again", Topic::retry);
 }
 
 void ClaimContext::on_second_look(const Result<nlohmann::json>& answer) {

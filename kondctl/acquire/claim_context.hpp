@@ -35,9 +35,9 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
   void assume_shorter_ttl();
 
   /// Tells the user why there is no grant yet.
-  void note_waiting(std::string why) {
+  void note_waiting(std::string why, Topic topic = Topic::waiting) {
     step.waiting = why;
-    note(std::move(why));
+    note(std::move(why), topic);
   }
 
   /// Reads the answer to a request, and remembers whether the request succeeded.

@@ -214,7 +214,8 @@ void ClaimMachine::Impl::on_primitive(const Result<json>& answer) {
   const Duration most{primitive->ttl};
   if (wish.ttl && most > Duration{0} && *wish.ttl > most) {
     context_.note(fmt::format("asked for a ttl of {}, got {}: spec.ttl of {} is the limit", kube::to_string(*wish.ttl),
-                              kube::to_string(most), subject_of(wish)));
+                              kube::to_string(most), subject_of(wish)),
+                  Topic::setup);
   }
   context_.primitive = std::move(*primitive);
   context_.primitive_read_at = context_.now.mono;

@@ -156,7 +156,8 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
     return GiveUp{failure(error)};
   } else if (!std::exchange(said_no_renewal_, true)) {
     context_.note(
-        fmt::format("the waiting claim cannot be renewed, and expires when its TTL is over: {}", error.detail));
+        fmt::format("the waiting claim cannot be renewed, and expires when its TTL is over: {}", error.detail),
+        Topic::setup);
   }
   return {};
 }
@@ -180,7 +181,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
     const std::string how = wish.is_elsewhere()
                                 ? "the claim expired" + view.because()
                                 : fmt::format("the claim was not renewed within its TTL of {}", kube::to_string(ttl()));
-    context_.note(how + ", and it lost its place; asking again for " + subject_of(wish));
+    context_.note(how + ", and it lost its place; asking again for " + subject_of(wish), Topic::retry);
     context_.assume_shorter_ttl();
     return AskAgain{};
   }
@@ -260,7 +261,7 @@ GrantWait::Next GrantWait::on_revocation() {
       fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.wish));
   if (core::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, words + view().because(), std::nullopt}};
   if (!context_.wish.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
-  context_.note(words + "; asking again");
+  context_.note(words + "; asking again", Topic::retry);
   if (!claim_.adopted) return AskAgain{};
   claim_.replace_when_over = true;
   return {};
@@ -270,7 +271,7 @@ GrantWait::Next GrantWait::on_revocation() {
 GrantWait::Next GrantWait::on_gone() {
   const ClaimWish& wish = context_.wish;
   if (!wish.kind->consumes() || !wish.wait) return deleted_by_somebody(wish);
-  context_.note("the claim is gone; asking again for " + subject_of(wish));
+  context_.note("the claim is gone; asking again for " + subject_of(wish), Topic::retry);
   return AskAgain{};
 }
 
@@ -281,7 +282,7 @@ GrantWait::Next GrantWait::use_up() {
     const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
                                           kube::to_string(Duration{wish.kind->use_within}));
     if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
-    context_.note(words + "; asking again");
+    context_.note(words + "; asking again", Topic::retry);
     return AskAgain{};
   }
   ClaimOutcome outcome = granted_until(context_.now.mono + core::longest_ttl);
@@ -330,7 +331,8 @@ GrantWait::Next GrantWait::on_grant(MonoTime sent) {
   if (!slow_at_) {
     slow_at_ = now;
     context_.note(fmt::format("{}: {} was granted, but the claim may have expired already; asking again", slow,
-                              subject_of(context_.wish)));
+                              subject_of(context_.wish)),
+                  Topic::retry);
   }
   slot_.plan(Ask::renew, now);
   return {};

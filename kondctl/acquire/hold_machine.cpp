@@ -176,7 +176,8 @@ void HoldMachine::retry_report(const Error& error) {
   const bool is_at_risk = release_.outcome == core::work_succeeded && !release_.is_reported;
   if (is_at_risk && error.code != Errc::conflict && !std::exchange(release_.said_delay, true))
     state_.note(fmt::format("the success is not stored yet; trying again for at most {}: {}",
-                            time_left(state_.now.mono, release_.until), error.detail));
+                            time_left(state_.now.mono, release_.until), error.detail),
+                Topic::retry);
   // The outcome is lost with the claim, so it cannot wait for as long as the server asks.
   release_.slot.plan(Ask::refresh, state_.now.mono + state_.delay.next());
 }

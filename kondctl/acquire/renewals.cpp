@@ -44,7 +44,8 @@ void Renewals::on_failure(const Error& error, HoldState& state) {
   const MonoTime now = state.now.mono;
   if (!problem_) {
     state.note(fmt::format("the claim could not be renewed; trying again for at most {}: {}", time_left(now, lost_at_),
-                           error.detail));
+                           error.detail),
+               Topic::retry);
   }
   problem_ = error;
   const Duration most = std::max<Duration>((lost_at_ - now) / 4, std::chrono::milliseconds{10});

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <charconv>
 #include <chrono>
 #include <sstream>
 #include <utility>
@@ -27,6 +28,31 @@ std::string_view name_of(Notice::State state) {
   }
 }
 
+std::pair<std::string_view, std::string_view> level_and_name_of(Topic topic) {
+  switch (topic) {
+    case Topic::none: return {"info", ""};
+    case Topic::waiting: return {"info", "waiting"};
+    case Topic::retry: return {"warning", "retry"};
+    case Topic::deadlock: return {"warning", "deadlock"};
+    case Topic::permission: return {"warning", "permission"};
+    case Topic::setup: return {"warning", "setup"};
+    case Topic::error: break;
+  }
+  return {"error", ""};
+}
+
+/// Any plugin may end a denial with these words (docs/stdio.md). The last ones count, because a user's key comes first.
+std::optional<std::uint64_t> retry_after_in(std::string_view message) {
+  constexpr std::string_view words = "; try again in ";
+  const std::size_t found = message.rfind(words);
+  if (found == std::string_view::npos) return std::nullopt;
+  message.remove_prefix(found + words.size());
+  std::uint64_t seconds = 0;
+  const auto [unit, error] = std::from_chars(message.data(), message.data() + message.size(), seconds);
+  return error == std::errc{} && unit != message.data() + message.size() && *unit == 's' ? std::optional(seconds)
+                                                                                         : std::nullopt;
+}
+
 }  // namespace
 
 nlohmann::json members_of(const Notice& notice) {
@@ -37,7 +63,10 @@ nlohmann::json members_of(const Notice& notice) {
 }
 
 nlohmann::json members_of(const Note& note) {
-  return {{"event", "note"}, {"message", kube::trimmed(note.text)}};
+  const auto [level, topic] = level_and_name_of(note.topic);
+  nlohmann::json members = {{"event", "note"}, {"level", level}, {"message", kube::trimmed(note.text)}};
+  if (!topic.empty()) members["topic"] = topic;
+  return members;
 }
 
 nlohmann::json members_of(const Ending& ending) {
@@ -46,6 +75,7 @@ nlohmann::json members_of(const Ending& ending) {
   for (std::string line; std::getline(errors, line);) message += (message.empty() ? "" : "; ") + line;
   nlohmann::json members = {{"event", "ended"}, {"exitCode", static_cast<int>(ending.exit_code())}};
   if (!message.empty()) members["message"] = message;
+  if (const auto seconds = retry_after_in(message)) members["retryAfter"] = *seconds;
   if (!ending.warning.empty()) members["warning"] = ending.warning;
   return members;
 }
@@ -63,7 +93,9 @@ void StdioBacklog::add(nlohmann::json members, MonoTime now) {
   members["now"] = seconds_since_boot(now);
   Line line{members.at("event").get<std::string>(),
             members.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) + "\n"};
-  if (!lines_.empty() && lines_.back().event == line.event) lines_.pop_back();
+  constexpr std::size_t room_for_notes = 8;
+  const std::size_t room = line.event == "note" ? room_for_notes : 1;
+  if (lines_.size() >= room && lines_.back().event == line.event) lines_.pop_back();
   lines_.push_back(std::move(line));
 }
 

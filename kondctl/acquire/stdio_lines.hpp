@@ -33,7 +33,7 @@ struct Ending {
 [[nodiscard]] std::optional<WorkEnded> parse_stdio_line(std::string_view line);
 
 /// The lines that the reader has no room for yet. They stay few, however long it does not read: a line replaces the one
-/// before it, if that is of the same event.
+/// before it, if that is of the same event. Only the first few notes are spared.
 class StdioBacklog {
  public:
   /// `members` has the member `event`.

@@ -220,7 +220,8 @@ void Session::learn_rights(kube::Method method, const Result<kube::Response>& an
                                     ? allowing_command(*right, invocation.action, *invocation.kind)
                                     : std::string{};
     // Several rights may be missing, and one command gives them all.
-    if (!command.empty() && std::exchange(allowing_, command) != command) console.note("to allow this: " + command);
+    if (!command.empty() && std::exchange(allowing_, command) != command)
+      console.note("to allow this: " + command, Topic::permission);
     missing_rights_[method] = std::move(*right);
   } else if (answer->status < 300) {
     missing_rights_.erase(method);

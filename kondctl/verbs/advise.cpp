@@ -26,7 +26,7 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
   });
   if (session.invocation.purpose == Invocation::Purpose::overview && kind != kinds.end()) {
     const std::string command = allowing_command(found->second, core::Action::list, *kind);
-    if (!command.empty()) return session.console.note("to allow this: " + command);
+    if (!command.empty()) return session.console.note("to allow this: " + command, Topic::permission);
   }
   const std::string role = missing_role(found->second, session.invocation.action, kinds);
   if (!role.empty())

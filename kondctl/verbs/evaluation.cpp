@@ -22,16 +22,18 @@ void say_how_to_allow(const EvaluationMachine& machine, Console& console) {
   std::set<std::string> said;  // one binding gives the rights of several types
   for (const auto& [target, right] : machine.missing_rights())
     for (const std::string& command : commands_to_observe(right, target.object_name))
-      if (said.insert(command).second) console.note("to allow this: " + command);
+      if (said.insert(command).second) console.note("to allow this: " + command, Topic::permission);
 }
 
 /// Only a namespace that the user has typed can be misspelled.
 void warn_of_unchecked_namespaces(const EvaluationMachine& machine, Session& session) {
   for (const std::string& ns : machine.unchecked_namespaces()) {
     if (ns == session.ns() && session.invocation.global.ns.empty()) continue;
-    session.console.note(fmt::format(
-        "warning: kondctl found no such object in namespace {}, and could not get that namespace to check its name",
-        ns));
+    session.console.note(
+        fmt::format(
+            "warning: kondctl found no such object in namespace {}, and could not get that namespace to check its name",
+            ns),
+        Topic::setup);
   }
 }
 
@@ -83,7 +85,8 @@ void Evaluation::warn_of(const MissingKinds& missing) {
   for (const std::string& word : unknown_types_)
     if (const std::string lack = missing.sentence_about(word); !lack.empty())
       session_.console.note(
-          fmt::format("warning: {}. So it cannot ask the plugin when a wait is over. {}", lack, missing_plugin_advice));
+          fmt::format("warning: {}. So it cannot ask the plugin when a wait is over. {}", lack, missing_plugin_advice),
+          Topic::setup);
 }
 
 void Evaluation::report(const WaitOutcome& outcome) {

@@ -172,12 +172,12 @@ EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now
   std::visit([this](const auto& one) { on(one); }, event);
   if (changed_ && !finished_ && !end_at_) decide();
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
-  for (std::string& message : namespaces_.take_missing()) state_.note(std::move(message));
+  for (std::string& message : namespaces_.take_missing()) state_.note(std::move(message), Topic::setup);
   targets_ = namespaces_.targets();
   if (end_at_ && targets_.empty() && !finished_) finish(ExitCode::done, {});
   targets_.insert(view_.targets().begin(), view_.targets().end());
   if (!finished_) {
-    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words));
+    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words), Topic::waiting);
     state_.step.wake_at = earlier(deadlines().next(), progress_.next());
   }
   return std::exchange(state_.step, {});
@@ -255,7 +255,7 @@ core::PendingNeeds::Next EvaluationMachine::Impl::ask_for(const std::vector<core
 void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
   primitive_.store(plan);
   for (const core::PlanEvent& event : plan.events)
-    if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message);
+    if (event.warning && warned_.insert(event.reason).second) state_.note("warning: " + event.message, Topic::setup);
   if (plan.look_again_at) {
     const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
     decide_at_ = state_.now.mono + std::clamp(in, shortest_look, longest_look);
@@ -301,7 +301,7 @@ Deadlines<EvaluationMachine::Impl::Due> EvaluationMachine::Impl::deadlines() con
 void EvaluationMachine::Impl::on_due(Due due) {
   switch (due) {
     case Due::decision: return decide();
-    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}));
+    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}), Topic::retry);
     case Due::end: namespaces_.give_up(); return finish(ExitCode::done, {});
     case Due::timeout: break;
   }

@@ -116,7 +116,8 @@ void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& un
 
 /// The claim counts. Ends the machine if the claim says how the primitive has decided.
 void RemoteJoinMachine::await(const ClaimSnapshot& view) {
-  if (!std::exchange(counts_, true)) state_.note("waiting for " + subject_of(wish_) + ", which counts this claim");
+  if (!std::exchange(counts_, true))
+    state_.note("waiting for " + subject_of(wish_) + ", which counts this claim", Topic::waiting);
   if (!turn_.runs()) version_ = view.claim.metadata.resource_version;
   if (!turn_.is_allowed()) turn_.plan_look(state_.now.mono);
   if (view.claim.status.served.empty()) return;

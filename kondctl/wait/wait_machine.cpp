@@ -101,7 +101,7 @@ WaitStep WaitMachine::Impl::resume(const DialogueEvent& event, Now now) {
   while (const auto due = deadlines().due(now.mono)) on_due(*due);
   if (!finished_) {
     send_due();
-    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words));
+    if (auto words = progress_.take_due(now.mono)) state_.note(std::move(*words), Topic::waiting);
     state_.step.wake_at = earlier(earlier(deadlines().next(), slot_.due()), progress_.next());
   }
   return std::exchange(state_.step, {});
@@ -199,7 +199,7 @@ void WaitMachine::Impl::on_absence(Absence::Kind kind) {
 void WaitMachine::Impl::judge() {
   if (primitive_.is_served()) {
     outcome_.served = true;
-    for (std::string& doubt : doubts_about(wish_, primitive_.object())) state_.note(std::move(doubt));
+    for (std::string& doubt : doubts_about(wish_, primitive_.object())) state_.note(std::move(doubt), Topic::setup);
     return finish(ExitCode::done, {});
   }
   if (primitive_.has_failed()) {
@@ -305,7 +305,7 @@ void WaitMachine::Impl::on_due(Due due) {
                                              " " + while_waiting(wish_) + why_not_yet());
     case Due::patience_over:
       return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet());
-    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}));
+    case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}), Topic::retry);
     case Due::silence:
       silence_.said = true;
       return state_.note("no operator has answered yet: is `konductor` running? Still waiting for " +

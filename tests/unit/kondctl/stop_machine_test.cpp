@@ -146,6 +146,21 @@ TEST(StdioLines, are_read_as_programs_write_them) {
   for (const char* line : {"", "failed", "not succeeded", "release now"}) EXPECT_FALSE(parse_stdio_line(line)) << line;
 }
 
+TEST(StdioLines, say_when_to_try_again_as_a_number) {
+  const auto after = [](const char* error) { return members_of(Ending{.errors = error}).value("retryAfter", -1); };
+  EXPECT_EQ(after("key \"; try again in 1s\" is paused; try again in 40s; use --wait\n"), 40);
+  for (const char* error : {"busy", "; try again in 4", "; try again in 4m", "; try again in -4s"})
+    EXPECT_EQ(after(error), -1) << error;
+}
+
+TEST(StdioBacklog, keeps_the_first_notes_and_the_last) {
+  StdioBacklog backlog;
+  for (int i = 0; i < 1000; ++i) backlog.add(members_of(Note{std::to_string(i), Topic::deadlock}), at(0));
+  std::string messages;
+  while (!backlog.is_empty()) messages += nlohmann::json::parse(backlog.take()).value("message", "") + " ";
+  EXPECT_EQ(messages, "0 1 2 3 4 5 6 999 ");
+}
+
 TEST(StdioBacklog, keeps_only_the_newest_of_many_renewals_and_writes_one_line_of_ascii) {
   StdioBacklog backlog;
   backlog.add({{"event", "granted"}, {"given", "\u00e4\n\x1b\xff"}}, at(0.5));
