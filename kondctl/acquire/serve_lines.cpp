@@ -21,14 +21,17 @@ bool is_word_list(const json& value) {
 ServeLine parse_begin(CallId id, const json& line) {
   const json with = line.value("with", json::array());
   const json callers = line.value("callers", json::array());
+  const json inside = line.value("inside", json::array());
   if (!is_word_list(line.at("args"))) return RejectedLine{id, "args must be a list of texts"};
   if (!is_word_list(callers)) return RejectedLine{id, "callers must be a list of texts"};
+  if (!is_word_list(inside)) return RejectedLine{id, "inside must be a list of texts"};
   if (!with.is_array() || !std::all_of(with.begin(), with.end(), is_word_list))
     return RejectedLine{id, "with must be a list of lists of texts"};
   BeginCall call{.id = id, .args = {}};
   line.at("args").get_to(call.args);
   with.get_to(call.with);
   callers.get_to(call.callers);
+  inside.get_to(call.inside);
   return call;
 }
 

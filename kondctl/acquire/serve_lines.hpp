@@ -22,6 +22,7 @@ struct BeginCall {
   std::vector<std::string> args;                    // a command line without the program's name
   std::vector<std::vector<std::string>> with = {};  // those of more claims
   std::vector<std::string> callers = {};            // as in the callers_variable
+  std::vector<std::string> inside = {};             // as in the enclosing_variable
 };
 struct EndCall {
   CallId id = 0;

@@ -68,6 +68,7 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   has_label_ = invocation_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
   for (JointNeed& need : plan->needs) {
     add_enclosing(need.wish.callers, line_.callers);
+    add_enclosing(need.wish.enclosing, line_.inside);
     if (!has_label_) continue;
     need.wish.process = services_.watches.process();
     need.inspect = [this, kind = need.wish.kind, claim = need.wish.claim](const ClaimStep& step) {
