@@ -53,7 +53,8 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
                               "its TTL (default: the {}'s lifetime, else ttl)",
                               leaf.kind->names.singular));
   }
-  if (leaf.action == Action::run) add_run_flags(app, leaf.command);
+  if (leaf.action == Action::run) add_run_flags(app, leaf);
+  if (leaf.action == Action::run || leaf.action == Action::hold) add_with_flag(app, leaf.command);
   if (leaf.action == Action::hold) {
     add_hold_flags(app);
     add_stdio_flags(app, leaf.command);
@@ -117,7 +118,7 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(app, "conflict-exit-code", "N", "Exit with this code instead of 3 if the claim cannot be granted now");
 }
 
-void CommandTree::Impl::add_run_flags(CLI::App& app, const CommandDeclaration* command) {
+void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   app.footer(
       "kondctl runs the command after -- while it holds the claim: NAME [OPTIONS] -- COMMAND [ARGUMENT...].\nThe exit "
       "code is the command's own, or 126 if it cannot be executed, 127 if it is not found, 128+n after signal n.\n125: "
@@ -125,6 +126,12 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const CommandDeclaration* c
   add_host_flag(
       app, "stop-grace", "DURATION",
       "Time from SIGTERM to SIGKILL when kondctl must stop the command (default 10s; less if the TTL is short)");
+  if (leaf.kind->holders_report || leaf.kind->consumes() || declares(leaf.command, "keep")) return;
+  app.add_flag("--keep", raw_.keep,
+               "Do not release the claim after the command: it ends with its Pod, or after its TTL");
+}
+
+void CommandTree::Impl::add_with_flag(CLI::App& app, const CommandDeclaration* command) {
   if (declares(command, "with")) return;  // the kind's flag counts
   add_list_flag(app, "--with", raw_.with,
                 "Also hold KIND/NAME, KIND/NAME=UNITS or KIND/NAME,FLAG=VALUE. Their order cannot cause a deadlock; "

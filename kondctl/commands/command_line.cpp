@@ -373,9 +373,9 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   if (!invocation) return usage(invocation.error().detail);
   if (const auto ok = take_check_flags(std::get<RawCommandLine>(raw), kinds, *invocation); !ok)
     return usage(ok.error().detail);
-  if (invocation->purpose != Invocation::Purpose::action || invocation->action != Action::run) return *invocation;
+  if (invocation->purpose != Invocation::Purpose::action) return *invocation;
   if (end < asked.size()) invocation->words.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
-  if (invocation->words.empty() || invocation->words.front().empty()) {
+  if (invocation->action == Action::run && (invocation->words.empty() || invocation->words.front().empty())) {
     return usage("the command to run is missing after --: kondctl " + invocation->kind->word() + " " +
                  invocation->command->verb + " " +
                  kube::to_string(kube::NamespacedName{invocation->name_ns, invocation->name}) +

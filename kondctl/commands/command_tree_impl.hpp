@@ -49,7 +49,8 @@ class CommandTree::Impl {
   // Flags.
   void add_flags(CLI::App& app, const Leaf& leaf);
   void add_acquire_flags(CLI::App& app, const Leaf& leaf);
-  void add_run_flags(CLI::App& app, const core::CommandDeclaration* command);
+  void add_run_flags(CLI::App& app, const Leaf& leaf);
+  void add_with_flag(CLI::App& app, const core::CommandDeclaration* command);
   void add_view_flags(CLI::App& app, bool of_namespaces);
   void add_history_flags(CLI::App& app);
   void add_hold_flags(CLI::App& app);

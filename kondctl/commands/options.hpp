@@ -110,7 +110,7 @@ struct Invocation {
   ViewOptions view;
   HistoryOptions history;
   kube::NamespacedName account;          // for check: the service account; both parts may be empty
-  std::vector<Invocation> with;          // for `run`: its other claims; for check: the claim of --try
+  std::vector<Invocation> with;          // the other claims of `run` or `hold`; for check: the claim of --try
   std::vector<core::FixedValue> fields;  // from declared flags and fixed values
   std::vector<std::string> words;        // for `run`: the user's command
 };

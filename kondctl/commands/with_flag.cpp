@@ -105,9 +105,15 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
   for (const std::string& value : values) {
     auto one = parse_claim_flag(value, kinds, {command_to_run, "that can be held", "repeat --with"});
     if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(value), one.error().detail));
+    const HoldingOptions& holding = run.claim.holding;
+    if (one->kind->holders_report && (holding.keep || (run.action == Action::hold && !holding.stdio)))
+      return mistake(
+          fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` without "
+                      "--keep, or `hold --stdio`",
+                      kube::quoted(value)));
     ClaimOptions options = run.claim;
     options.identity = one->claim.identity;
-    options.wait = options.wait || one->claim.wait;
+    options.wait = options.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"
     one->claim = std::move(options);
     all.push_back(std::move(*one));
   }

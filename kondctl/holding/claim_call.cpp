@@ -24,6 +24,14 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};
 }
 
+/// Returns the end of the note about a claim that was taken over. Empty if this command does not release it.
+std::string_view when_released(const Invocation& invocation) {
+  const HoldingOptions& holding = invocation.claim.holding;
+  if (invocation.action == core::Action::acquire) return {};
+  if (holding.keep) return invocation.with.empty() ? "" : "unless all claims are granted";
+  return holding.stdio || invocation.kind->holders_report ? "at the end" : "at the end; --keep leaves it held";
+}
+
 }  // namespace
 
 ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(std::move(plan)) {
@@ -68,6 +76,9 @@ void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
   if (!step.finish || !step.finish->grant) return;
   const ClaimOutcome::Grant& grant = *step.finish->grant;
   session().console.detail(fmt::format("granted claim {}/{}, token {}", ns, grant.claim, grant.token));
+  if (const std::string_view when = when_released(invocation); grant.adopted && !grant.is_used_up && !when.empty())
+    step.notes.push_back(
+        {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, when)});
 }
 
 DialogueStep ClaimCall::resume(const DialogueEvent& event, Now now) {

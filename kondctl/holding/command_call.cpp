@@ -54,6 +54,7 @@ void CommandCall::execute(const RunAction& action) {
   }
   if (const auto* one = std::get_if<ReleaseClaim>(&action)) {
     exit_code_ = static_cast<ExitCode>(one->code);
+    if (session().invocation.claim.holding.keep && !is_lost()) return end(exit_code_);
     release(one->end);
   }
   if (std::holds_alternative<Exit>(action)) end(exit_code_);
