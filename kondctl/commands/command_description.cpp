@@ -1,5 +1,6 @@
 #include "kondctl/commands/command_description.hpp"
 
+#include "kondctl/commands/help_page.hpp"
 #include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
 
@@ -43,7 +44,7 @@ CommandDescription describe(const CLI::App& app, const Enrich& enrich) {
   description.summary = app.get_description();
   description.footer = app.get_footer();
   // Options and commands with an empty group are hidden, in the help and here.
-  for (const CLI::Option* option : app.get_options()) {
+  for (const CLI::Option* option : own_options(app)) {
     if (option->get_positional()) {
       description.positional = option->get_name(true);
     } else if (!option->get_group().empty()) {

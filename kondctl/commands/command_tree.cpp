@@ -90,7 +90,7 @@ void CommandTree::Impl::add_globals() {
   app_.add_option("--context", raw_.global.context, "Name of the kubeconfig context to use")->type_name("NAME");
   app_.add_option("--kubeconfig", raw_.global.kubeconfig, "Path of the kubeconfig file")->type_name("FILE");
   app_.add_option("-o,--output", raw_.format, "Output format: json, yaml, name, wide or table")->type_name("FORMAT");
-  app_.add_flag("-v,--verbose", raw_.global.verbosity, "Print each step on stderr");
+  app_.add_flag("-v,--verbose", raw_.global.verbosity, "Print each step on stderr")->default_str("");
   app_.add_flag("-q,--quiet", raw_.global.quiet, "Print only errors on stderr");
   app_.add_option("--plugin-dir", ignored_,
                   "Directory of plugins; may be repeated (default: $KONDUCTOR_PLUGIN_DIR, else "

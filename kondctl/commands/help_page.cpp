@@ -18,12 +18,24 @@ std::string ended_line(const std::string& text) {
 
 }  // namespace
 
+std::vector<const CLI::Option*> own_options(const CLI::App& command) {
+  std::vector<const CLI::Option*> options = command.get_options();
+  if (const CLI::App* parent = command.get_parent())
+    for (const CLI::Option* inherited : parent->get_options()) std::erase(options, inherited);
+  return options;
+}
+
 std::string HelpPage::make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const {
   std::string synopsis = make_usage(app, "");
   std::erase(synopsis, '\n');
   synopsis.insert(synopsis.find(':') + 1, " " + name);
-  return ended_line(app->get_description()) + ended_line(synopsis) + make_positionals(app) + make_groups(app, mode) +
-         make_subcommands(app, mode) + "\n" + make_footer(app);
+  std::string text = ended_line(app->get_description()) + ended_line(synopsis) + make_positionals(app);
+  for (const std::string& group : app->get_groups()) {
+    std::vector<const CLI::Option*> flags = own_options(*app);
+    std::erase_if(flags, [&](const CLI::Option* one) { return one->get_group() != group || !one->nonpositional(); });
+    if (!group.empty() && !flags.empty()) text += make_group(group, false, flags);
+  }
+  return text + make_subcommands(app, mode) + "\n" + make_footer(app);
 }
 
 std::string HelpPage::make_option(const CLI::Option* option, bool is_positional) const {

@@ -7,8 +7,12 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace konductor::kondctl {
+
+/// Returns the command's options without those of its parents, which newer releases of CLI11 add to get_options().
+std::vector<const CLI::Option*> own_options(const CLI::App& command);
 
 /// Prints the text of --help. The help of a command ends with an example and the global flags.
 /// It sets the lines itself: since 2.5 CLI11 drops "Usage:", and breaks examples and tables as if they were prose.
