@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <random>
 #include <string_view>
+#include <sys/auxv.h>
 #include <sys/resource.h>
 #include <system_error>
 #include <unistd.h>
@@ -25,7 +26,11 @@ void erase_variable(std::vector<std::string>& entries, std::string_view variable
 
 std::string executable_path() {
   std::error_code error;
-  return std::filesystem::read_symlink("/proc/self/exe", error).string();
+  const auto link = std::filesystem::read_symlink("/proc/self/exe", error);
+  if (!error) return link.string();
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): getauxval() returns addresses as numbers
+  const auto* executed = reinterpret_cast<const char*>(getauxval(AT_EXECFN));
+  return std::filesystem::canonical(executed, error).string();
 }
 
 std::string unique_identity() {

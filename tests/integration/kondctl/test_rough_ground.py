@@ -421,3 +421,10 @@ def test_two_shells_of_one_user_have_two_permits(world, operator, ns):
             command.touch("go")
             command.end(0)
     assert [phase(c) for c in permits(world, ns) if phase(c) != "Denied"] == ["Granted"], "the acquired one stays"
+
+
+@pytest.mark.root
+@needs_unshare
+def test_plugins_are_found_without_proc(world):
+    listed = world.run("unshare", "--mount", "sh", "-c", "mount -t tmpfs none /proc && cd / && exec kondctl plugin list")
+    assert str(BUILD.resolve() / "lib/konductor/1/semaphore.so") in listed.stdout
