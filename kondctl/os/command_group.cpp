@@ -170,6 +170,9 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
   if (std::exchange(gave_, false)) give_terminal(getpgrp());
   Error error = could_not(code);
   error.code = code == ENOENT ? Errc::not_found : Errc::bad_config;
+  if (code == ENOENT && words[0].find('/') != std::string::npos && access(words[0].c_str(), F_OK) == 0) {
+    error.detail += ". The file exists, but not its interpreter: check for Windows line ends, or another C library";
+  }
   return error;
 }
 

@@ -49,6 +49,9 @@ def test_its_code_is_the_commands_and_the_permit_is_free_at_the_end(world, opera
         done = run(world, ns, "q", *words, expect=code)
         assert permits(world, ns) == [], f"{words}: given back"
         assert (code in (126, 127)) == (words[0] in done.stderr), done.stderr
+    plain.write_bytes(b"#!/bin/sh\r\n")
+    plain.chmod(0o755)
+    assert "Windows line ends" in run(world, ns, "q", str(plain), expect=127).stderr
     assert run(world, ns, "q", "cat", input="from stdin\n").stdout == "from stdin\n", "its input and output are the command's"
     assert run(world, ns, "q", "printf", "%s|", "a b", "--wait", "-o", "").stdout == "a b|--wait|-o||"
     taken = json.loads(kondctl(world, ns, "semaphore", "acquire", "q", "-o", "json").stdout)
