@@ -53,6 +53,15 @@ class Setup(unittest.TestCase):
         done = self.set_up("--node", runc="")
         self.assertEqual((done.returncode, self.changes()), (0, ["Inst curl"]), done.stderr)
 
+    def test_names_a_missing_home_and_a_tree_that_is_not_writable(self):
+        (self.root / "build").mkdir(0o555)
+        self.root.chmod(0o755)
+        for env, words in (({}, "HOME is not set"), ({"HOME": self.root}, f"cannot write to {self.root}/build")):
+            done = subprocess.run([self.root / "packaging/setup"], check=False, capture_output=True, text=True,
+                                  env={"PATH": os.defpath, **env}, user=os.geteuid() or 65534, cwd=self.root)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(words, done.stderr)
+
     def test_names_a_conflict_and_removes_nothing(self):
         done = self.set_up("--node")
         self.assertEqual((done.returncode, self.changes()), (1, []), done.stderr)
