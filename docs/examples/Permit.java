@@ -75,7 +75,7 @@ public final class Permit implements AutoCloseable {
       throw new IllegalArgumentException(List.of(args) + " is not ASCII: start Java with LC_ALL=C.UTF-8");
     }
     boolean isInPath = Arrays.stream(System.getenv().getOrDefault("PATH", "/usr/bin").split(":"))
-        .anyMatch(directory -> new File(directory, "kondctl").canExecute());
+        .map(directory -> new File(directory, "kondctl")).anyMatch(file -> file.isFile() && file.canExecute());
     var builder = new ProcessBuilder(isInPath ? "kondctl" : "/konductor/bin/kondctl",
         "semaphore", "hold", "--stdio", "--parent-pid=" + ProcessHandle.current().pid());
     Collections.addAll(builder.command(), args);
