@@ -211,6 +211,8 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   if (!wish.wait || !view.answered || claim.stands_by()) return {};
   // At a timeout little time is left to withdraw the claim.
   context_.step.prepare = true;
+  // If the primitive may be free, tell_progress() does this later.
+  if (!view.may_be_undecided() && !claim.status.reason.ends_with(core::not_found_suffix)) delete_orphans();
   // A claim that only moves up in the queue learns nothing new.
   if (!holders_.has_begun_for(claim) && (!said_holders_ || !core::waits_for_its_turn(claim))) {
     said_holders_ = false;
