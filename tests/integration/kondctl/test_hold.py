@@ -131,3 +131,37 @@ def test_a_kind_with_other_words_has_the_same(world, operator, ns):
         hold.end(0, signal.SIGTERM)
     assert [c for c in world.api.list(ns, "loans") if phase(c) != "Denied"] == []
     assert "has no command" in kondctl(world, ns, "faucet", "run", "f", expect=2).stderr
+
+
+def test_run_keeps_an_acquired_claim_or_says_that_it_releases_it(world, operator, ns):
+    def step(*words):
+        return world.kondctl("semaphore", "run", "q", "-n", ns, "--holder=pipeline", *words)
+
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    grant = json.loads(kondctl(world, ns, "semaphore", "acquire", "q", "--holder=pipeline", "-o", "json").stdout)
+    for command, code in (("true", 0), ("false", 1), ("no-such-command", 127)):
+        kept = step("--keep", "--", command)
+        assert kept.returncode == code and "releases" not in kept.stderr, kept.stderr
+        assert [(phase(one), one["metadata"]["uid"]) for one in permits(world, ns)] == [("Granted", grant["uid"])]
+    assert "without --keep" in step("--keep", "--with=once/o", "--", "true").stderr
+    said = step("--", "true").stderr
+    assert f"took over the claim {ns}/{grant['claim']}" in said and "releases it" in said and "--keep" in said
+    assert permits(world, ns) == []
+    assert "took over" not in step("--", "true").stderr
+
+
+def test_hold_with_is_ready_only_while_it_has_all_claims(world, operator, ns):
+    for name in "ab":
+        world.api.create(ns, "semaphores", semaphore(name, 1))
+    kondctl(world, ns, "semaphore", "acquire", "b", "--holder=other")
+    with Hold(world, ns, "b", "--wait", "--with=semaphore/a", "-o", "json") as hold:
+        wait_for("it holds a, and waits for b", lambda: len(permits(world, ns)) == 3)
+        assert not hold.is_held()
+        kondctl(world, ns, "semaphore", "release", "b", "--holder=other")
+        wait_for("it holds", hold.is_held)
+        a, b = sorted(one["metadata"]["name"] for one in permits(world, ns))
+        assert hold.ready.read_text() == b + "\n"
+        world.api.delete(ns, "permits", a)
+        grant, _ = json.JSONDecoder().raw_decode(hold.end(125))
+    assert [part["claim"] for part in grant["parts"]] == [b, a] and permits(world, ns) == []
+    assert "hold --stdio" in kondctl(world, ns, "semaphore", "hold", "a", "--with=once/o", expect=2).stderr

@@ -164,3 +164,17 @@ def test_flags_that_cannot_work_are_refused(world, ns):
                          (["--stdio", f"--parent-pid={os.getpid()}", "--signal-parent=0"], "a number from 1 to 64"),
                          (["--stdio", f"--parent-pid={os.getpid() + 1}"], f"the parent of kondctl is process {os.getpid()}")):
         assert words in kondctl(world, ns, "semaphore", "hold", "q", *flags, expect=2).stderr
+
+
+def test_with_gets_all_claims_or_none_and_reports_to_a_once(world, operator, ns):
+    for kind in (LEASE, ONCE):
+        world.api.create(ns, kind.plural, kind.primitive("q"))
+    with holding(world, ns, "lease", "--with=once/q") as hold:
+        assert [part["kind"] for part in event(hold, "granted")["parts"]] == ["Lease", "Once"]
+        with holding(world, ns, "lease", "--with=once/q") as busy:
+            assert event(busy, "ended")["exitCode"] == 3
+        end(hold, 0, "succeeded")
+    with holding(world, ns, "lease", "--with=once/q") as hold:
+        event(hold, "done")
+        end(hold, 0)
+    assert world.api.list(ns, "leaserequests") == []

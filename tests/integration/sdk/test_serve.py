@@ -9,6 +9,7 @@ import pytest
 from conformance.network import http_proxy, refusing
 from harness.credentials import Kubeconfig, allow, user
 from harness.kinds import LEASE, RATE_LIMIT, semaphore
+from harness.requests_seen import requests_seen
 from harness.tcp_proxy import proxy_to
 from harness.world import BUILD, Client, wait_for
 
@@ -140,3 +141,42 @@ def test_claims_that_were_given_up_during_an_outage_are_deleted_after_it(world, 
             assert all("keeps trying" in served.until("ended", number)["warning"] for number in (1, 2))
             assert len(world.api.list(ns, "permits")) == 2
         wait_for("no claim is left", lambda: not world.api.list(ns, "permits"))
+
+
+def test_notes_have_a_level_and_a_refusal_says_when_to_try_again(world, operator, ns):
+    world.api.create(ns, "leases", LEASE.primitive("q", ttl="1m"))
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("r", maxPause="1h"))
+    with serving(world, ns) as served:
+        def note(number):
+            line = served.until("note", number)
+            return line["level"], line.get("topic")
+
+        served.begin(1, "lease", "hold", "q", "--ttl=1h")
+        assert note(1) == ("warning", "setup")
+        served.until("granted", 1)
+        served.begin(2, "lease", "hold", "q", "--wait")
+        assert note(2) == ("info", "waiting")
+        served.begin(3, "ratelimit", "pause", "r", "--for=10m")
+        assert "retryAfter" not in served.until("ended", 3)
+        served.begin(4, "ratelimit", "hold", "r")
+        assert note(4) == ("error", None)
+        assert 480 < served.until("ended", 4)["retryAfter"] < 720
+
+
+@pytest.mark.long
+@pytest.mark.timeout(300)
+def test_one_survey_finds_a_deadlock_among_1000_nested_calls(world, operator, ns):
+    for name, permits in (("a", 1), ("b", 1), ("outer", 1), ("full", 0)):
+        world.api.create(ns, "semaphores", semaphore(name, permits))
+    with requests_seen(world) as (kubeconfig, seen), serving(world, ns, kubeconfig) as served:
+        held = {}
+        for number, name in enumerate(("a", "b", "outer"), 1):
+            served.begin(number, "semaphore", "hold", name)
+            held[name] = served.until("granted", number)["uid"]
+        for number, (outer, inner) in enumerate([*[("outer", "full")] * 1000, "ab", "ba"], 4):
+            served.write({"id": number, "args": ["semaphore", "hold", inner, "--wait", "-n", ns], "inside": [held[outer]]})
+        for number in (1004, 1005):
+            while served.until("note", number).get("topic") != "deadlock":
+                pass
+        assert not any(line.get("topic") == "deadlock" for number in range(1004) for line in served.seen["note", number])
+    assert 1 <= sum("/barriers" in path and "watch=" not in path for _, path in seen) <= 4, "only a survey lists other kinds"
