@@ -161,6 +161,32 @@ def test_generator_that_is_dropped_leaves_its_block(queue):
     assert queue.holders == 0
 
 
+def test_generator_in_a_collected_cycle_holds_its_claim_during_its_cleanup(queue):
+    holders = []
+
+    def parts(_cycle):
+        with kondctl.semaphore("q"):
+            try:
+                yield
+            finally:
+                holders.append(queue.holders)
+
+    cycle = []
+    cycle.append(parts(cycle))
+    next(cycle[0])
+    del cycle
+    gc.collect()
+    assert holders == [1] or queue.holders == 1  # Python 3.10 does not collect it
+
+
+def test_exit_that_was_only_looked_at_releases_nothing(queue):
+    claim = kondctl.semaphore("q")
+    leave = claim.__exit__
+    claim.__enter__()
+    del leave
+    assert queue.holders == 1
+
+
 @pytest.mark.parametrize("wrap", [*WRAPPERS, lambda claim: by_generator(by_generator(claim))])
 def test_block_that_nothing_refers_to_stays_held(queue, wrap):
     contextlib.ExitStack().enter_context(wrap(kondctl.semaphore("q")))

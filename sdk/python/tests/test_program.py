@@ -1,7 +1,9 @@
 """A kondctl that is missing or behaves as no current one does. A shell script plays it."""
 
 import asyncio
+import logging
 import os
+import pickle
 import subprocess
 import sys
 
@@ -14,6 +16,19 @@ pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="starts processe
 
 FORMER = """case $1 in serve) echo 'kondctl: there is no kind "serve"; the kinds are: lease' >&2; exit 2; esac"""
 GRANT = """echo '{"version":1,"event":"granted","token":7,"units":1,"claim":"c","stopAt":%s,"news":1}'"""
+# Serves one Lease, and refuses a second holder.
+SERVE = r"""say() { echo "{\"version\":1,\"id\":$id,\"event\":$1}"; }; last=0
+    while IFS=' ,' read -r _ id field _; do
+        if [ "$field" = '"end":' ]; then [ "$id" = "$holder" ] && holder= && say '"ended","exitCode":0'
+        elif [ "$id" -le $last ]; then :
+        elif last=$id && [ "$holder" ]; then say '"ended","exitCode":3,"message":"it is still held"'
+        else holder=$id; say '"granted","token":'$PPID',"units":1,"claim":"c"'; fi
+    done"""
+
+
+def python(*arguments):
+    env = {**os.environ, "PYTHONPATH": os.path.dirname(kondctl.__path__[0])}
+    return subprocess.run([sys.executable, *arguments], env=env, capture_output=True, text=True, timeout=300, check=False)
 
 
 @pytest.fixture
@@ -37,13 +52,24 @@ def test_missing_program_says_how_to_get_one(play, monkeypatch):
         enter(kondctl.lease("l"))
 
 
-@pytest.mark.parametrize("has_wheel", [False, True])
-def test_kondctl_for_any_image_is_found_and_replaces_the_wheels(play, tmp_path, monkeypatch, has_wheel):
-    play("echo 'kondctl: it is me' >&2; exit 5")
+@pytest.mark.parametrize(
+    ("wheels", "used"),
+    [
+        (None, "any image"),
+        ("#!/no/ld-linux.so", "any image"),
+        ("#!/bin/sh\necho 'error while loading shared libraries' >&2; exit 127", "any image"),
+        ("#!/bin/sh\n[ $1 = --version ] && echo 1 && exit; echo 'kondctl: wheel' >&2; exit 5", "wheel"),
+    ],
+)
+def test_kondctl_for_any_image_is_used_unless_the_wheels_runs(play, tmp_path, monkeypatch, wheels, used):
+    play("echo 'kondctl: any image' >&2; exit 5")
     (tmp_path / "kondctl").rename(tmp_path / "for-any-image")
-    if has_wheel:
+    if wheels:
+        (tmp_path / "bin").mkdir()
+        (tmp_path / "bin/kondctl").write_text(f"{wheels}\n")
+        (tmp_path / "bin/kondctl").chmod(0o755)
         monkeypatch.setattr("kondctl._program._BUNDLE", tmp_path)
-    with pytest.raises(kondctl.Refused, match="it is me"):
+    with pytest.raises(kondctl.Refused, match=used):
         enter(kondctl.lease("l"))
 
 
@@ -147,9 +173,8 @@ def test_block_that_nothing_refers_to_is_held_until_the_process_ends_quietly(pla
         {entering}
         is_held()
     """
-    env = {**os.environ, "PYTHONPATH": os.path.dirname(kondctl.__path__[0])}
     flags = ["-W", "error", "-W", "ignore:unclosed file <_io.TextIOWrapper"]
-    done = subprocess.run([sys.executable, *flags, "-c", program], env=env, capture_output=True, text=True, check=False)
+    done = python(*flags, "-c", program)
     assert (done.returncode, done.stderr, (tmp_path / "log").read_text()) == (0, "", "flushed at the exit")
 
 
@@ -198,3 +223,63 @@ def test_arguments_that_no_line_can_carry_are_refused(play):
     for key, words in (("\udc80", "no valid text"), ("k" * 70000, "the limit is 65536")):
         with pytest.raises(kondctl.UsageError, match=words):
             enter(kondctl.semaphore("q", key=key))
+
+
+@pytest.mark.parametrize("places", ["lines", "calls"])
+def test_lease_is_free_wherever_ctrl_c_comes(play, places):
+    play(SERVE, is_former=False)
+    done = python(os.path.join(os.path.dirname(__file__), "interrupts.py"), places)
+    assert done.returncode == 0 and "did not end" not in done.stderr, done.stderr
+    assert min(map(int, done.stdout.split())) > 0
+
+
+def test_fork_in_c_gets_a_kondctl_of_its_own(play):
+    play(SERVE, is_former=False)
+    done = python("-c", """if True:
+        import ctypes, os, kondctl
+        with kondctl.lease("l") as outer:
+            if worker := ctypes.PyDLL(None).fork():
+                os.waitpid(worker, 0)
+                outer.check()
+            else:
+                with kondctl.lease("l", timeout=30) as held:
+                    print(held.token == os.getpid())
+    """)
+    assert (done.returncode, done.stdout, done.stderr) == (0, "True\n", "")
+
+
+@pytest.mark.parametrize("is_former", [False, True])
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda: enter(kondctl.lease("l", timeout=0.1)),
+        lambda: asyncio.run(kondctl.lease("l").acquire_async(timeout=0.1)),
+        lambda: kondctl.barrier("b").wait(timeout=0.1),
+    ],
+)
+def test_timeout_is_kept_if_kondctl_never_answers(play, monkeypatch, call, is_former):
+    play("while read line; do :; done", is_former=is_former)
+    monkeypatch.setattr("kondctl._call._WITHDRAWAL", 0)
+    with pytest.raises(kondctl.Timeout, match="kondctl does not answer"):
+        call()
+
+
+def test_kondctl_that_closes_its_output_and_stays_is_killed(play, monkeypatch):
+    play("exec /bin/sleep 600 >&-", is_former=False)
+    monkeypatch.setattr("kondctl._pipes._EXIT_TIMEOUT", 0.01)
+    with pytest.raises(kondctl.Error, match="signal 9"):
+        enter(kondctl.lease("l"))
+
+
+def test_fields_of_notes_and_refusals_count_and_not_their_words(play, caplog):
+    play("""say() { echo '{"version":1,"id":1,"event":'"$1}"; }; read line
+        say '"note","level":"info","message":"kondctl: deadlock; trying again"'
+        say '"note","level":"warning","topic":"new","message":"kondctl: waiting for a"'
+        for twice in 1 2; do say '"note","level":"warning","topic":"setup","message":"b"'; done
+        say '"note","level":"warning","topic":"permission","message":"kondctl: c"'
+        say '"ended","exitCode":3,"retryAfter":2.5,"message":"d; try again in 9s"'""", is_former=False)
+    caplog.set_level(logging.WARNING)
+    with pytest.raises(kondctl.Busy, match="9s\nc$") as busy:
+        enter(kondctl.lease("l"))
+    assert caplog.messages == ["lease l: waiting for a", "lease l: b", "lease l: c"]
+    assert pickle.loads(pickle.dumps(busy.value)).retry_after == 2.5

@@ -3,6 +3,7 @@ import fcntl
 import os
 import shutil
 import signal
+import sys
 
 import pytest
 from harness.python_sdk import (
@@ -216,6 +217,31 @@ def test_c_call_that_keeps_the_gil_for_longer_than_the_ttl_keeps_the_claim_also_
         assert lease.names("Pending") == ["rival"]
         program.go_on()
         assert program.end() == ""
+
+
+@pytest.mark.root
+@pytest.mark.parametrize("shell", [(), ("sh", "-c", '"$@"; exit', "sh")], ids=["itself", "its-shell"])
+def test_process_1_releases_after_its_last_exit_handler(world, lease, shell):
+    if world.run(*PROCESS_1, "true", check=False).returncode:
+        pytest.skip("cannot create a PID namespace")
+    with Program("""
+        import atexit
+        held = kondctl.lease("l").acquire()
+        threading.Thread(target=kondctl.lease("l")(print), daemon=True).start()
+        input()
+        atexit._run_exitfuncs()
+        held.sleep(0.2)
+    """, (*PROCESS_1, *shell)) as program:
+        wait_for("one holds, and one waits", lambda: (lease.holders, lease.waiting) == (1, 1))
+        program.go_on()
+        assert program.end() == ""
+    assert lease.claims() == []
+
+
+@pytest.mark.long
+def test_lease_is_free_after_ctrl_c_at_each_line(world, lease):
+    world.run(sys.executable, str(SOURCE.parent / "tests/interrupts.py"), "lines", timeout=600)
+    until_free(lease)
 
 
 IN_C = """

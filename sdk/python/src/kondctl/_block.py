@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Callable
 from types import FrameType
 from typing import TYPE_CHECKING
 
@@ -12,6 +13,7 @@ from ._child import Event, log
 from ._command import Command
 from ._errors import Lost, UsageError
 from ._held import Held
+from ._with_statement import never_skipped
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -22,20 +24,21 @@ if TYPE_CHECKING:
 class Block:
     """Is entered once: by `with`, by `async with`, or by one of the `acquire`s."""
 
-    _call: Call
-
     def __init__(self, command: Command) -> None:
         self.has_begun = False
-        self._command = command
+        self._call = Call(_nesting.with_callers(command))
         self._canceller: Canceller | None = None
 
     @property
     def is_lost(self) -> bool:
         return self.has_begun and not self._call.is_inherited and self._call.loss() is not None
 
+    @property
+    def is_over(self) -> bool:
+        return self._call.is_finishing
+
     def acquire(self, frame: FrameType | None = None) -> Event:
         """Returns the grant. `frame` is that of `_nesting.remember`."""
-        self._call = Call(_nesting.with_callers(self._command))
         grant = self._call.answer()
         try:
             self._begin(grant, frame)
@@ -45,7 +48,6 @@ class Block:
         return grant
 
     async def acquire_async(self, frame: FrameType | None = None) -> Event:
-        self._call = Call(_nesting.with_callers(self._command))
         grant = await self._call.answer_async()
         try:
             self._begin(grant, frame)
@@ -58,6 +60,7 @@ class Block:
         from ._canceller import Canceller  # imports asyncio
 
         self._canceller = Canceller(self._call)
+        self._canceller.start()
 
     def release(self, error: BaseException | None, succeeded: bool) -> None:
         """Raises Lost if the claim was lost, unless the work ends with `error`."""
@@ -79,10 +82,21 @@ class Block:
         if (error is None or is_cancelled_by_loss) and (loss := self._call.loss()):
             raise Lost(loss) from error
 
+    def abandon(self) -> None:
+        """Completes an entry or a release that an exception has interrupted at any line. It does not wait."""
+        _nesting.forget(self)
+        if self._canceller and not self._call.is_inherited:
+            self._canceller.stop_watching()
+        self._call.close()
+
+    def _fallback(self, _frame: FrameType) -> Callable[[], None]:
+        return self.abandon
+
     def __enter__(self) -> Held:
         grant = self.acquire(_nesting.frame_of_block())
         return Held(self._call, grant)
 
+    @never_skipped
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         self.release(error, succeeded=error is None)
 
@@ -91,13 +105,14 @@ class Block:
         self.cancel_task_at_loss()
         return Held(self._call, grant)
 
+    @never_skipped
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         await self.release_async(error, succeeded=error is None)
 
     def _begin(self, grant: Event, frame: FrameType | None) -> None:
         held = Held(self._call, grant)
         held.check()  # this process may have been frozen since the grant
-        _nesting.remember(self, self._command, [one.claim for one in held.parts], frame)
+        _nesting.remember(self, self._call.command, held._parts, frame)
         self.has_begun = True
 
 
@@ -111,14 +126,23 @@ class Acquired(Held):
 
     def release(self, *, succeeded: bool | None = None) -> None:
         """Raises Lost if the claim was lost before. A Once records a success only with `succeeded=True`."""
-        self._block.release(None, self._claim_release(succeeded))
+        try:
+            self._block.release(None, self._claim_release(succeeded))
+        except BaseException as error:
+            self._abandon_after(error)
+            raise
 
     async def release_async(self, *, succeeded: bool | None = None) -> None:
-        await self._block.release_async(None, self._claim_release(succeeded))
+        try:
+            await self._block.release_async(None, self._claim_release(succeeded))
+        except BaseException as error:
+            self._abandon_after(error)
+            raise
 
     def __enter__(self) -> Self:
         return self
 
+    @never_skipped
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         if self._is_released.acquire(blocking=False):
             self._block.release(error, succeeded=error is None)
@@ -127,9 +151,17 @@ class Acquired(Held):
         self._block.cancel_task_at_loss()
         return self
 
+    @never_skipped
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         if self._is_released.acquire(blocking=False):
             await self._block.release_async(error, succeeded=error is None)
+
+    def _fallback(self, _frame: FrameType) -> Callable[[], None]:
+        return self._block.abandon
+
+    def _abandon_after(self, error: BaseException) -> None:
+        if not isinstance(error, UsageError):  # after a second release, the first one may still be under way
+            self._block.abandon()
 
     def _claim_release(self, succeeded: bool | None) -> bool:
         command = self._call.command

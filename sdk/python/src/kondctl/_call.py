@@ -6,23 +6,34 @@ import math
 import os
 import threading
 from collections.abc import Callable
+from datetime import timedelta
 
 from . import _channel
 from ._child import Child, Event, log, now
 from ._command import Command
-from ._errors import AlreadyDone, Error, Lost, Terminated, error_for
+from ._errors import (
+    AlreadyDone,
+    Error,
+    Lost,
+    Terminated,
+    Timeout,
+    UsageError,
+    error_for,
+)
 from ._process import Process
 from ._remarks import ended
 
 start: Callable[[Command], Child] = _channel.start  # `testing` replaces it
 
 _PATIENCE = 15.0  # seconds for kondctl to end; it gives up a release after 10
+_WITHDRAWAL = 6.0  # seconds for kondctl to answer after a timeout; it gives up a withdrawal after 5
+_LONGEST_WAIT = 3600.0  # seconds; timers refuse infinity
 _FULL_PIPE_PATIENCE = 0.2  # seconds for the renewal that kondctl could not write
 _LONGEST_SLEEP = 1.0  # seconds; another thread may take the event that would have ended the sleep
 
 
 class Call:
-    """Begins the command. Any thread may call `loss`, `sleep` and `finish`; only one at a time may wait for more."""
+    """Any thread may call `loss`, `sleep` and `finish`; only one at a time may wait for more."""
 
     def __init__(self, command: Command, on_event: Callable[[Event], object] = lambda _: None) -> None:
         command.refuse_key_function()
@@ -37,6 +48,9 @@ class Call:
         self._stop_at = math.inf
         self._loss: str | None = None
         self._is_finishing = False
+        self._has_begun = False
+        timeout = command.flags.get("timeout")
+        self._answer_by = now() + timeout.total_seconds() + _WITHDRAWAL if isinstance(timeout, timedelta) else math.inf
         self._child = start(command)
 
     @property
@@ -49,10 +63,10 @@ class Call:
         return self._is_finishing
 
     def answer(self) -> Event:
-        """Waits for the grant, or for the end of a verb that holds nothing. Call `end` unless it raises."""
+        """Asks, and waits for the grant, or for the end of a verb that holds nothing. Call `end` unless it raises."""
         try:
-            while not self._is_answered():
-                self._child.wait(None)
+            while not self._advance():
+                self._child.wait(self._seconds_to_answer())
             return self._answer()
         except BaseException:
             self.end()
@@ -60,8 +74,8 @@ class Call:
 
     async def answer_async(self) -> Event:
         try:
-            while not self._is_answered():
-                await self._wait_async(None)
+            while not self._advance():
+                await self._wait_async(self._seconds_to_answer())
             return self._answer()
         except BaseException:
             await self.end_async()
@@ -95,9 +109,11 @@ class Call:
     def finish(self, succeeded: bool = False) -> None:
         """Lets kondctl release or withdraw the claim, and does not wait for that."""
         with self._lock:
-            if not self._is_finishing:
-                self._is_finishing = True
+            if not self._has_begun:
+                self._end_unasked()
+            elif not self._is_finishing and not self.is_inherited:
                 self._child.finish(succeeded)
+            self._is_finishing = True
 
     def end(self, succeeded: bool = False) -> None:
         """Finishes, and waits until kondctl has ended. Work whose claim is lost has not succeeded."""
@@ -108,7 +124,7 @@ class Call:
                 self._child.wait(limit - now())
             self._kill_if_stuck()
         finally:
-            self._close()
+            self.close()
 
     async def end_async(self, succeeded: bool = False) -> None:
         """As `end`. A cancellation is raised afterwards, because the loop or the process may end with it."""
@@ -125,15 +141,35 @@ class Call:
                     cancelled = error
             self._kill_if_stuck()
         finally:
-            self._close()
+            self.close()
         if cancelled:
             raise cancelled
+
+    def close(self) -> None:
+        """Completes an `end` that was interrupted or never called, and does not wait for kondctl."""
+        if not self.is_inherited:
+            with self._lock:
+                self._is_finishing = True
+                self._child.close()
 
     def _silent_at(self) -> float:
         return self._child.heard_at + _FULL_PIPE_PATIENCE
 
-    def _is_answered(self) -> bool:
-        return self._has_ended() or bool(self._grant or self._refusal)
+    def _seconds_to_answer(self) -> float:
+        return min(self._answer_by - now(), _LONGEST_WAIT)
+
+    def _advance(self) -> bool:
+        """Begins the command, reads, and keeps the timeout if kondctl does not. Returns whether there is an answer."""
+        with self._lock:
+            is_late = now() >= self._answer_by
+            while not self._has_ended() and not self._has_begun:  # twice if kondctl is too old to be shared
+                self._child.begin()
+                self._has_begun = True
+            if is_late and not (self._grant or self._ended):
+                self._child.give_up(kills=False)  # it may still withdraw the claim
+                why = "the timeout is over, and kondctl does not answer; a claim may stay until its TTL is over"
+                self._ended = ended(Timeout.exit_code, f"{self.command}: {why}")
+            return bool(self._grant or self._ended)
 
     def _has_ended(self) -> bool:
         self._read()
@@ -146,26 +182,30 @@ class Call:
             raise self._refusal
         assert self._ended
         if code := self._ended["exitCode"]:
-            raise error_for(code, self._ended.get("message") or f"{self.command}: kondctl exited with {code}", self.command.kind)
+            message = self._ended.get("message") or f"{self.command}: kondctl exited with {code}"
+            raise error_for(code, message, self.command.kind, self._ended.get("retryAfter"))
         if self.command.verb == "hold":
             raise Error(f"{self.command}: kondctl ended without a grant")
         return self._ended
 
-    async def _wait_async(self, seconds: float | None) -> None:
+    async def _wait_async(self, seconds: float) -> None:
         import asyncio  # only programs that use it pay for the import
 
         woken = asyncio.Event()
-        timer = None if seconds is None else asyncio.get_running_loop().call_later(seconds, woken.set)
+        timer = asyncio.get_running_loop().call_later(seconds, woken.set)
         unwatch = self._child.watch(woken.set)
         try:
             await woken.wait()
         finally:
             unwatch()
-            if timer:
-                timer.cancel()
+            timer.cancel()
 
     def _read(self) -> None:
         with self._lock:
+            if self.is_inherited:  # a greenlet lives on in a fork
+                self._ended = ended(UsageError.exit_code, f"{self.command}: this call belongs to the process that forked this one")
+            if self._ended or not self._has_begun:
+                return
             for event in self._child.read():
                 self._apply(event)
                 self._on_event(event)
@@ -182,18 +222,22 @@ class Call:
                 self._lose(event["message"])
             case "done":
                 self._refusal = AlreadyDone(event["message"])
+                self.finish()
             case "unserved":
-                self._start_own_process()
+                self._use_own_process()
             case "ended":
-                self._ended = event
                 self._apply_end(event)
+                self._ended = event
 
-    def _start_own_process(self) -> None:
+    def _use_own_process(self) -> None:
         self._child.close()
+        if self._is_finishing:
+            self._end_unasked()
+        else:
+            self._child, self._has_begun = Process(self.command), False
+
+    def _end_unasked(self) -> None:
         self._ended = ended(Terminated.exit_code, f"{self.command}: the wait was ended")
-        if not self._is_finishing:
-            self._child = Process(self.command)
-            self._ended = None
 
     def _apply_end(self, event: Event) -> None:
         if "warning" in event:
@@ -215,12 +259,7 @@ class Call:
     def _kill_if_stuck(self) -> None:
         if self._ended is None:
             log.warning("%s: kondctl did not end in time; a claim may stay until its TTL is over", self.command)
-            self._child.kill()
-
-    def _close(self) -> None:
-        with self._lock:
-            self._is_finishing = True
-            self._child.close()
+            self._child.give_up(kills=True)
 
 
 def run(command: Command) -> Event:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from collections.abc import Callable
 
 from ._call import Call
 
@@ -23,14 +24,18 @@ class Canceller:
         self._loss: str | None = None
         self._has_cancelled = False
         self._is_watching = True
-        self._unwatch = call.watch(self._look)
+        self._unwatch: Callable[[], None] = lambda: None
+        self._timer: asyncio.Handle | None = None
+
+    def start(self) -> None:
+        self._unwatch = self._call.watch(self._look)
         self._timer = self._loop.call_soon(self._look)
         # `Held.check` may read the event that would have woken the loop.
-        call.on_loss = lambda: self._is_watching and self._loop.call_soon_threadsafe(self._look)
+        self._call.on_loss = lambda: self._is_watching and self._loop.call_soon_threadsafe(self._look)
 
     def stop(self, error: BaseException | None) -> bool:
         """Returns whether `error`, with which the block ends, is our cancellation and nobody else's."""
-        self._stop_watching()
+        self.stop_watching()
         if not self._has_cancelled:
             return False
         if sys.version_info >= (3, 11) and self._task.uncancel() > self._cancels_before_ours:
@@ -50,16 +55,18 @@ class Canceller:
             self._cancels_before_ours = _cancels_of(self._task)
             self._loop.call_soon(self._look)  # the task gets the other cancellation first, with its own message
         elif self._loss:
-            self._stop_watching()
+            self.stop_watching()
             self._has_cancelled = self._task.cancel(self._loss)
         else:
-            self._timer.cancel()
+            if self._timer:
+                self._timer.cancel()
             self._timer = self._loop.call_later(min(self._call.seconds_left(), _LONGEST_TIMER), self._look)
 
-    def _stop_watching(self) -> None:
+    def stop_watching(self) -> None:
         if self._is_watching:
             self._is_watching = False
-            self._timer.cancel()
+            if self._timer:
+                self._timer.cancel()
             self._unwatch()
 
 

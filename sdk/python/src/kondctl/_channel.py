@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
-from ._child import Child, Event
+from ._child import Child, Event, drain
 from ._command import Command
+from ._forks import per_process
 from ._pipes import flag_to_kill_parent
 from ._process import Process
 from ._program import find_program
@@ -17,58 +18,57 @@ from ._server import Inbox, Server
 _OF_CLUSTER = ("kubeconfig", "context")
 
 # By the command line. The first member is what that kondctl has read at its start.
-_servers: dict[tuple[str, ...], tuple[object, Server]] = {}
-_lock = threading.RLock()
+_servers = per_process(dict[tuple[str, ...], tuple[object, Server]])
+_lock = per_process(lambda: threading.RLock())
 
 
 def start(command: Command) -> Child:
-    """Starts a kondctl if this cluster has none, or if the environment or the kubeconfig has changed since its start."""
-    if command.verb == "status":
-        return Process(command)
-    words = (*find_program(), *command.flag_words(_OF_CLUSTER))
-    surroundings = _surroundings(command.flags.get("kubeconfig"))
-    request = _request(command)
-    while True:
-        with _lock:
-            known, server = _servers.get(words, (None, None))
-            if server is None or known != surroundings:
-                old, server = server, Server(list(words))
-                _servers[words] = surroundings, server
-                if old:
-                    old.retire()
-            if inbox := server.begin(str(command), request):
-                return Channel(command, server, inbox)
-            if server.is_too_old:
-                break
-            del _servers[words]
-    return Process(command)
+    return Process(command) if command.verb == "status" else Channel(command)
 
 
 class Channel:
     """The `Child` that is one call of a Server."""
 
-    def __init__(self, command: Command, server: Server, inbox: Inbox) -> None:
-        self._server, self._inbox = server, inbox
+    _server: Server
+
+    def __init__(self, command: Command) -> None:
+        self._command, self._inbox = command, Inbox()
         self._remarks = Remarks(str(command), holds=command.verb == "hold")
 
     @property
     def heard_at(self) -> float:
         return self._server.heard_at
 
-    def read(self) -> list[Event]:
-        self._server.read()
-        events = []
-        while self._inbox.events:
-            event = self._inbox.events.popleft()
-            if event["event"] == "note":
-                events += [one for line in event["message"].splitlines() for one in self._remarks.hear(line)]
-            elif event["event"] == "ended" and "message" in event:
-                events.append({**event, "message": self._remarks.with_advice(event["message"])})
-            else:
-                events.append(event)
-        return events
+    def begin(self) -> None:
+        """Starts a kondctl if this cluster has none, or if the environment or the kubeconfig has changed since its start."""
+        command, servers = self._command, _servers()
+        words = (*find_program(), *command.flag_words(_OF_CLUSTER))
+        surroundings = _surroundings(command.flags.get("kubeconfig"))
+        request = _request(command)
+        with _lock():
+            while True:
+                known, server = servers.get(words, (None, None))
+                if server is None or known != surroundings:
+                    if server:
+                        server.retire()
+                    servers[words] = surroundings, (server := Server(list(words)))
+                self._server = server
+                if server.begin(self._inbox, str(command), request):
+                    return
+                del servers[words]
 
-    def wait(self, seconds: float | None) -> None:
+    def read(self) -> Iterator[Event]:
+        self._server.read()
+        for event in drain(self._inbox.events):
+            if event["event"] == "note":
+                for line in [event["message"]] if "level" in event else event["message"].splitlines():
+                    yield from self._remarks.hear(line, event)
+            elif event["event"] == "ended" and "message" in event:
+                yield {**event, "message": self._remarks.with_advice(event["message"])}
+            else:
+                yield event
+
+    def wait(self, seconds: float) -> None:
         self._server.wait(self._inbox, seconds)
 
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
@@ -77,11 +77,12 @@ class Channel:
     def finish(self, succeeded: bool) -> None:
         self._server.finish(self._inbox, succeeded)
 
-    def kill(self) -> None:
-        self._server.give_up(self._inbox)
+    def give_up(self, kills: bool) -> None:
+        self._server.give_up(self._inbox, kills)
 
     def close(self) -> None:
-        self._server.forget(self._inbox)
+        if self._inbox.id:
+            self._server.forget(self._inbox)
 
 
 def _request(command: Command) -> dict[str, object]:
@@ -90,7 +91,7 @@ def _request(command: Command) -> dict[str, object]:
         return one.words(flags)
 
     args = [*words(command), *([flag_to_kill_parent()] if command.kills_on_loss else [])]
-    return {"args": args, "with": [words(one) for one in command.others], "callers": command.callers}
+    return {"args": args, "with": [words(one) for one in command.others], "callers": command.callers, "inside": command.inside}
 
 
 def _surroundings(kubeconfig: str | os.PathLike[str] | None) -> object:
@@ -104,13 +105,3 @@ def _version_of(file: str | os.PathLike[str]) -> object:
     except OSError:
         return None
     return facts.st_ino, facts.st_size, facts.st_mtime_ns
-
-
-def _after_fork_in_child() -> None:
-    global _lock
-    _lock = threading.RLock()  # another thread may have held it
-    _servers.clear()
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork_in_child)

@@ -5,7 +5,8 @@ from __future__ import annotations
 import logging
 import sys
 import time
-from collections.abc import Callable
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Protocol, TypeAlias
 
 Event: TypeAlias = dict[str, Any]
@@ -25,15 +26,28 @@ def now() -> float:
         return time.monotonic()
 
 
+def drain(events: deque[Event]) -> Iterator[Event]:
+    """Removes each event only after its use, so a KeyboardInterrupt loses none."""
+    while events:
+        yield (event := events[0])
+        if events and events[0] is event:  # a signal handler may have read on
+            events.popleft()
+
+
 class Child(Protocol):
+    """It asks for nothing until `begin`. So it has an owner who can close it, wherever an exception comes."""
+
     @property
     def heard_at(self) -> float:
         """When the last line of this kondctl was read, also one for another command."""
 
-    def read(self) -> list[Event]:
+    def begin(self) -> None:
+        """If this raises, only `close` is called."""
+
+    def read(self) -> Iterable[Event]:
         """The events since the last call. It never waits. The last event of all is `ended`."""
 
-    def wait(self, seconds: float | None) -> None:
+    def wait(self, seconds: float) -> None:
         """Returns when `read` may have something, or after `seconds`."""
 
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
@@ -42,8 +56,8 @@ class Child(Protocol):
     def finish(self, succeeded: bool) -> None:
         """Says that the work, or the wait, has ended. `ended` follows."""
 
-    def kill(self) -> None:
-        """Gives up on a kondctl that does not answer."""
+    def give_up(self, kills: bool) -> None:
+        """For a kondctl that does not answer: it gets no more calls. It is killed only if it has no other call."""
 
     def close(self) -> None:
-        """Frees all that belongs to it. Nothing is called afterwards."""
+        """Ends the command as a failure if it still runs, without waiting, and frees all. It may be called again."""

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import functools
 import inspect
 import sys
 from collections.abc import Awaitable, Callable, Coroutine
+from types import FrameType
 from typing import Any, ParamSpec, TypeVar, cast, overload
 
 from . import _leading, _status
@@ -18,6 +18,7 @@ from ._errors import AlreadyDone
 from ._held import Held
 from ._keys import with_keys
 from ._open_blocks import OpenBlocks, is_cleanup
+from ._with_statement import never_skipped
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -33,11 +34,19 @@ class _Reusable:
     def acquire(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
         """Returns a claim that is held until its `release`. For None the argument of the kind's function applies."""
         block = Block(waiting_as(self._command, blocking, timeout))
-        return Acquired(block, block.acquire())
+        try:
+            return Acquired(block, block.acquire())
+        except BaseException:
+            block.abandon()
+            raise
 
     async def acquire_async(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
         block = Block(waiting_as(self._command, blocking, timeout))
-        return Acquired(block, await block.acquire_async())
+        try:
+            return Acquired(block, await block.acquire_async())
+        except BaseException:
+            block.abandon()
+            raise
 
     def status(self) -> _status.Status:
         """The holders and the waiting claims, of all keys."""
@@ -47,21 +56,31 @@ class _Reusable:
         return await _status.status_async(self._command)
 
     def __enter__(self) -> Held:
-        block = Block(self._command)
-        held = block.__enter__()
-        self._open.add(block, sys._getframe(1))
-        return held
+        block = self._open.next_block(sys._getframe(1))
+        try:
+            held = block.__enter__()
+            self._open.add(block, sys._getframe(1))
+            return held
+        except BaseException:
+            self._open.abandon(block)
+            raise
 
+    @never_skipped
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: object) -> None:
         if not is_cleanup(error):
             self._open.take(sys._getframe(1)).__exit__(kind, error, traceback)
 
     async def __aenter__(self) -> Held:
-        block = Block(self._command)
-        held = await block.__aenter__()
-        self._open.add(block, sys._getframe(1))
-        return held
+        block = self._open.next_block(sys._getframe(1))
+        try:
+            held = await block.__aenter__()
+            self._open.add(block, sys._getframe(1))
+            return held
+        except BaseException:
+            self._open.abandon(block)
+            raise
 
+    @never_skipped
     async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: object) -> None:
         await self._open.take(sys._getframe(1)).__aexit__(kind, error, traceback)
 
@@ -71,29 +90,33 @@ class _Reusable:
     def __repr__(self) -> str:
         return f"<{type(self).__name__} {self._command}>"
 
+    def _fallback(self, frame: FrameType) -> Callable[[], None]:
+        return functools.partial(self._open.abandon, self._open.prepare(frame))
+
     def _decorate(self, function: Callable[..., Any], skips_if_done: bool) -> Callable[..., Any]:
         refuse_generator(function)
         skipped = (AlreadyDone,) if skips_if_done else ()
 
         @functools.wraps(function)
         def call(*args: Any, **kwargs: Any) -> Any:
-            with contextlib.ExitStack() as stack:
-                try:
-                    held = stack.enter_context(Block(with_keys(self._command, function, args, kwargs)))
-                except skipped:
-                    return None
-                with as_current(held):
+            block = Block(with_keys(self._command, function, args, kwargs))
+            try:
+                with block as held, as_current(held):
                     return refuse_lazy(function, function(*args, **kwargs))
+            except skipped:
+                if block.has_begun:
+                    raise
 
         @functools.wraps(function)
         async def call_async(*args: Any, **kwargs: Any) -> Any:
-            async with contextlib.AsyncExitStack() as stack:
-                try:
-                    held = await stack.enter_async_context(Block(with_keys(self._command, function, args, kwargs)))
-                except skipped:
-                    return None
-                with as_current(held):
-                    return await function(*args, **kwargs)
+            block = Block(with_keys(self._command, function, args, kwargs))
+            try:
+                async with block as held:
+                    with as_current(held):
+                        return await function(*args, **kwargs)
+            except skipped:
+                if block.has_begun:
+                    raise
 
         return call_async if inspect.iscoroutinefunction(function) else call
 

@@ -49,6 +49,7 @@ class Command:
     flags: Mapping[str, Any]
     kills_on_loss: bool = False
     callers: tuple[str, ...] = ()  # the claims of these kinds that cannot end before this command does
+    inside: tuple[str, ...] = ()  # the UIDs of such claims of all kinds, for the search for deadlocks
     others: tuple[Command, ...] = ()  # more claims, which are held together with this one
 
     def __post_init__(self) -> None:

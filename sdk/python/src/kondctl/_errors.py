@@ -1,9 +1,9 @@
-"""One exception for each exit code of kondctl. Each has only a message, so it can be pickled."""
+"""One exception for each exit code of kondctl. Each takes only a message, so it can be pickled."""
 
 import re
 from typing import ClassVar
 
-_RETRY_AFTER = re.compile(r"; try again in (\d+)s")
+_RETRY_AFTER = re.compile(r"; try again in (\d+)s")  # before 0.5.0 kondctl has no `retryAfter`
 _ARGUMENTS = "at-least|context|count|holder|key|kubeconfig|namespace|participant|permits|priority|round|selector|stop-grace|timeout|ttl"
 # Commands in backticks and the user's own text in quotes stay as they are.
 _FLAG = re.compile(rf'`[^`]*`|"(?:[^"\\]|\\.)*"|to allow this.*|(?<![\w-])--(wait|for|{_ARGUMENTS})(?![\w-])| \(see --help\)')
@@ -31,10 +31,13 @@ class Busy(Error):
     """Nothing is free now, and `blocking` is false."""
 
     exit_code = 3
+    _retry_after: float | None = None
 
     @property
     def retry_after(self) -> float | None:
         """In how many seconds a RateLimit will have the units. None for other kinds, and if other claims come first."""
+        if self._retry_after is not None:
+            return float(self._retry_after)
         found = _RETRY_AFTER.search(str(self))
         return float(found[1]) if found else None
 
@@ -96,7 +99,7 @@ class Terminated(Error):
 _FAILURES = {error.exit_code: error for error in Error.__subclasses__() if error.exit_code}
 
 
-def error_for(exit_code: int, message: str, kind: str = "") -> Error:
+def error_for(exit_code: int, message: str, kind: str = "", retry_after: float | None = None) -> Error:
     """The message names this package's arguments in place of kondctl's flags."""
     special = {"wait": "blocking=True", "for": "conditions" if kind == "gate" else "seconds"}
 
@@ -105,4 +108,7 @@ def error_for(exit_code: int, message: str, kind: str = "") -> Error:
             return f"`{special.get(flag, flag.replace('-', '_'))}`"
         return "" if found[0] == " (see --help)" else found[0]
 
-    return _FAILURES.get(exit_code, Error)(_FLAG.sub(argument, message))
+    error = _FAILURES.get(exit_code, Error)(_FLAG.sub(argument, message))
+    if isinstance(error, Busy):
+        error._retry_after = retry_after
+    return error

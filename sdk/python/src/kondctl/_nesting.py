@@ -6,15 +6,15 @@ import atexit
 import contextlib
 import contextvars
 import dataclasses
-import os
 import sys
 import threading
 import weakref
 from collections.abc import Iterator
 from types import FrameType
 
-from ._child import log
+from ._child import Event, log
 from ._command import Command, Connection
+from ._forks import per_process
 
 _ENTERS_BY_HAND = {"__enter__", "__aenter__", "enter_context", "enter_async_context"}
 
@@ -22,13 +22,13 @@ _ENTERS_BY_HAND = {"__enter__", "__aenter__", "enter_context", "enter_async_cont
 @dataclasses.dataclass(frozen=True)
 class _Holding:
     command: Command
-    claims: list[str]  # one for each part of the command
+    grants: list[Event]  # one for each part of the command
     frame: FrameType | None  # the block ends in this frame; None: it may end anywhere
 
 
 # Changed only by single operations, which are atomic.
-_entered_by: dict[object, dict[object, _Holding]] = {}  # by block: all blocks of the thread or task that has entered it
-_held: weakref.WeakKeyDictionary[object, dict[object, _Holding]] = weakref.WeakKeyDictionary()  # by thread or task
+_entered_by = per_process(dict[object, dict[object, _Holding]])  # by block: all blocks of its thread or task
+_held = per_process(weakref.WeakKeyDictionary[object, dict[object, _Holding]])  # by thread or task
 
 # The loop of a worker thread is one frame for all requests, but gives each a context of its own.
 _entered_here: contextvars.ContextVar[tuple[object, ...]] = contextvars.ContextVar("kondctl.nesting", default=())
@@ -36,19 +36,15 @@ _entered_here: contextvars.ContextVar[tuple[object, ...]] = contextvars.ContextV
 
 @atexit.register  # Python 3.13 does not flush the files of globals that a frame keeps alive
 def _forget_all() -> None:
-    _held.clear()
-    _entered_by.clear()
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_forget_all)  # the claims stay the parent's
+    _held().clear()
+    _entered_by().clear()
 
 
 def with_callers(asked: Command) -> Command:
     """Adds the claims whose blocks enclose the caller. kondctl finds out whether they leave room on this object."""
-    own = _held.get(_thread_or_task(), {}).copy()
+    own = _held().get(_thread_or_task(), {}).copy()
     # A task has the context of its creator, which may wait for it, as in `asyncio.gather`.
-    inherited = [one for block in _entered_here.get() if (one := _entered_by.get(block, {}).get(block))]
+    inherited = [one for block in _entered_here.get() if (one := _entered_by().get(block, {}).get(block))]
     if not own and not inherited:
         return asked
     held = [part for one in (*own.values(), *inherited) for part in one.command.parts]
@@ -59,24 +55,28 @@ def with_callers(asked: Command) -> Command:
             asked,
         )
     stack, kinds = set(callers(sys._getframe())), {one.kind for one in asked.parts}
-    around = tuple(
-        claim
+    around = [
+        (part, grant)
         for block, one in own.items()
         if one.frame in stack and block in _entered_here.get()
-        for part, claim in zip(one.command.parts, one.claims, strict=True)
-        if part.kind in kinds
+        for part, grant in zip(one.command.parts, one.grants, strict=True)
+    ]
+    return dataclasses.replace(
+        asked,
+        callers=tuple(grant["claim"] for part, grant in around if part.kind in kinds),
+        inside=tuple(grant["uid"] for _, grant in around if "uid" in grant),
     )
-    return dataclasses.replace(asked, callers=around)
 
 
-def remember(block: object, command: Command, claims: list[str], frame: FrameType | None) -> None:
-    _entered_here.set((*(one for one in _entered_here.get() if one in _entered_by), block))
-    own = _entered_by[block] = _held.setdefault(_thread_or_task(), {})
-    own[block] = _Holding(command, claims, frame)
+def remember(block: object, command: Command, grants: list[Event], frame: FrameType | None) -> None:
+    _entered_here.set((*(one for one in _entered_here.get() if one in _entered_by()), block))
+    own = _entered_by()[block] = _held().setdefault(_thread_or_task(), {})
+    own[block] = _Holding(command, grants, frame)
 
 
 def forget(block: object) -> None:
-    _entered_by.pop(block, {}).pop(block, None)
+    _entered_by().get(block, {}).pop(block, None)
+    _entered_by().pop(block, None)
 
 
 def callers(frame: FrameType | None) -> Iterator[FrameType]:

@@ -14,7 +14,7 @@ from ._command import Command
 from ._errors import UsageError
 from ._nesting import callers
 
-_SPECIAL_METHODS = ("__enter__", "__exit__", "__aenter__", "__aexit__")
+_SPECIAL_METHODS = ("__enter__", "__exit__", "__aenter__", "__aexit__", "_leave_async")
 _CAN_SUSPEND = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 
 # Out of the garbage collector's reach: it would close kondctl's pipes, and so release the claim.
@@ -54,33 +54,51 @@ class OpenBlocks:
     def __init__(self, command: Command) -> None:
         self._command = command
         # The oldest first. Changed only by single operations, which are atomic.
-        self._entries: dict[_Entry, None] = {}
+        self._entries: dict[Block, _Entry] = {}
         self._by_frame: dict[FrameType, dict[_Entry, None]] = {}  # may lack an entry if two threads have raced
+        self._prepared: dict[FrameType, Block] = {}
+
+    def prepare(self, frame: FrameType) -> Block:
+        """Returns the block that the `with` statement in `frame` is about to enter."""
+        block = self._prepared[frame] = Block(self._command)
+        return block
+
+    def next_block(self, caller: FrameType) -> Block:
+        block = self._prepared.pop(caller, None)
+        return block if block and not block.is_over else Block(self._command)
 
     def add(self, block: Block, caller: FrameType) -> None:
         """`caller` has called `__enter__`."""
         _marks.set((*(one for one in _marks.get() if one in _kept), block))
         entry = _Entry(block, _user_of(caller), _stack_above(caller))
-        self._entries[entry] = None
+        self._entries[block] = entry
         self._by_frame.setdefault(entry.frame, {})[entry] = None
         _kept[block] = [one for frame in callers(caller) if hasattr(one := _contextlib_object(frame), "gen")]
 
     def take(self, caller: FrameType) -> Block:
         """Returns the block that ends. `caller` has called `__exit__`."""
         frame = _user_of(caller)
-        entry = _entered_at(frame, self._by_frame.get(frame, {})) or _entered_elsewhere(caller, list(self._entries))
+        entry = _entered_at(frame, self._by_frame.get(frame, {})) or _entered_elsewhere(caller, list(self._entries.values()))
         if entry is None:
             raise UsageError(
                 f"{self._command}: {len(self._entries)} blocks are open, and none was entered where this one ends, so no "
                 "claim is released; use `with` or ExitStack.enter_context, or make an object for each block"
             )
-        del self._entries[entry]
+        self._remove(entry)
+        return entry.block
+
+    def abandon(self, block: Block) -> None:
+        if entry := self._entries.get(block):
+            self._remove(entry)
+        block.abandon()
+
+    def _remove(self, entry: _Entry) -> None:
         own = self._by_frame.get(entry.frame, {})
         own.pop(entry, None)
         if not own:
             self._by_frame.pop(entry.frame, None)
         _kept.pop(entry.block, None)
-        return entry.block
+        self._entries.pop(entry.block, None)
 
 
 def _entered_at(frame: FrameType, entries: dict[_Entry, None]) -> _Entry | None:

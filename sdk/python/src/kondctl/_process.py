@@ -4,52 +4,56 @@ from __future__ import annotations
 
 import math
 import os
-from collections.abc import Callable
+import signal
+from collections import deque
+from collections.abc import Callable, Iterable
 
-from ._child import Event, now
+from ._child import Event, drain, now
 from ._command import Command
 from ._errors import NotInstalled
 from ._pipes import Pipes, flag_to_kill_parent
 from ._program import HOW_TO_INSTALL, find_program
 from ._remarks import Remarks, ended, parse
 
-_CALLERS = "KONDUCTOR_HELD_CLAIMS"
-
 
 class Process:
     """The `Child` that is a process of its own."""
 
     def __init__(self, command: Command) -> None:
-        self._holds = command.verb == "hold"
-        words = [*find_program(), *command.words(), *(_stdio_flags(command) if self._holds else [])]
-        if command.others:
-            raise NotInstalled(f"{words[0]} is too old for all_of: {HOW_TO_INSTALL}")
         self.heard_at = -math.inf
-        self._program = words[0]
+        self._command, self._holds = command, command.verb == "hold"
+        self._program, *self._flags = find_program()
+        self._events: deque[Event] = deque()
         self._ended: Event | None = None  # kept back until the process has exited
         self._result: list[str] = []  # of a verb that holds nothing
         self._remarks = Remarks(str(command), self._holds)
-        held = ",".join((os.environ.get(_CALLERS, ""), *command.callers))
-        self._pipes = Pipes(words, own_session=self._holds, env={**os.environ, _CALLERS: held} if command.callers else None)
+        self._pipes = Pipes()
 
-    def read(self) -> list[Event]:
+    def begin(self) -> None:
+        command, env = self._command, dict(os.environ)
+        if command.others:
+            raise NotInstalled(f"{self._program} is too old for all_of: {HOW_TO_INSTALL}")
+        for variable, held in (("KONDUCTOR_HELD_CLAIMS", command.callers), ("KONDUCTOR_HELD", command.inside)):
+            if held:
+                env[variable] = ",".join(filter(None, (env.get(variable), *held)))
+        words = [self._program, *self._flags, *command.words(), *(_stdio_flags(command) if self._holds else [])]
+        self._pipes.start(words, holds=self._holds, env=env)
+
+    def read(self) -> Iterable[Event]:
         stdout = self._pipes.stdout
-        if stdout.is_over:
-            return []
-        events: list[Event] = []
         try:
-            stdout.read((lambda line: self._take(line, events)) if self._holds else self._result.append)
+            stdout.read(self._take if self._holds else self._result.append)
         except NotInstalled as error:
             self._ended, stdout.is_over = ended(error.exit_code, str(error)), True
-            self.kill()
-        exit_code = self._pipes.popen.wait() if stdout.is_over else None  # only its exit closes the pipe
-        self._pipes.stderr.read(lambda line: events.extend(self._remarks.hear(line)))
+            self.give_up(kills=True)
+        exit_code = self._pipes.exit_code()
+        self._pipes.stderr.read(lambda line: self._events.extend(self._remarks.hear(line)))
         if exit_code is not None:
             last = self._ended or self._remarks.end_without_event(self._program, exit_code, bool(self._result))
-            events.append({**last, "result": "\n".join(self._result)})
-        return events
+            self._events.append({**last, "result": "\n".join(self._result)})
+        return drain(self._events)
 
-    def wait(self, seconds: float | None) -> None:
+    def wait(self, seconds: float) -> None:
         self._pipes.poll(seconds)
 
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
@@ -70,22 +74,25 @@ class Process:
             # A line, because C code may have forked a process that keeps the pipe open.
             self._pipes.write(b"succeeded\n" if succeeded else b"release\n")
         else:
-            self._pipes.popen.terminate()
+            self._pipes.send_signal(signal.SIGTERM)
         self._pipes.stdin.close()
-        self._pipes.resume()
+        self._pipes.send_signal(signal.SIGCONT)  # a stopped kondctl would release nothing
 
-    def kill(self) -> None:
-        self._pipes.popen.kill()
+    def give_up(self, kills: bool) -> None:
+        if kills:
+            self._pipes.send_signal(signal.SIGKILL)
 
     def close(self) -> None:
+        if self._pipes.popen and not self._pipes.stdin.closed:
+            self.finish(succeeded=False)
         self._pipes.close()
 
-    def _take(self, line: str, events: list[Event]) -> None:
+    def _take(self, line: str) -> None:
         self.heard_at = now()
         if (event := parse(self._program, line))["event"] == "ended":
             self._ended = event
         else:
-            events.append(event)
+            self._events.append(event)
 
 
 def _stdio_flags(command: Command) -> list[str]:

@@ -1,8 +1,10 @@
 """Finds the program kondctl."""
 
+import functools
 import os
 import shutil
 import signal
+import subprocess
 import sys
 from pathlib import Path
 
@@ -30,20 +32,14 @@ def find_program() -> list[str]:
         )
     if named := os.environ.get("KONDCTL"):
         return [named]
-    if _BUNDLE.is_dir():
-        return _bundled()
-    if found := shutil.which("kondctl"):
-        return [found]
-    if os.access(_FOR_ANY_IMAGE, os.X_OK):
-        return [str(_FOR_ANY_IMAGE)]
-    raise NotInstalled(f"there is no kondctl in PATH: {HOW_TO_INSTALL}")
+    return _installed()
 
 
 def run_bundled() -> None:
     """The command `kondctl` that the wheel installs."""
     for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(ignored_by_python, signal.SIG_DFL)
-    program, *flags = _bundled()
+    program, *flags = _installed()
     words = sys.argv[1:]
     # The shell's completion needs its word first.
     before = 0 if words[:1] != ["__complete"] else 2 if words[1:2] == ["--"] else 1
@@ -53,8 +49,23 @@ def run_bundled() -> None:
         sys.exit(f"kondctl: cannot start {program}: {error.strerror}; {WHAT_IT_NEEDS}")
 
 
-def _bundled() -> list[str]:
-    if os.access(_FOR_ANY_IMAGE, os.X_OK):  # the wheel's own program may not run in this image
-        return [str(_FOR_ANY_IMAGE)]
+def _installed() -> list[str]:
+    """The wheel's own program comes first, because it is of this release."""
+    own, for_any_image = str(_BUNDLE / "bin/kondctl"), shutil.which(str(_FOR_ANY_IMAGE))
+    if not _BUNDLE.is_dir():
+        if found := shutil.which("kondctl") or for_any_image:
+            return [found]
+        raise NotInstalled(f"there is no kondctl in PATH: {HOW_TO_INSTALL}")
+    if for_any_image and not _runs_here(own):
+        return [for_any_image]
     # A user who can write to these plugins can also write to this file, so their check would protect nothing.
-    return [str(_BUNDLE / "bin/kondctl"), f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]
+    return [own, f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]
+
+
+@functools.cache
+def _runs_here(program: str) -> bool:
+    """The image may lack its loader or libraries. The output tells: a program that ignores SIGCHLD gets no exit code."""
+    try:
+        return bool(subprocess.run([program, "--version"], capture_output=True, timeout=5, check=False).stdout)
+    except (OSError, subprocess.TimeoutExpired):
+        return False

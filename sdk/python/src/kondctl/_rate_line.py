@@ -5,7 +5,6 @@ from __future__ import annotations
 import bisect
 import copy
 import itertools
-import os
 import threading
 import weakref
 from collections import deque
@@ -17,6 +16,7 @@ from . import _rate_batches as batches
 from ._child import Event, now
 from ._command import Command
 from ._errors import Busy, Refused, UsageError
+from ._forks import per_process
 
 
 @dataclass(eq=False)
@@ -246,16 +246,13 @@ class Line:
 
 
 # By what starts kondctl, so that no units get from one `testing.Fake` to the next.
-_lines: weakref.WeakKeyDictionary[object, dict[tuple[object, ...], Line]] = weakref.WeakKeyDictionary()
+_lines = per_process(weakref.WeakKeyDictionary[object, dict[tuple[object, ...], Line]])
 _made = itertools.count(1)
 _SWEEP_AFTER = 1024  # new Lines
 
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_lines.clear)  # the units stay the parent's
-
 
 def line_for(command: Command, *, for_tries: bool = False) -> Line:
-    lines, key = _lines.setdefault(_call.start, {}), (*command.words(), for_tries)
+    lines, key = _lines().setdefault(_call.start, {}), (*command.words(), for_tries)
     if line := lines.get(key):
         return line
     if next(_made) % _SWEEP_AFTER == 0:  # a program may use ever new keys
@@ -267,6 +264,6 @@ def line_for(command: Command, *, for_tries: bool = False) -> Line:
 
 def drop_stocks(paused: Command) -> None:
     """After its own pause, the process uses no more of the units that it has drawn before."""
-    for line in _lines.get(_call.start, {}).copy().values():
+    for line in _lines().get(_call.start, {}).copy().values():
         if line.command.name == paused.name and paused.flags["key"] in (None, line.command.flags["key"]):
             line.drop_stock()

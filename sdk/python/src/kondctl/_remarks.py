@@ -13,9 +13,11 @@ from ._program import HOW_TO_INSTALL, WHAT_IT_NEEDS
 
 _VERSION = 1  # of the lines in docs/stdio.md
 
-# Sentences that people must see. The others repeat an event or an exception, or report progress.
-_LASTING_WARNING = re.compile(r"[Ww]arning: |asked for a ttl ")
-_TROUBLE = re.compile(r"; (trying|asking) again|^deadlock|^to (allow|avoid) this")
+# The topics of lines without a `level`: those of stderr, and the notes of kondctl 0.4.0.
+_TOPICS = re.compile(
+    r"(?P<waiting>waiting for )|(?P<permission>to allow this)|(?P<deadlock>deadlock|to avoid this)"
+    r"|(?P<retry>.*; (?:trying|asking) again)|(?P<setup>[Ww]arning: |asked for a ttl )"
+)
 
 
 class Remarks:
@@ -24,28 +26,35 @@ class Remarks:
     def __init__(self, subject: str, holds: bool) -> None:
         self._subject, self._holds = subject, holds
         self._said: deque[str] = deque(maxlen=50)
+        self._advice: deque[str] = deque(maxlen=50)
 
     def __str__(self) -> str:
         return "\n".join(self._said)
 
-    def hear(self, line: str) -> list[Event]:
+    def hear(self, line: str, note: Event | None = None) -> list[Event]:
         sentence = line.removeprefix("kondctl: ")
-        if sentence.startswith("waiting for "):
+        if note and "level" in note:
+            level, topic = note["level"], note.get("topic")
+        else:
+            level, topic = ("warning", found.lastgroup) if (found := _TOPICS.match(sentence)) else (None, None)
+        if topic == "waiting":
             return [] if self._holds else [{"event": "waiting", "message": sentence}]
         self._said.append(sentence)
-        if _TROUBLE.search(sentence):
-            log.warning("%s: %s", self._subject, sentence)
-        elif _LASTING_WARNING.match(sentence):
+        if topic == "permission":
+            self._advice.append(sentence)
+        if topic == "setup":
             _warn_once(self._subject, sentence)
-        elif sentence == line:
+        elif level == "warning":
+            log.warning("%s: %s", self._subject, sentence)
+        elif level is None and sentence == line:
             log.warning("%s", line)  # of a login plugin that asks for something
         else:
-            log.info("%s", sentence)
+            log.info("%s", sentence)  # also an error: an exception repeats it
         return []
 
     def with_advice(self, message: str) -> str:
         """Adds the commands that give a missing right."""
-        return "\n".join([message, *(sentence for sentence in self._said if sentence.startswith("to allow this"))])
+        return "\n".join([message, *self._advice])
 
     def end_without_event(self, program: str, exit_code: int, has_result: bool = False) -> Event:
         said = str(self)

@@ -7,11 +7,12 @@ import json
 import math
 import os
 import re
+import signal
 import threading
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeAlias
 
 from ._child import Event, log, now
 from ._errors import NotInstalled, UsageError
@@ -21,6 +22,8 @@ from ._remarks import Remarks, ended, parse
 
 if TYPE_CHECKING:
     from asyncio import AbstractEventLoop
+
+Waker: TypeAlias = Callable[[], object]
 
 _LONGEST_LINE = 65536  # bytes
 _TOO_OLD = re.compile(r'there is no (kind "serve"|flag "--parent-pid")')
@@ -32,9 +35,9 @@ _LONGEST_SLEEP = 1.0
 class Inbox:
     """The events of one call that it has not taken yet."""
 
-    id: int
+    id: int = 0  # until it has begun
     events: deque[Event] = field(default_factory=deque)
-    wakers: list[Callable[[], object]] = field(default_factory=list)  # called by the thread that adds an event
+    wakers: set[Waker] = field(default_factory=set)  # called by the thread that adds an event
     has_ended: bool = False
 
 
@@ -43,31 +46,31 @@ class Server:
 
     def __init__(self, words: list[str]) -> None:
         self.heard_at = -math.inf
-        self.is_too_old = False
+        self._is_too_old = False
         self._program = words[0]
         self._remarks = Remarks("kondctl", holds=True)
         self._lock = threading.RLock()  # for all below, and for the Inboxes. A Call's lock comes first
-        self._pipes = Pipes(
-            [*words, "serve", f"--parent-pid={os.getpid()}"], own_session=True, env=marked_environment(), can_wake=True
-        )
+        self._pipes = Pipes(can_wake=True)
         self._inboxes: dict[int, Inbox] = {}
         self._last_id = 0
         self._unsent: deque[bytes] = deque()
         self._is_ready = False
         self._is_retired = False  # it gets no more calls, and ends with its last one
-        self._poller: int | None = None  # the thread that polls
-        self._sleepers: dict[threading.Event, None] = {}  # the other threads that wait, the oldest first
-        self._loops: dict[AbstractEventLoop, int] = {}  # how many calls each one watches
+        self._waiters: dict[Waker, int] = {}  # the threads that wait. The first one polls
+        self._loops: dict[AbstractEventLoop, set[Waker]] = {}  # the calls that each one watches
+        self._pipes.start([*words, "serve", f"--parent-pid={os.getpid()}"], holds=True, env=marked_environment())
 
-    def begin(self, subject: str, request: dict[str, object]) -> Inbox | None:
-        """Returns None if this kondctl takes no more calls."""
+    def begin(self, inbox: Inbox, subject: str, request: dict[str, object]) -> bool:
+        """Returns False if the call needs a new kondctl."""
         with self._lock:
             if self._is_ready:  # otherwise each call would start another kondctl that fails at its start
                 self.read()
+            if self._is_too_old:
+                _deliver(inbox, {"event": "unserved"})
+                return True
             if self._is_retired:
-                return None
-            self._last_id += 1
-            inbox = Inbox(self._last_id)
+                return False
+            inbox.id = self._last_id = self._last_id + 1
             try:
                 line = json.dumps({"id": inbox.id, **request}, ensure_ascii=False).encode()
             except UnicodeError as error:
@@ -76,22 +79,23 @@ class Server:
                 raise UsageError(f"{subject}: the arguments have {len(line)} bytes, and the limit is {_LONGEST_LINE}")
             self._inboxes[inbox.id] = inbox
             self._send(line)
-            return inbox
+            return True
 
     def finish(self, inbox: Inbox, succeeded: bool) -> None:
         with self._lock:
-            if not inbox.has_ended:
+            if inbox.id in self._inboxes and not inbox.has_ended:
                 self._send(json.dumps({"id": inbox.id, "end": "succeeded" if succeeded else "release"}).encode())
 
-    def give_up(self, inbox: Inbox) -> None:
+    def give_up(self, inbox: Inbox, kills: bool) -> None:
         """kondctl does not end this call. It may still serve the others."""
         with self._lock:
-            if list(self._inboxes) == [inbox.id]:
-                self._pipes.popen.kill()
+            if kills and list(self._inboxes) == [inbox.id]:
+                self._pipes.send_signal(signal.SIGKILL)
             self.retire()
 
     def forget(self, inbox: Inbox) -> None:
         with self._lock:
+            self.finish(inbox, succeeded=False)
             self._inboxes.pop(inbox.id, None)
             self._close_if_unused()
 
@@ -108,26 +112,52 @@ class Server:
             try:
                 stdout.read(self._deliver_line)
             except NotInstalled as error:
-                self._pipes.popen.kill()
+                self._pipes.send_signal(signal.SIGKILL)
                 stdout.is_over = True
                 self._end_all(ended(error.exit_code, str(error)))
-            exit_code = self._pipes.popen.wait() if stdout.is_over else None  # only its exit closes the pipe
+            exit_code = self._pipes.exit_code()
             self._pipes.stderr.read(self._remarks.hear)
             if exit_code is not None:
-                self.is_too_old = not self._is_ready and bool(_TOO_OLD.search(str(self._remarks)))
+                self._is_too_old = not self._is_ready and bool(_TOO_OLD.search(str(self._remarks)))
                 last = self._remarks.end_without_event(self._program, exit_code)
-                self._end_all({"event": "unserved"} if self.is_too_old else last)
+                self._end_all({"event": "unserved"} if self._is_too_old else last)
 
-    def wait(self, inbox: Inbox, seconds: float | None) -> None:
+    def wait(self, inbox: Inbox, seconds: float) -> None:
         """Returns when the Inbox has an event, or after `seconds`."""
-        limit = math.inf if seconds is None else now() + seconds
-        try:
-            while self._sleep(inbox, limit):
-                pass
-        finally:
+        limit, me, polls = now() + seconds, threading.get_ident(), False
+        asleep = threading.Lock()  # a KeyboardInterrupt inside of `Event.set` could leave an Event locked
+
+        def wake() -> None:
+            if polls:
+                self._pipes.wake()
+            elif asleep.locked():
+                asleep.release()
+
+        def leave() -> None:
             with self._lock:
-                if self._poller is None and self._sleepers:
-                    next(iter(self._sleepers)).set()  # it polls now
+                inbox.wakers.discard(wake)
+                self._waiters.pop(wake, None)
+                if self._waiters and not self._pipes.is_inherited:
+                    next(iter(self._waiters))()  # it polls now
+
+        try:
+            while not self._pipes.is_inherited:  # a greenlet lives on in a fork
+                with self._lock:
+                    polls = False
+                    self.read()
+                    if inbox.events or inbox.has_ended or inbox.id not in self._inboxes or now() >= limit:
+                        break
+                    inbox.wakers.add(wake)
+                    self._waiters[wake] = me
+                    polls = next(iter(self._waiters.values())) == me  # also in a signal handler of that thread
+                if polls:
+                    self._pipes.poll(limit - now(), for_room=bool(self._unsent))
+                else:
+                    asleep.acquire(timeout=min(max(limit - now(), 0), _LONGEST_SLEEP))
+            leave()
+        except BaseException:  # also one inside of `leave`
+            leave()
+            raise
 
     def watch(self, inbox: Inbox, callback: Callable[[], object]) -> Callable[[], None]:
         import asyncio  # only programs that use it pay for the import
@@ -140,12 +170,23 @@ class Server:
 
         def unwatch() -> None:
             with self._lock:
-                inbox.wakers.remove(wake)
-                self._count_watch(loop, -1)
+                inbox.wakers.discard(wake)
+                self._loops.get(loop, set()).discard(wake)
+                if self._loops.get(loop) == set():
+                    del self._loops[loop]
+                    for file in outputs:
+                        loop.remove_reader(file)
+                    loop.remove_writer(stdin)
 
         with self._lock:
-            inbox.wakers.append(wake)
-            self._count_watch(loop, 1)
+            outputs, stdin = self._pipes.outputs(), self._pipes.stdin.fileno()
+            if loop not in self._loops:
+                for file in outputs:
+                    loop.add_reader(file, self.read)
+            self._loops.setdefault(loop, set()).add(wake)
+            if self._unsent:
+                loop.add_writer(stdin, self._on_room, loop)
+            inbox.wakers.add(wake)
             if inbox.events:
                 wake()
         return unwatch
@@ -155,7 +196,7 @@ class Server:
     def _send(self, line: bytes) -> None:
         self._unsent.append(line + b"\n")
         self._flush()
-        self._pipes.resume()
+        self._pipes.send_signal(signal.SIGCONT)  # a stopped kondctl would release nothing
         if self._unsent:
             self._pipes.wake()  # the thread that polls must also wait for room
 
@@ -163,9 +204,10 @@ class Server:
         """After a KeyboardInterrupt a line may be written again. kondctl rejects it then."""
         while self._unsent and (written := self._pipes.write(line := self._unsent[0])):
             if self._unsent and self._unsent[0] is line:  # a signal handler may have written on
-                self._unsent.popleft()
                 if written < len(line):
-                    self._unsent.appendleft(line[written:])
+                    self._unsent[0] = line[written:]
+                else:
+                    self._unsent.popleft()
 
     def _deliver_line(self, line: str) -> None:
         self.heard_at = now()
@@ -185,20 +227,6 @@ class Server:
         if self._is_retired and not self._inboxes:
             self._pipes.close()
 
-    def _count_watch(self, loop: AbstractEventLoop, change: int) -> None:
-        count = self._loops.pop(loop, 0) + change
-        if count:
-            self._loops[loop] = count
-        if count == 1 and change == 1:
-            for file in self._pipes.outputs():
-                loop.add_reader(file, self.read)
-        if count == 0:
-            for file in self._pipes.outputs():
-                loop.remove_reader(file)
-            loop.remove_writer(self._pipes.stdin.fileno())
-        elif self._unsent:
-            loop.add_writer(self._pipes.stdin.fileno(), self._on_room, loop)
-
     # Without the lock:
 
     def _on_room(self, loop: AbstractEventLoop) -> None:
@@ -207,39 +235,11 @@ class Server:
             if not self._unsent:
                 loop.remove_writer(self._pipes.stdin.fileno())
 
-    def _sleep(self, inbox: Inbox, limit: float) -> bool:
-        """Waits once. Returns False if there is no reason to."""
-        me, woken = threading.get_ident(), threading.Event()
-        with self._lock:
-            self.read()
-            if inbox.events or inbox.has_ended or inbox.id not in self._inboxes or now() >= limit:
-                return False
-            outer = self._poller  # this thread, if a signal handler has interrupted its poll
-            polls = outer in (None, me)
-            wake = self._pipes.wake if polls else woken.set
-            inbox.wakers.append(wake)
-            if polls:
-                self._poller = me
-            else:
-                self._sleepers[woken] = None
-        try:
-            if polls:
-                self._pipes.poll(None if limit == math.inf else limit - now(), for_room=bool(self._unsent))
-            else:
-                woken.wait(min(limit - now(), _LONGEST_SLEEP))
-        finally:
-            with self._lock:
-                inbox.wakers.remove(wake)
-                self._sleepers.pop(woken, None)
-                if polls:
-                    self._poller = outer
-        return True
-
 
 def _deliver(inbox: Inbox, event: Event) -> None:
     if inbox.has_ended:
         return
     inbox.events.append(event)
-    for wake in inbox.wakers:
+    for wake in inbox.wakers.copy():
         wake()
     inbox.has_ended = event["event"] in ("ended", "unserved")

@@ -113,11 +113,7 @@ class Fake:
 
     def _start(self, command: Command) -> Player:
         player = Player(command, self._lock)
-        with self._lock:
-            if command.others:
-                Joint(player, self._serve, self._lock).ask_for_next()
-            else:
-                self._serve(player)
+        player.on_begin = Joint(player, self._serve, self._lock).ask_for_next if command.others else lambda: self._serve(player)
         return player
 
     def _serve(self, player: Player) -> None:

@@ -19,6 +19,7 @@ class Player:
         self.command = command
         self.has_ended = False
         self.heard_at = -math.inf  # no pipe keeps an event back
+        self.on_begin: Callable[[], object] = lambda: None
         self.on_say: Callable[[Event], object] = lambda _: None
         self.on_finish: Callable[[bool], object] = lambda _: self.fail(Terminated, "the wait was ended")
         self.on_end: Callable[[], object] = lambda: None
@@ -59,12 +60,16 @@ class Player:
 
     # As a Child:
 
+    def begin(self) -> None:
+        with self._lock:
+            self.on_begin()
+
     def read(self) -> list[Event]:
         with self._lock:
             events, self._events = self._events, []
             return events
 
-    def wait(self, seconds: float | None) -> None:
+    def wait(self, seconds: float) -> None:
         with self._lock:
             self._lock.wait_for(lambda: self._events, seconds)
 
@@ -86,7 +91,7 @@ class Player:
             if not self.has_ended:
                 self.on_finish(succeeded)
 
-    def kill(self) -> None:
+    def give_up(self, kills: bool) -> None:
         self.finish(succeeded=False)
 
     def close(self) -> None:
