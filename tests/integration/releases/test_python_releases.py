@@ -1,0 +1,60 @@
+"""The Python packages of previous releases with today's kondctl, and today's package with their kondctl."""
+import pytest
+from harness.python_sdk import Program, Stage
+from harness.releases import V0_3_0, V0_4_0, Release, needs_release
+from harness.world import ROOT, wait_for
+
+USES = """
+    import logging
+    logging.basicConfig(level=logging.INFO)
+    print(kondctl.__path__[0])
+
+    def error_of(claim):
+        try:
+            with claim:
+                pass
+        except kondctl.Error as error:
+            return error
+
+    with kondctl.pool("p") as held:
+        print(held.item)
+    print(*(type(error_of(kondctl.semaphore("q", **how))).__name__ for how in ({"blocking": False}, {"timeout": 3})))
+    print(*(kondctl.once("o")(lambda: "ran")() for _ in range(2)))
+    kondctl.barrier("b").arrive("a", timeout=60)
+    kondctl.rate_limit("r").take()
+    print(getattr(error_of(kondctl.rate_limit("r", blocking=False)), "retry_after", 0) > 3000)
+
+    async def until_lost():
+        async with kondctl.lease("l"):
+            print("held")
+            await asyncio.sleep(600)
+    asyncio.run(until_lost())
+"""
+
+
+@needs_release
+@pytest.mark.parametrize("commit", [V0_3_0, V0_4_0])
+@pytest.mark.parametrize("previous", ["package", "kondctl"])
+def test_package_works_with_kondctl_of_another_release(world, ns, operator, monkeypatch, previous, commit):
+    stage = Stage(world, ns, monkeypatch)
+    source = (world.dir if previous == "package" else ROOT) / "sdk/python/src"
+    if previous == "package":
+        world.run("git", "-C", str(ROOT), "archive", "-o", str(world.dir / "sdk.tar"), commit, "sdk/python/src")
+        world.run("tar", "-C", str(world.dir), "-xf", str(world.dir / "sdk.tar"))
+        monkeypatch.setenv("PYTHONPATH", str(source))
+    else:
+        release = Release(world, commit)
+        monkeypatch.setenv("KONDCTL", str(release.program))
+        monkeypatch.setenv("KONDUCTOR_PLUGIN_DIR", str(release.plugins))
+    lease, pool, paused = stage.lease("l"), stage.pool("p", ["item"]), stage.semaphore("q", permits=0)
+    stage.once("o")
+    stage.barrier("b", expected=1)
+    stage.rate_limit("r", limit=1, per="1h")
+    has_retry_after = (previous, commit) != ("package", V0_3_0)
+    with Program(USES) as program:
+        for line in (source / "kondctl", "item", "Busy Timeout", "ran None", has_retry_after, "held"):
+            program.says(str(line))
+        lease.lose()
+        said = program.end(1)
+    assert "INFO:kondctl:waiting for semaphore" in said and "Lost: lease l" in said
+    wait_for("no claim is left", lambda: not pool.claims() and not paused.claims())
