@@ -1,0 +1,87 @@
+"""The package kondctl in the real uWSGI, Celery, eventlet and gevent: a block at the import, and one in each worker."""
+import contextlib
+import os
+import signal
+import socket
+
+import pytest
+from harness.python_sdk import PATIENCE, Stage
+from harness.world import ROOT, Client, wait_for
+
+pytestmark = pytest.mark.long
+
+APP = """
+import pathlib, time, kondctl
+
+with kondctl.lease("l", timeout=60):
+    kondctl.rate_limit("r").take(timeout=60)
+
+def work(name):
+    kondctl.barrier("b").arrive(name, timeout=60)  # so no worker does the work of both, or blocks the other
+    with kondctl.lease("l", timeout=60) as held:
+        pathlib.Path("inside").mkdir()
+        kondctl.rate_limit("r").take(timeout=60)
+        held.sleep(0.2)
+        assert len(kondctl.lease("l").status().holders) == 1
+        pathlib.Path("inside").rmdir()
+    pathlib.Path(f"{name}.done").touch()
+"""
+WSGI = """
+def application(request, respond):
+    work(request["QUERY_STRING"])
+    respond("200 OK", [])
+    return []
+"""
+CELERY = """
+import celery, celery.signals
+app = celery.Celery(broker="memory://")
+task = app.task(work)
+celery.signals.worker_ready.connect(lambda **_: [task.delay(name) for name in "ab"], weak=False)
+"""
+THREADS = """
+import threading
+for name in "ab":
+    threading.Thread(target=work, args=[name]).start()
+time.sleep(600)
+"""
+PATCHES = {"eventlet": "import eventlet; eventlet.monkey_patch()\n", "gevent": "import gevent.monkey; gevent.monkey.patch_all()\n"}
+
+
+@pytest.fixture
+def serve(world, ns, operator, monkeypatch):
+    python = world.run(str(ROOT / "packaging/setup"), "--python-workers", timeout=600).stdout.strip()
+    stage = Stage(world, ns, monkeypatch)
+    lease, rate = stage.lease("l"), stage.rate_limit("r", limit=100, burst=10)
+    stage.barrier("b", expected=2)
+
+    def until_both_have_worked(app, *arguments, **options):
+        (world.dir / "app.py").write_text(app)
+        with Client([python, *arguments], cwd=world.dir, start_new_session=True, **options) as server:
+            try:
+                wait_for("both have worked", lambda: server.poll() is not None or len(list(world.dir.glob("*.done"))) == 2, PATIENCE)
+                assert (server.poll(), lease.claims(), rate.waiting) == (None, [], 0)
+                server.terminate()
+                server.wait(PATIENCE)
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(server.pid, signal.SIGKILL)
+
+    return until_both_have_worked
+
+
+def test_workers_of_uwsgi_hold_claims(serve):
+    with socket.create_server(("127.0.0.1", 0)) as listener, contextlib.ExitStack() as requests:
+        for name in (b"a", b"b"):
+            requests.enter_context(socket.create_connection(listener.getsockname())).sendall(b"GET /?%s HTTP/1.0\r\n\r\n" % name)
+        flags = f"--master --processes 2 --die-on-term --need-app --module app --http-socket fd://{listener.fileno()}"
+        serve(APP + WSGI, "-c", "import pyuwsgi, sys; pyuwsgi.run(sys.argv[1:])", *flags.split(), pass_fds=[listener.fileno()])
+
+
+@pytest.mark.parametrize("pool", ["prefork", *PATCHES])
+def test_workers_of_celery_hold_claims(serve, pool):
+    serve(APP + CELERY, "-m", "celery", "--app", "app", "worker", "--concurrency", "2", "--pool", pool)
+
+
+@pytest.mark.parametrize("library", PATCHES)
+def test_greenlets_hold_claims_if_the_patch_follows_the_first_block(serve, library):
+    serve(APP + PATCHES[library] + THREADS, "app.py")
