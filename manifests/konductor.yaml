@@ -2665,6 +2665,7 @@ spec:
     selectableFields:
     - jsonPath: ".spec.once"
     - jsonPath: ".status.phase"
+    - jsonPath: ".spec.key"
     served: true
     storage: true
     subresources:
@@ -5850,6 +5851,7 @@ spec:
     selectableFields:
     - jsonPath: ".spec.semaphore"
     - jsonPath: ".status.phase"
+    - jsonPath: ".spec.key"
     served: true
     storage: true
     subresources:
