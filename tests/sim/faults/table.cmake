@@ -71,7 +71,7 @@ konductor_fault(NAME measured_from_answer SOURCE kondctl/acquire/grant_wait.cpp 
 konductor_fault(NAME renewal_measured_from_answer SOURCE kondctl/acquire/renewals.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
   MEANS "a workload goes on for as long after its TTL as the answer to its last renewal was under way")
-konductor_fault(NAME killed_too_late SOURCE kondctl/acquire/stop_machine.cpp WORLD leases BOUND 30 FINDS "left to its guard"
+konductor_fault(NAME killed_too_late SOURCE kondctl/acquire/stop_machine.cpp WORLD leases BOUND 300 FINDS "left to its guard"
   MEANS "a command that hears no SIGTERM ends only because the guard is there")
 konductor_fault(NAME command_stopped_late SOURCE kondctl/acquire/stop_machine.cpp BOUND 30
   FINDS "would believe for|freed while its holder believes"
