@@ -70,7 +70,7 @@ def test_first_go_example_runs_from_another_directory(world, ns, operator, name,
 
 @pytest.mark.long
 @pytest.mark.parametrize("system", ["darwin", "windows"])
-def test_go_clock_compiles_for(world, system):
+def test_go_clock_and_mark_compile_for(world, system):
     """No other package of the SDK depends on the system."""
     go = world.run(str(ROOT / "packaging/setup"), "--print-go").stdout.strip()
-    world.run(go, "-C", str(ROOT / "sdk/go"), "vet", "./internal/clock", env={"GOOS": system}, timeout=1800)
+    world.run(go, "-C", str(ROOT / "sdk/go"), "vet", "./internal/clock", "./internal/mark", env={"GOOS": system}, timeout=1800)
