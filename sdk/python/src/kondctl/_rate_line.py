@@ -252,7 +252,8 @@ _SWEEP_AFTER = 1024  # new Lines
 
 
 def line_for(command: Command, *, for_tries: bool = False) -> Line:
-    lines, key = _lines().setdefault(_call.start, {}), (*command.words(), for_tries)
+    # After gevent or eventlet has patched `threading`, the lock of an earlier Line would block all greenlets.
+    lines, key = _lines().setdefault(_call.start, {}), (*command.words(), for_tries, threading.Lock)
     if line := lines.get(key):
         return line
     if next(_made) % _SWEEP_AFTER == 0:  # a program may use ever new keys
