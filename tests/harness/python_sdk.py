@@ -34,7 +34,9 @@ def kubeconfig_for(world, ns, server=None):
 
 
 def children_of(pid):
-    return [int(child) for file in pathlib.Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
+    while True:
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a thread has ended, and another has its children now
+            return [int(child) for file in pathlib.Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
 
 
 def kondctls_of(pid):
