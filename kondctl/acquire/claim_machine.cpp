@@ -38,6 +38,11 @@ constexpr Duration until_second_look(Duration patience) {
   return patience - 2 * withdrawal_reserve;
 }
 
+bool was_lost(const core::Claim& claim) {
+  const core::Phase phase = claim.status.phase;
+  return claim.status.token != 0 && (phase == core::Phase::expired || phase == core::Phase::revoked);
+}
+
 /// Decides how an existing claim with the wished name can be used.
 ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWish& wish) {
   using Use = ExistingClaim::Use;
@@ -243,6 +248,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
     if (wish.wait) return standby_.on_claim(*answer);
     return finish(not_available_now(wish, ": " + used_on_other_host(*answer, wish)));
   }
+  const bool finds_own_claim = asked.ask == Ask::inspect && context_.used_elsewhere.empty();
   if (answer || answer.error().code == Errc::not_found) standby_.end();
   const auto judge_it = [&wish](const json& object, const ClaimSnapshot& view) { return judge(object, view, wish); };
   Establishing::Next next = establishing_.on_answer(asked.ask, answer, wish, judge_it);
@@ -254,6 +260,9 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
   }
   if (const auto* ask = std::get_if<NextAsk>(&next)) {
     if (ask->ask == Ask::remove) context_.step.claim = establishing_.old().metadata.uid;
+    if (ask->ask == Ask::remove && finds_own_claim && was_lost(establishing_.old()))
+      context_.note("this holder has lost its earlier claim on " + subject_of(wish) +
+                    ", so others may have held it since; asking again");
     return context_.plan(slot_, *ask);
   }
   if (auto* refused = std::get_if<Establishing::Refused>(&next)) {

@@ -147,7 +147,10 @@ def test_run_keeps_an_acquired_claim_or_says_that_it_releases_it(world, operator
     said = step("--", "true").stderr
     assert f"took over the claim {ns}/{grant['claim']}" in said and "releases it" in said and "--keep" in said
     assert permits(world, ns) == []
-    assert "took over" not in step("--", "true").stderr
+    kondctl(world, ns, "semaphore", "acquire", "q", "--holder=pipeline", "--ttl=3s")
+    wait_for("it expires", lambda: [phase(one) for one in permits(world, ns)] == ["Expired"])
+    said = step("--", "true").stderr
+    assert f"lost its earlier claim on semaphore {ns}/q" in said and "took over" not in said
 
 
 def test_hold_with_is_ready_only_while_it_has_all_claims(world, operator, ns):
