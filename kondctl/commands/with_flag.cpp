@@ -101,15 +101,19 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
                                                  std::span<const KindDeclaration> kinds) {
   if (values.size() > most_with)
     return mistake(fmt::format("--with is given {} times, and the limit is {}", values.size(), most_with));
+  if (!values.empty() && run.action == Action::run && run.claim.holding.keep)
+    return mistake(
+        "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
+        "others");
   std::vector<Invocation> all;
   for (const std::string& value : values) {
     auto one = parse_claim_flag(value, kinds, {command_to_run, "that can be held", "repeat --with"});
     if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(value), one.error().detail));
     const HoldingOptions& holding = run.claim.holding;
-    if (one->kind->holders_report && (holding.keep || (run.action == Action::hold && !holding.stdio)))
+    if (one->kind->holders_report && run.action == Action::hold && !holding.stdio)
       return mistake(
-          fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` without "
-                      "--keep, or `hold --stdio`",
+          fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
+                      "`hold --stdio`",
                       kube::quoted(value)));
     ClaimOptions options = run.claim;
     options.identity = one->claim.identity;

@@ -29,7 +29,8 @@ std::string_view when_released(const Invocation& invocation) {
   const HoldingOptions& holding = invocation.claim.holding;
   if (invocation.action == core::Action::acquire) return {};
   if (holding.keep) return invocation.with.empty() ? "" : "unless all claims are granted";
-  return holding.stdio || invocation.kind->holders_report ? "at the end" : "at the end; --keep leaves it held";
+  const bool can_keep = !holding.stdio && !invocation.kind->holders_report && invocation.with.empty();
+  return can_keep ? "at the end; --keep leaves it held" : "at the end";
 }
 
 }  // namespace
