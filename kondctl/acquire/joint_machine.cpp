@@ -143,7 +143,8 @@ void JointMachine::on_holding(std::size_t index, const DialogueEvent& event) {
     granted_[index].grant.lost_at = attempt.grant.lost_at;
     step_.lost_at = joint_term(granted_).lost_at;
   }
-  if (next.loss && parts_.size() > 1) next.loss->why.insert(0, subject_of(need.wish) + ": ");
+  // A request to leave names its primitive already.
+  if (next.loss && !next.loss->is_planned && parts_.size() > 1) next.loss->why.insert(0, subject_of(need.wish) + ": ");
   if (next.loss && !granted_.empty()) {
     step_.losses.push_back(*next.loss);
   } else if (next.loss && !failure_) {
