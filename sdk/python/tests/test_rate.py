@@ -207,7 +207,7 @@ def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
 
 def test_a_pause_takes_the_header_as_it_comes(fake):
     fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="2h")
-    for key, header in enumerate(("3600.0", b"3600", email.utils.formatdate(time.time() + 3600, usegmt=True))):
+    for key, header in enumerate(("3600.0", b"3600", int(time.time()) + 3600, email.utils.formatdate(time.time() + 3600, usegmt=True))):
         rate = kondctl.rate_limit("llm", key=key)
         rate.pause(header)
         with pytest.raises(kondctl.Busy) as busy:

@@ -29,7 +29,7 @@ from ._command import (
 from ._errors import Timeout, UsageError
 from ._keys import with_keys
 from ._rate_line import Ticket, drop_stocks, line_for
-from ._retry_after import parse_retry_after
+from ._retry_after import parse_retry_after, seconds_from
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -158,6 +158,8 @@ class RateLimit:
             seconds = seconds.total_seconds()
         if isinstance(seconds, bool) or not isinstance(seconds, int | float) or not math.isfinite(seconds):
             raise UsageError(f'a pause must be seconds, a timedelta, an HTTP date, or a text such as "90s", not {given!r:.80}')
+        if isinstance(value, int | float):
+            seconds = seconds_from(value, time.time())
         if seconds <= 0:
             return None
         length = duration("a pause", seconds)

@@ -21,10 +21,14 @@ def parse_retry_after(text: str, now: float) -> float | None:
         return None
 
 
+def seconds_from(number: float, now: float) -> float:
+    """The delay that a number means: seconds, or a Unix time."""
+    return number - now if number >= _FIRST_UNIX_TIME else number
+
+
 def _delay(text: str, now: float) -> float:
     if re.fullmatch(r"-?(\d{1,10}(\.\d*)?|\.\d+)", text):
-        number = float(text)
-        return number - now if number >= _FIRST_UNIX_TIME else number
+        return seconds_from(float(text), now)
     seconds = seconds_in(text.removeprefix("-"))
     if seconds is None:
         raise ValueError(text)
