@@ -133,7 +133,7 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		wasFound = wasFound || !isMissing && v.err != errNoOperator
 		v.isOver = v.isOver || isMissing && !wasFound && waited >= absencePatience
 		if !v.isOver && r.onWaiting != nil {
-			r.onWaiting(v.err, v.err != errNoOperator)
+			r.onWaiting(v.err, u.state.condition("Granted").Reason)
 		}
 		if !v.isOver && !isMissing && v.err != errNoOperator {
 			c.sweepWhileWaiting(ctx, u.state)
@@ -251,6 +251,9 @@ func judgeClaim(s *state, uid types.UID, wait bool) verdict {
 	}
 	return waiting(errors.New(why.String()))
 }
+
+// A claim has this reason far back in a line, but also for a moment on a free primitive.
+const reasonQueued = "Queued"
 
 func hasEnded(phase string) bool {
 	return phase == phaseDenied || phase == phaseExpired || phase == phaseRevoked || phase == phaseFinished

@@ -40,7 +40,7 @@ func (w *waitReason) Error() string {
 // explainWait looks up the holders once, in the background. A short wait costs no request.
 func (r *request) explainWait(ctx context.Context, t target, why condition) *waitReason {
 	w := &waitReason{why: why}
-	if why.Reason == "Queued" || !t.canNameHolders() { // with that reason, the operator may not have decided yet
+	if why.Reason == reasonQueued || !t.canNameHolders() {
 		return w
 	}
 	go func() {

@@ -156,11 +156,10 @@ func (s *sweep) run(ctx context.Context, claims resource, own *origin) error {
 }
 
 // sweepWhileWaiting starts the sweep for a claim that is Pending.
-// A claim has the reason Queued far back in a line, but also for a moment on a free primitive.
 func (c *claim) sweepWhileWaiting(ctx context.Context, s *state) {
 	switch {
 	case c.origin == nil:
-	case s.condition("Granted").Reason != "Queued":
+	case s.condition("Granted").Reason != reasonQueued:
 		c.sweep(ctx)
 	case c.sweepTimer == nil:
 		c.sweepTimer = time.AfterFunc(sweepDelay, func() { c.sweep(ctx) })

@@ -50,8 +50,8 @@ type request struct {
 	stopGrace   time.Duration
 	waitTimeout time.Duration // 0: none
 
-	// onWaiting, if it is set, hears why the claim has no grant yet. inLine means that the operator has said so.
-	onWaiting func(why error, inLine bool)
+	// onWaiting, if it is set, hears why the claim has no grant yet. reason is the operator's, or empty.
+	onWaiting func(why error, reason string)
 }
 
 func (p primitive) request(wait bool) *request {

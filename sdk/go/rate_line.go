@@ -56,10 +56,11 @@ type draw struct {
 
 	why         error         // it has no grant yet
 	inLineSince clock.Instant // 0 until the operator makes it wait
+	isBlocked   bool          // the operator has found no units for it
 	isOverdue   bool
 }
 
-func (d *draw) isInLine() bool { return d.inLineSince != 0 && d.first.wait && d.ctx.Err() == nil }
+func (d *draw) isInLine() bool { return d.isBlocked && d.first.wait && d.ctx.Err() == nil }
 
 func (c *Client) rateLine(id lineID, rate primitive) *rateLine {
 	if line, found := c.rateLines.Load(id); found {
@@ -205,7 +206,7 @@ func (l *rateLine) drawForAll(d *draw) {
 	for d != nil {
 		current := d
 		r := l.rate.withUnits(d.size).request(d.first.wait)
-		r.onWaiting = func(why error, inLine bool) { l.onWaiting(current, why, inLine) }
+		r.onWaiting = func(why error, reason string) { l.onWaiting(current, why, reason) }
 		granted, err := r.take(d.ctx)
 
 		l.mu.Lock()
@@ -217,16 +218,17 @@ func (l *rateLine) drawForAll(d *draw) {
 	}
 }
 
-func (l *rateLine) onWaiting(d *draw, why error, inLine bool) {
+func (l *rateLine) onWaiting(d *draw, why error, reason string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	d.why = why
-	if !inLine || d.inLineSince != 0 {
+	d.isBlocked = reason != "" && reason != reasonQueued
+	l.turnAwayLocked()
+	if why == errNoOperator || d.inLineSince != 0 {
 		return
 	}
 	d.inLineSince = clock.Now()
 	l.checkSoonLocked(d.size, l.tickets...)
-	l.turnAwayLocked()
 	time.AfterFunc(batchPatience, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
