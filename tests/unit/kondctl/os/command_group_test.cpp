@@ -67,7 +67,7 @@ TEST(CommandGroup, says_how_a_command_ended) {
   const CommandEnd killed = end_of({"sh", "-c", "kill -9 $$"});
   EXPECT_EQ(killed.code, 137);
   EXPECT_EQ(killed.signal, SIGKILL);
-  EXPECT_EQ(end_of({"sh", "-c", "test \"$WORD\" = \"a b\" && test $$ = $(ps -o pgid= $$)"}, {"WORD=a b"}).code, 0);
+  EXPECT_EQ(end_of({"sh", "-c", "test \"$WORD\" = \"a b\" && kill -s 0 -- -$$"}, {"WORD=a b"}).code, 0);
 }
 
 TEST(CommandGroup, tells_what_is_not_there_from_what_is_no_program) {
