@@ -16,6 +16,9 @@ def requests_seen(world):
             seen.append((method, path))
             return fault_proxy.Fault()
 
+        def log(self, *_):
+            pass
+
     def in_loop(coroutine):
         return asyncio.run_coroutine_threadsafe(coroutine, loop).result(60)
 
