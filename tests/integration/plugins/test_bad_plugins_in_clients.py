@@ -153,7 +153,8 @@ def test_run_is_not_disturbed_by_the_process_of_a_plugin(scene, world, operator)
     scene.primitive("two", permits=2)
     run = (str(BUILD / "bin/kondctl"), "--plugin-dir", str(world.plugins), "--kubeconfig", str(world.kubeconfig), "-n", scene.ns,
            "semaphore", "run", "two", "--")
-    for script in ("pgrep -P $PPID -x semaphore.so && exit 7", "kill -9 $(pgrep -P $PPID -x semaphore.so) && exit 7"):
+    find = "for p in $(cat /proc/$PPID/task/*/children); do grep -qsx semaphore.so /proc/$p/comm && echo $p; done | grep ."
+    for script in (f"{find} && exit 7", f"kill -9 $({find}) && exit 7"):
         done = world.run(*run, *run, "sh", "-c", script, check=False)
         assert (done.returncode, done.stderr) == (7, "") and not scene.api.list(scene.ns, "permits")
         assert not any(Path("/proc", pid).exists() for pid in done.stdout.split())
