@@ -31,7 +31,7 @@ def stops_if_kondctl_is_killed(stage):
     stage.for_one_holder()
     holder, waiter = stage.holds(), stage.waits()
     for one in (waiter, holder):
-        _, kondctl = family_of(one.process.pid)
+        _, kondctl, *_ = family_of(one.process.pid)  # one that waits has a child for its plugin
         send(kondctl, signal.SIGKILL)
     holder.exits(LOST)
     waiter.is_refused(1, scenarios.KILLED)
