@@ -144,6 +144,7 @@ def test_run_keeps_an_acquired_claim_or_says_that_it_releases_it(world, operator
         assert kept.returncode == code and "releases" not in kept.stderr, kept.stderr
         assert [(phase(one), one["metadata"]["uid"]) for one in permits(world, ns)] == [("Granted", grant["uid"])]
     assert "--keep cannot be used" in step("--keep", "--with=lease/l", "--", "true").stderr
+    assert "records at the release" in kondctl(world, ns, "semaphore", "hold", "q", "--keep", "--with=once/o", expect=2).stderr
     said = step("--", "true").stderr
     assert f"took over the claim {ns}/{grant['claim']}" in said and "releases it" in said and "--keep" in said
     assert permits(world, ns) == []
