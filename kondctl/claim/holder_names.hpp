@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 /// has all of them.
 [[nodiscard]] std::string held_by(std::span<const std::string> holders, bool complete);
 
-/// What the status of a primitive shows to a claim that has no grant.
+/// The usage of a primitive by its status, for the messages of a waiting or denied claim.
 struct Occupancy {
   enum class Room { unknown, none, enough };
   Room room = Room::unknown;  // for the claim's units

@@ -1,5 +1,6 @@
 #include "kondctl/claim/orphans.hpp"
 
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -11,12 +12,6 @@
 
 namespace konductor::kondctl {
 namespace {
-
-std::string label_of_claim(const nlohmann::json& object, const char* name) {
-  const nlohmann::json* labels = kube::find_path(object, "metadata.labels");
-  const nlohmann::json* value = labels == nullptr ? nullptr : kube::member(*labels, name);
-  return value == nullptr ? std::string{} : kube::text_at(*value, "");
-}
 
 // The deletion of a claim with an outcome would lose that outcome.
 bool ends_with_its_process(const core::Claim& claim) {
@@ -45,8 +40,8 @@ std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimWish&
     if (!claim || claim->spec.pod_uid != wish.pod->uid || !ends_with_its_process(*claim)) continue;
     if (annotation_of(object, container_annotation) != wish.container) continue;
     // The name of a live process is free in every other network namespace.
-    const std::string name = label_of_claim(object, socket_label);
-    if (name.empty() || label_of_claim(object, network_label) != wish.mark.network) continue;
+    const std::string& name = kube::label_at(object, socket_label);
+    if (name.empty() || kube::label_at(object, network_label) != wish.mark.network) continue;
     if (!is_free.contains(name)) is_free[name] = can_bind(name);
     if (is_free[name]) orphans.push_back(std::move(*claim));
   }

@@ -21,7 +21,7 @@ constexpr const char* parent_socket_variable = "KONDUCTOR_PARENT_SOCKET";
 constexpr const char* process_socket_prefix = "konductor/process/";
 constexpr Duration sweep_request_time = std::chrono::seconds{10};
 constexpr Duration after_failed_sweep = std::chrono::seconds{10};
-constexpr Duration longest_delay_of_denial = std::chrono::seconds{3};
+constexpr Duration longest_wait_for_sweep = std::chrono::seconds{3};
 
 // Nobody binds the name of an ended process again, so the result stays true.
 bool can_bind_process_socket(const std::string& name) {
@@ -61,7 +61,7 @@ Orphans OrphanSweeper::sweep(const ClaimWish& wish, MonoTime since) {
     state.not_before = MonoTime::max();
     kube::run_in_background(io_.get_executor(), run(wish, state));
   }
-  if (state.runs) return now < state.started + longest_delay_of_denial ? Orphans::unknown : Orphans::none;
+  if (state.runs) return now < state.started + longest_wait_for_sweep ? Orphans::unknown : Orphans::none;
   return state.deleted_at > since ? Orphans::deleted : Orphans::none;
 }
 

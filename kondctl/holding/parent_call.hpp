@@ -24,7 +24,7 @@ class ParentCall : public ClaimCall {
 
   Parent& parent_;
   CallId id_;
-  int signal_ = session().invocation.claim.holding.parent_signal;  // 0: the parent gets none, or no longer
+  int signal_ = session().invocation.claim.holding.parent_signal;  // 0: no signal is sent to the parent
 };
 
 }  // namespace konductor::kondctl

@@ -2,15 +2,26 @@
 
 #include "kube/values/json_fields.hpp"
 
+#include <string>
 #include <string_view>
 
 namespace konductor::kube {
 
-/// Returns an annotation of the object, or an empty text. The result is valid as long as `object`.
+/// Returns the text of `key`, which may contain dots, in the map at `path`; or an empty text. The result is valid as
+/// long as `object`.
+inline const std::string& entry_at(const nlohmann::json& object, std::string_view path, std::string_view key) noexcept {
+  static const std::string none;
+  const nlohmann::json* entries = find_path(object, path);
+  const nlohmann::json* value = entries == nullptr ? nullptr : member(*entries, key);
+  return value == nullptr ? none : text_at(*value, "");
+}
+
 inline std::string_view annotation_at(const nlohmann::json& object, std::string_view key) noexcept {
-  const nlohmann::json* annotations = find_path(object, "metadata.annotations");
-  const nlohmann::json* value = annotations == nullptr ? nullptr : member(*annotations, key);
-  return value == nullptr ? std::string_view{} : std::string_view(text_at(*value, ""));
+  return entry_at(object, "metadata.annotations", key);
+}
+
+inline const std::string& label_at(const nlohmann::json& object, std::string_view key) noexcept {
+  return entry_at(object, "metadata.labels", key);
 }
 
 }  // namespace konductor::kube

@@ -9,6 +9,7 @@
 #include "kondctl/claim/claim_codec.hpp"
 #include "kondctl/claim/enclosing.hpp"
 #include "kondctl/commands/command_tree.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
 #include "kube/values/text.hpp"
@@ -24,19 +25,11 @@ namespace {
 using kube::text_at;
 using nlohmann::json;
 
-/// `map` is "metadata.labels" or "metadata.annotations", whose keys have dots.
-const std::string& entry_of(const json& object, std::string_view map, std::string_view key) {
-  static const std::string none;
-  const json* entries = kube::find_path(object, map);
-  const json* value = entries == nullptr ? nullptr : kube::member(*entries, key);
-  return value == nullptr ? none : text_at(*value, "");
-}
-
 std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catalogue) {
-  const std::string& name = entry_of(claim, "metadata.annotations", jobs::job_name_annotation);
-  const std::string& uid = entry_of(claim, "metadata.labels", jobs::job_uid_label);
+  const std::string& name = kube::entry_at(claim, "metadata.annotations", jobs::job_name_annotation);
+  const std::string& uid = kube::label_at(claim, jobs::job_uid_label);
   if (name.empty() || uid.empty()) return std::nullopt;
-  const std::string& written = entry_of(claim, "metadata.annotations", jobs::job_kind_annotation);
+  const std::string& written = kube::entry_at(claim, "metadata.annotations", jobs::job_kind_annotation);
   const std::size_t dot = written.find('.');
   const std::string type =
       written.empty()
@@ -95,7 +88,7 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
   const auto owner = std::ranges::find_if(meta->owner_references, &kube::OwnerReference::controller);
   if (owner == meta->owner_references.end()) return std::nullopt;
   // A Deployment names its ReplicaSets NAME-HASH, and gives their Pods the hash as a label.
-  const std::string suffix = "-" + entry_of(object, "metadata.labels", "pod-template-hash");
+  const std::string suffix = "-" + kube::label_at(object, "pod-template-hash");
   if (owner->kind == "ReplicaSet" && owner->name.ends_with(suffix))
     return Incarnation{{deployment_type, meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
   const std::size_t slash = owner->api_version.find('/');
@@ -104,7 +97,7 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
 }
 
 std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue) {
-  const auto label = [&pod](const std::string& key) { return entry_of(pod, "metadata.labels", key); };
+  const auto label = [&pod](const std::string& key) { return kube::label_at(pod, key); };
   const auto has = [&label](const auto& wanted) { return label(wanted.first) == wanted.second; };
   std::vector<std::string> creators;
   for (const jobs::WorkloadType& type : catalogue.types) {
@@ -151,8 +144,8 @@ std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclar
   auto view = view_of_claim(object, kind);
   if (!view) return std::nullopt;
   return ClaimRecord{std::move(*view), workload_of(object, catalogue),
-                     parse_enclosing(entry_of(object, "metadata.annotations", enclosing_annotation)),
-                     !entry_of(object, "metadata.labels", jobs::pod_uid_label).empty()};
+                     parse_enclosing(kube::entry_at(object, "metadata.annotations", enclosing_annotation)),
+                     !kube::label_at(object, jobs::pod_uid_label).empty()};
 }
 
 std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,
