@@ -232,8 +232,9 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
   }
   const auto has_work = resolve_retry_after(invocation, kube::wall_now());
   if (!has_work) return report(console, has_work.error());
-  if (*has_work) return act(invocation, understood, console, started);
-  console.note("nothing to do: the time of --retry-after is over");
+  if (*has_work && !reports_no_units(invocation)) return act(invocation, understood, console, started);
+  console.note(*has_work ? "nothing to do: --" + invocation.kind->units_field + " is 0"
+                         : "nothing to do: the time of --retry-after is over");
   if (invocation.global.output == Format::json || invocation.global.output == Format::yaml) console.print("{}\n");
   return ExitCode::done;
 }

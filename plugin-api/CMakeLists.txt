@@ -1,6 +1,7 @@
 # What a plugin is built against: headers and CMake functions, nothing to link. Also what the package
 # konductor-plugin-dev installs.
 set(headers
+  include/konductor/abi/amounts.h
   include/konductor/abi/commands.h
   include/konductor/abi/decide.h
   include/konductor/abi/declare.h

@@ -235,7 +235,10 @@ Ending waiting_of(const Verdict* verdict) {
 
 Ending denial_of(const Verdict* verdict) {
   const bool never = verdict != nullptr && verdict->reason == exceeds_limit;
-  return {Phase::denied, is_refusal(verdict) || never ? verdict->reason : not_now, waiting_of(verdict).message};
+  constexpr std::int64_t second = 1'000'000;
+  const std::int64_t delay = verdict == nullptr ? 0 : verdict->retry_after;
+  return {Phase::denied, is_refusal(verdict) || never ? verdict->reason : not_now, waiting_of(verdict).message,
+          delay > 0 ? ((delay - 1) / second) + 1 : 0};
 }
 
 Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primitive_rv,
@@ -253,7 +256,8 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
     const bool consumed = verdict.kind == VerdictKind::grant_consume;
     ledger.pending.push_back({claim.metadata.key, claim.metadata.uid, consumed ? 0 : claim.spec.units, ++token,
                               claim.metadata.resource_version, verdict.given,
-                              decision.dates_grants ? kube::to_rfc3339_micro(decision.now) : std::string{}});
+                              decision.dates_grants ? kube::to_rfc3339_micro(decision.now) : std::string{},
+                              verdict.remainder});
     ledger.last_token = token;
     if (!claim.crosses_namespaces()) continue;
     ledger.across_namespaces = true;

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 namespace konductor::core {
 namespace {
@@ -54,6 +55,10 @@ Sink& self(void* context) {
   return *static_cast<Sink*>(context);
 }
 
+constexpr konductor_amounts checked_amounts{
+    [](void* context, std::int64_t duration) noexcept { self(context).retry_after(duration); },
+    [](void* context, std::int64_t units) noexcept { self(context).remainder(units); }};
+
 }  // namespace
 
 Sink::Sink(Mode mode) : mode_(mode), c_sink_{} {
@@ -71,6 +76,7 @@ Sink::Sink(Mode mode) : mode_(mode), c_sink_{} {
   c_sink_.event = [](void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
     self(context).event(type, reason, message);
   };
+  c_sink_.extension = find_sink_extension<checked_amounts>;
 }
 
 Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
@@ -78,6 +84,7 @@ Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
   consumes_ = kind.consumes();
   holders_report_ = kind.holders_report;
   has_outcomes_ = kind.has_outcomes();
+  offers_amounts_ = kind.offers_amounts();
 }
 
 void Sink::begin(const Observation& observation) {
@@ -86,6 +93,7 @@ void Sink::begin(const Observation& observation) {
   breach_.clear();
   judged_.assign(observation.claims.size(), false);
   grants_ = 0;
+  verdicts_at_amount_ = 0;
 }
 
 Plan Sink::take_plan() {
@@ -224,6 +232,30 @@ void Sink::verdict(std::size_t index, const konductor_verdict* given) {
   plan_.verdicts.push_back({index, *kind, take_reason_word(copy.reason, false, "the reason of a verdict"),
                             take_sentence(copy.message, "the message of a verdict"), copy.grace,
                             take_given(copy.given, *kind), copy.kind == KONDUCTOR_PARK});
+}
+
+Verdict* Sink::take_amount(std::int64_t amount, VerdictKind kind, std::string_view what) {
+  const std::size_t verdicts = plan_.verdicts.size();
+  std::string_view trouble;
+  if (!offers_amounts_) {
+    trouble = consumes_ ? ", although its claim_status_schema has retryAfterSeconds or remainder"
+                        : ", but its kind does not declare use_within";
+  } else if (std::exchange(verdicts_at_amount_, verdicts) == verdicts || plan_.verdicts.back().kind != kind) {
+    trouble =
+        kind == VerdictKind::wait ? " that follows no KONDUCTOR_WAIT" : " that follows no KONDUCTOR_GRANT_CONSUME";
+  } else if (amount < 0) {
+    trouble = " that is negative";
+  }
+  if (!trouble.empty()) fail(std::string("gives a ").append(what).append(trouble));
+  return breach_.empty() ? &plan_.verdicts.back() : nullptr;
+}
+
+void Sink::retry_after(std::int64_t duration) {
+  if (auto* latest = take_amount(duration, VerdictKind::wait, "retry_after")) latest->retry_after = duration;
+}
+
+void Sink::remainder(std::int64_t units) {
+  if (auto* latest = take_amount(units, VerdictKind::grant_consume, "remainder")) latest->remainder = units;
 }
 
 void Sink::state(konductor_str json) {

@@ -13,6 +13,12 @@
 
 namespace konductor::core {
 
+/// konductor_sink::extension for a sink with these amounts.
+template <const konductor_amounts& Amounts>
+const void* find_sink_extension(void* /*context*/, konductor_str name) noexcept {
+  return name.data != nullptr && std::string_view(name.data, name.size) == KONDUCTOR_AMOUNTS ? &Amounts : nullptr;
+}
+
 /// Collects the output of one decide in a Plan. It notes the first breach of the contract, and ignores all later
 /// output. It is reused for the next decide, to keep its buffers.
 class Sink {
@@ -40,8 +46,12 @@ class Sink {
   void need(const konductor_need* given);
   void look_again_at(std::int64_t time);
   void event(konductor_event_type type, konductor_str reason, konductor_str message);
+  void retry_after(std::int64_t duration);
+  void remainder(std::int64_t units);
 
  private:
+  /// Returns the latest verdict if it may get this amount, and null after a breach.
+  Verdict* take_amount(std::int64_t amount, VerdictKind kind, std::string_view what);
   void fail(const std::string& what);
   /// Returns the text. A length without a pointer is a breach.
   std::string_view take_view(konductor_str text, std::string_view what);
@@ -62,12 +72,14 @@ class Sink {
   bool consumes_ = false;
   bool holders_report_ = false;
   bool has_outcomes_ = false;
+  bool offers_amounts_ = false;
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;
   std::string breach_;
   std::vector<bool> judged_;  // by claim index
   std::uint32_t grants_ = 0;
+  std::size_t verdicts_at_amount_ = 0;  // how many verdicts there were at the latest amount
 };
 
 }  // namespace konductor::core

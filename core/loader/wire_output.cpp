@@ -1,6 +1,7 @@
 #include "core/loader/wire_output.hpp"
 
 #include "core/loader/growing.hpp"
+#include "core/loader/sink.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +12,18 @@
 namespace konductor::core {
 namespace {
 
-enum class SinkCall : std::uint8_t { end, verdict, state, status, condition, need, look_again_at, event };
+enum class SinkCall : std::uint8_t {
+  end,
+  verdict,
+  state,
+  status,
+  condition,
+  need,
+  look_again_at,
+  event,
+  retry_after,
+  remainder
+};
 
 /// How a plugin gave a struct. `longer`: it has something behind the last member that this host knows.
 enum class Shape : std::uint8_t { null, known, longer };
@@ -25,7 +37,7 @@ constexpr std::size_t recorded_fields = 65;   // of a need; one more than is all
 // A member that the ABI gains must be recorded and replayed.
 static_assert(offsetof(konductor_verdict, given) + sizeof(konductor_str) == sizeof(konductor_verdict));
 static_assert(offsetof(konductor_need, value) + sizeof(konductor_str) == sizeof(konductor_need));
-static_assert(offsetof(konductor_sink, event) + sizeof(void*) == sizeof(konductor_sink));
+static_assert(offsetof(konductor_sink, extension) + sizeof(void*) == sizeof(konductor_sink));
 
 constexpr std::array texts_of_need{&konductor_need::id,
                                    &konductor_need::group,
@@ -110,6 +122,13 @@ void record_event(void* context, konductor_event_type type, konductor_str reason
   record_texts(*to, {reason, message});
 }
 
+template <SinkCall Call>
+void record_amount(void* context, std::int64_t amount) noexcept {
+  if (auto* const to = begin_call(context, Call, &Recorder::Record::amounts_left)) to->number(amount);
+}
+
+constexpr konductor_amounts recorded_amounts{record_amount<SinkCall::retry_after>, record_amount<SinkCall::remainder>};
+
 /// A struct in the shape that the plugin gave it.
 template <class Struct>
 struct Shaped {
@@ -187,11 +206,13 @@ Recorder::Recorder() {
   c_sink_.need = record_need;
   c_sink_.look_again_at = record_look;
   c_sink_.event = record_event;
+  c_sink_.extension = find_sink_extension<recorded_amounts>;
 }
 
 void Recorder::begin(std::size_t claim_count) {
   record_.bytes.clear();
   record_.verdicts_left = claim_count + 1;
+  record_.amounts_left = claim_count + 1;
   record_.objects_left = recorded_objects;
   record_.others_left = recorded_others;
   record_.look_again_at.reset();
@@ -210,6 +231,9 @@ std::string_view Recorder::finish(const Returned& returned) {
 }
 
 std::optional<Returned> replay(std::string_view record, const konductor_sink& sink) {
+  constexpr std::string_view name = KONDUCTOR_AMOUNTS;
+  const auto& amounts =
+      *static_cast<const konductor_amounts*>(sink.extension(sink.context, {name.data(), name.size()}));
   WireReader from(record);
   for (;;) {
     switch (next_number<SinkCall>(from)) {
@@ -220,6 +244,8 @@ std::optional<Returned> replay(std::string_view record, const konductor_sink& si
       case SinkCall::need: replay_need(from, sink); break;
       case SinkCall::look_again_at: sink.look_again_at(sink.context, next_number<std::int64_t>(from)); break;
       case SinkCall::event: replay_event(from, sink); break;
+      case SinkCall::retry_after: amounts.retry_after(sink.context, next_number<std::int64_t>(from)); break;
+      case SinkCall::remainder: amounts.remainder(sink.context, next_number<std::int64_t>(from)); break;
       case SinkCall::end: {  // also after a failure
         const Returned returned{next_number<std::int32_t>(from), kube::Duration{next_number<std::int64_t>(from)}};
         if (from.failed() || from.left() != 0) return std::nullopt;

@@ -28,6 +28,7 @@ class Recorder {
   struct Record {
     WireWriter bytes;
     std::size_t verdicts_left = 0;
+    std::size_t amounts_left = 0;
     std::size_t objects_left = 0;  // states and statuses
     std::size_t others_left = 0;
     std::optional<std::int64_t> look_again_at;  // the earliest
@@ -38,7 +39,8 @@ class Recorder {
   konductor_sink c_sink_{};
 };
 
-/// Makes the recorded calls on `sink`. Returns nothing if the bytes are no record. Some calls may then have been made.
+/// Makes the recorded calls on `sink`, which must have all extensions. Returns nothing if the bytes are no record.
+/// Some calls may then have been made.
 std::optional<Returned> replay(std::string_view record, const konductor_sink& sink);
 
 }  // namespace konductor::core

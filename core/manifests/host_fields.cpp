@@ -204,6 +204,8 @@ void note_own_fields(KindDeclaration& kind) {
   kind.own_successor = declares(kind.claim_spec_schema, "successor");
   kind.own_not_ready = declares(kind.status_schema, not_ready_field);
   kind.own_fairness = declares(kind.spec_schema, "fairness");
+  kind.own_amounts =
+      declares(kind.claim_status_schema, "retryAfterSeconds") || declares(kind.claim_status_schema, "remainder");
   kind.own_namespaces = declares(kind.spec_schema, "allowedNamespaces") ||
                         declares(kind.claim_spec_schema, "namespace") ||
                         declares(kind.claim_status_schema, "primitiveUID");
@@ -329,6 +331,11 @@ json claim_status_properties(const KindDeclaration& kind) {
       {"outcome", text("outcome is reserved. Nothing writes it.", 256)},
       {"conditions", conditions()}};
   if (!kind.given_word.empty()) properties["given"] = given_schema(kind);
+  if (kind.offers_amounts()) {
+    properties["retryAfterSeconds"] =
+        int64("retryAfterSeconds is how long after this denial a new claim could be granted, if that is known.");
+    properties["remainder"] = int64("remainder is how many of the units that the claim reports were not counted.");
+  }
   if (kind.offers_lifetime())
     properties["lifetime"] = claim_lifetime(
         "lifetime is Pod if the claim is held until its Pod has ended, and UntilReleased if it is held until it is "

@@ -49,6 +49,7 @@ json ledger_schema(const KindDeclaration& kind) {
                                     64)}};
   if (!kind.given_word.empty()) entry["given"] = given_schema(kind);
   if (kind.consumes()) entry["at"] = schema::date_time("at is when the grant was decided, by the API server's clock.");
+  if (kind.offers_amounts()) entry["remainder"] = schema::int64("remainder is the claim's status.remainder.");
   json properties = {
       {"lastToken", schema::int64("lastToken is the highest fencing token so far.")},
       {"seen", schema::text("seen is a resourceVersion. Each list of claims that is at least as new shows all grants "

@@ -164,6 +164,10 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
     claim.status.granted_time = time->time_since_epoch().count();
   claim.status.bound_uid = kube::text_at(object, "status.primitiveUID");
   if (!kind.given_word.empty()) claim.status.given = kube::text_at(object, "status.given");
+  if (kind.offers_amounts()) {
+    claim.status.retry_after_s = kube::integer_at(object, "status.retryAfterSeconds").value_or(0);
+    claim.status.remainder = kube::integer_at(object, "status.remainder").value_or(0);
+  }
   const json* granted = kube::condition_of(object, "Granted");
   if (granted == nullptr) return;
   claim.status.reason = kube::text_at(*granted, "reason");

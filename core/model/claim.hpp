@@ -86,6 +86,8 @@ struct Claim {
     std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
     std::string conditions;          // of a claim that is only counted: all its conditions, as JSON, or empty
     std::string served;              // status of its condition Served; empty: it has no such condition
+    std::int64_t retry_after_s = 0;  // status.retryAfterSeconds; 0: not given
+    std::int64_t remainder = 0;      // reported units that its grant has not counted
   };
 
   Metadata metadata;

@@ -70,6 +70,7 @@ kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, con
   if (term.lifetime != ClaimLifetime::ttl) status["lifetime"] = to_string(term.lifetime);
   if (!grant.given.empty()) status["given"] = grant.given;
   if (!grant.at.empty()) status["grantedAt"] = grant.at;
+  if (grant.remainder > 0) status["remainder"] = grant.remainder;
   return status_patch(kind, claim, std::move(status));
 }
 
@@ -109,10 +110,11 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
 
 kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const Ending& ending,
                         kube::WallTime server_now) {
-  return status_patch(kind, claim,
-                      {{"phase", to_string(ending.phase)},
-                       {"endedAt", kube::to_rfc3339_micro(server_now)},
-                       {"conditions", conditions_of(kind, ending.phase, ending.reason, ending.message, server_now)}});
+  json status = {{"phase", to_string(ending.phase)},
+                 {"endedAt", kube::to_rfc3339_micro(server_now)},
+                 {"conditions", conditions_of(kind, ending.phase, ending.reason, ending.message, server_now)}};
+  if (ending.retry_after_s > 0) status["retryAfterSeconds"] = ending.retry_after_s;
+  return status_patch(kind, claim, std::move(status));
 }
 
 kube::Request resolve_participant(const KindDeclaration& kind, const Claim& claim, const Participant& who,

@@ -136,6 +136,7 @@ struct KindDeclaration {
   bool own_not_ready = false;   // status.notReady of the primitive
   bool own_fairness = false;    // spec.fairness of the primitive
   bool own_namespaces = false;  // spec.allowedNamespaces of the primitive, or spec.namespace of a claim
+  bool own_amounts = false;     // status.retryAfterSeconds or status.remainder of a claim
   bool sees_first = false;      // decisions need only the first claims that wait, and sums of the others
   /// Pure. It returns an error if the spec or the state cannot be understood, if the plugin broke its contract
   /// (Errc::plugin_incompatible), if it took too long (Errc::timeout), or if it cannot be asked now
@@ -155,6 +156,8 @@ struct KindDeclaration {
   [[nodiscard]] bool offers_fairness() const { return mode == Mode::granted && !own_fairness; }
   [[nodiscard]] bool scales() const { return !scale.spec.empty(); }
   [[nodiscard]] bool consumes() const { return use_within > 0; }
+  /// Returns whether claims have the host's status.retryAfterSeconds and status.remainder.
+  [[nodiscard]] bool offers_amounts() const { return consumes() && !own_amounts; }
   /// Returns whether claims have spec.outcome.
   [[nodiscard]] bool has_outcomes() const { return holders_report || hears_unused; }
   /// Returns "widget.example.com". People can always call the kind so.

@@ -31,6 +31,7 @@ Result<PendingGrant> parse_pending(const json& item) {
       kube::text_at(item, "rv"),    kube::text_at(item, "given"), kube::text_at(item, "at")};
   if (grant.claim.empty() || grant.uid.empty() || !units || !token || *units < 0)
     return unreadable("an entry of pending lacks claim, uid, units or token");
+  grant.remainder = kube::integer_at(item, "remainder").value_or(0);
   return grant;
 }
 
@@ -108,6 +109,7 @@ json to_json(const Ledger& ledger) {
         {{"claim", grant.claim}, {"uid", grant.uid}, {"units", grant.units}, {"token", grant.token}, {"rv", grant.rv}});
     if (!grant.given.empty()) pending.back()["given"] = grant.given;
     if (!grant.at.empty()) pending.back()["at"] = grant.at;
+    if (grant.remainder > 0) pending.back()["remainder"] = grant.remainder;
   }
   json written = {{"lastToken", ledger.last_token}, {"seen", ledger.seen}, {"pending", std::move(pending)}};
   if (!ledger.served.empty()) written["served"] = list_by_namespace(ledger.served, "token");

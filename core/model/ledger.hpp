@@ -21,9 +21,10 @@ struct PendingGrant {
   std::string uid;
   std::int64_t units = 0;  // the claim will hold so many; 0 for a consumed grant
   std::int64_t token = 0;
-  std::string rv;          // the claim's resourceVersion when the grant was decided
-  std::string given = {};  // the value that the grant carries
-  std::string at = {};     // when a grant that can become void was decided, RFC 3339
+  std::string rv;              // the claim's resourceVersion when the grant was decided
+  std::string given = {};      // the value that the grant carries
+  std::string at = {};         // when a grant that can become void was decided, RFC 3339
+  std::int64_t remainder = 0;  // reported units that were not counted
   bool operator==(const PendingGrant&) const = default;
 };
 

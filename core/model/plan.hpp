@@ -131,9 +131,11 @@ struct Verdict {
   VerdictKind kind = VerdictKind::wait;
   std::string reason;
   std::string message;
-  std::int64_t grace = 0;  // only for revoke
-  std::string given = {};  // only for grants
-  bool parks = false;      // only for wait: it stays until the spec or a claim of its partition changes
+  std::int64_t grace = 0;        // only for revoke
+  std::string given = {};        // only for grants
+  bool parks = false;            // only for wait: it stays until the spec or a claim of its partition changes
+  std::int64_t retry_after = 0;  // only for wait: microseconds until time alone serves the claim; 0: unknown
+  std::int64_t remainder = 0;    // only for grant_consume: reported units that were not counted
 };
 
 enum class ConditionStatus { false_, true_, unknown };

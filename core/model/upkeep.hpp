@@ -16,8 +16,9 @@ inline constexpr const char* pod_ended = "PodEnded";
 /// The end of a claim, as its status will show it.
 struct Ending {
   Phase phase = Phase::expired;
-  std::string reason;   // reason of the condition Granted=False
-  std::string message;  // for people
+  std::string reason;              // reason of the condition Granted=False
+  std::string message;             // for people
+  std::int64_t retry_after_s = 0;  // for a denial: when a new claim could be granted; 0: unknown
 };
 
 /// The work that a claim needs because of time or its Pod, whatever its primitive decides.

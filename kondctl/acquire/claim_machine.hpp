@@ -55,10 +55,12 @@ struct ClaimOutcome {
     std::string given = {};              // the value of the grant
     bool is_used_up = false;             // nothing is held, so there is nothing to renew, to lose or to release
     MonoTime void_at = MonoTime::max();  // no work may start after this time
+    std::int64_t remainder = 0;          // reported units that were not counted
   };
   std::optional<Grant> grant;
-  bool is_done_already = false;  // no grant, because somebody else has done the work
-  bool leaves_claim = false;     // the claim could not be withdrawn, and the message says so
+  bool is_done_already = false;    // no grant, because somebody else has done the work
+  bool leaves_claim = false;       // the claim could not be withdrawn, and the message says so
+  std::int64_t retry_after_s = 0;  // from the denial; 0: it names no time
 };
 
 /// How a claim stands while its machine runs.

@@ -251,6 +251,7 @@ GrantWait::Next GrantWait::refuse() {
     if (holders_.is_pending(context_.now.mono)) return {};
   }
   ClaimOutcome verdict = decided_against(wish, view(), context_.occupancy.holders);
+  verdict.retry_after_s = claim.status.retry_after_s;
   if (!wish.wait && !wish.leaves_denial) return GiveUp{std::move(verdict)};
   return verdict;
 }
@@ -290,6 +291,7 @@ GrantWait::Next GrantWait::use_up() {
   ClaimOutcome outcome = granted_until(context_.now.mono + core::longest_ttl);
   outcome.grant->ttl = core::longest_ttl;
   outcome.grant->is_used_up = true;
+  outcome.grant->remainder = view().claim.status.remainder;
   const kube::WallTime void_at{Duration{view().claim.status.granted_time + wish.kind->use_within}};
   outcome.grant->void_at = context_.now.mono + (void_at - claim_.operator_time(context_.now));
   return outcome;

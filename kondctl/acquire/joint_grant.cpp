@@ -43,6 +43,7 @@ nlohmann::json facts_of_grant(const GrantedClaim& claim) {
                           {"adopted", grant.adopted},
                           {"release", release_command(*wish.kind, wish.primitive, wish.claim)}};
   if (!grant.given.empty()) facts["given"] = grant.given;
+  if (grant.remainder > 0) facts["remainder"] = grant.remainder;
   if (grant.is_used_up)
     for (const char* member : {"ttl", "lifetime", "release"}) facts.erase(member);
   return facts;

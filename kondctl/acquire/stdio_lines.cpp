@@ -4,7 +4,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <charconv>
 #include <chrono>
 #include <sstream>
 #include <utility>
@@ -41,18 +40,6 @@ std::pair<std::string_view, std::string_view> level_and_name_of(Topic topic) {
   return {"error", ""};
 }
 
-/// Any plugin may end a denial with these words (docs/stdio.md). The last ones count, because a user's key comes first.
-std::optional<std::uint64_t> retry_after_in(std::string_view message) {
-  constexpr std::string_view words = "; try again in ";
-  const std::size_t found = message.rfind(words);
-  if (found == std::string_view::npos) return std::nullopt;
-  message.remove_prefix(found + words.size());
-  std::uint64_t seconds = 0;
-  const auto [unit, error] = std::from_chars(message.data(), message.data() + message.size(), seconds);
-  return error == std::errc{} && unit != message.data() + message.size() && *unit == 's' ? std::optional(seconds)
-                                                                                         : std::nullopt;
-}
-
 }  // namespace
 
 nlohmann::json members_of(const Notice& notice) {
@@ -75,7 +62,7 @@ nlohmann::json members_of(const Ending& ending) {
   for (std::string line; std::getline(errors, line);) message += (message.empty() ? "" : "; ") + line;
   nlohmann::json members = {{"event", "ended"}, {"exitCode", static_cast<int>(ending.exit_code())}};
   if (!message.empty()) members["message"] = message;
-  if (const auto seconds = retry_after_in(message)) members["retryAfter"] = *seconds;
+  if (ending.retry_after_s > 0) members["retryAfter"] = ending.retry_after_s;
   if (!ending.warning.empty()) members["warning"] = ending.warning;
   return members;
 }

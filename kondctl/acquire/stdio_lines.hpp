@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <cstdint>
 #include <deque>
 #include <optional>
 #include <string>
@@ -18,6 +19,7 @@ struct Ending {
   std::string how_interrupted = {};
   std::string errors = {};  // one on each line
   std::string warning = {};
+  std::int64_t retry_after_s = 0;  // 0: unknown
 
   /// A wait that the parent ends is no Ctrl-C.
   [[nodiscard]] ExitCode exit_code() const { return code == ExitCode::interrupted ? ExitCode::terminated : code; }

@@ -74,6 +74,8 @@ class CommandTree {
 /// Returns whether the command's claim asks the primitive to do something, and not for units. That is a further
 /// command to acquire, of a kind that consumes units, which cannot say how many.
 [[nodiscard]] bool asks_for_no_units(const core::KindDeclaration& kind, const core::CommandDeclaration& command);
+/// Returns whether such a command has nothing to do, because its flag with the name of the units field is 0.
+[[nodiscard]] bool reports_no_units(const Invocation& invocation);
 /// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
 /// `lifetime`. A field that the kind has itself is left out.
 [[nodiscard]] std::vector<std::string> host_fields(const core::KindDeclaration& kind);

@@ -59,6 +59,15 @@ bool asks_for_no_units(const KindDeclaration& kind, const core::CommandDeclarati
          std::ranges::count(command.fixed, units, &core::FixedValue::path) == 0;
 }
 
+bool reports_no_units(const Invocation& invocation) {
+  if (invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command)) return false;
+  const auto& flags = invocation.command->flags;
+  const auto flag = std::ranges::find(flags, invocation.kind->units_field, &core::FlagDeclaration::name);
+  if (flag == flags.end()) return false;
+  const auto field = std::ranges::find(invocation.fields, flag->path, &core::FixedValue::path);
+  return field != invocation.fields.end() && field->json == "0";
+}
+
 bool is_usable(const KindDeclaration& kind, core::Action action) {
   using core::Action;
   if (!has_action(action)) return false;

@@ -16,6 +16,7 @@ void ParentCall::finish(WorkEnded work) {
 
 void ParentCall::on_asking(const ClaimStep& step) {
   if (!step.waiting.empty()) parent_.say(id_, {{"event", "waiting"}, {"message", step.waiting}});
+  if (step.finish) retry_after_s_ = std::max(retry_after_s_, step.finish->retry_after_s);
   if (step.finish && step.finish->is_done_already)
     parent_.say(id_, {{"event", "done"}, {"message", step.finish->message}});
 }

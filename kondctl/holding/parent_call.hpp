@@ -3,6 +3,7 @@
 #include "kondctl/holding/claim_call.hpp"
 #include "kondctl/holding/parent.hpp"
 
+#include <cstdint>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -17,6 +18,8 @@ class ParentCall : public ClaimCall {
 
   /// Ends the wait, or releases the claims.
   void finish(WorkEnded work);
+  /// Returns the longest time that a denial has named, or 0.
+  [[nodiscard]] std::int64_t retry_after_s() const { return retry_after_s_; }
 
  private:
   void on_asking(const ClaimStep& step) override;
@@ -24,6 +27,7 @@ class ParentCall : public ClaimCall {
 
   Parent& parent_;
   CallId id_;
+  std::int64_t retry_after_s_ = 0;
   int signal_ = session().invocation.claim.holding.parent_signal;  // 0: no signal is sent to the parent
 };
 

@@ -119,7 +119,7 @@ void ServedCall::on_end(ExitCode code, const std::string& warning) {
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
   for (const auto& [target, deletion] : undecided_deletions_) services_.requests.insist(deletion);
   advise(*session_, code, services_.kinds);
-  Ending ending{code, how_finished_, console_.errors(), warning};
+  Ending ending{code, how_finished_, console_.errors(), warning, holder_ == nullptr ? 0 : holder_->retry_after_s()};
   if (!undecided_deletions_.empty())
     ending.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
                      "; kondctl keeps trying while this process runs";

@@ -1,6 +1,7 @@
 #include "kondctl/serve/server.hpp"
 
 #include "kondctl/commands/command_line.hpp"
+#include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/served_commands.hpp"
 #include "kondctl/os/signals.hpp"
@@ -64,7 +65,7 @@ class Server {
     auto invocation = commands_.parse(line);
     if (invocation) {
       const auto has_work = resolve_retry_after(*invocation, kube::wall_now());
-      if (has_work && !*has_work) return parent_.say(line.id, members_of(Ending{}));
+      if (has_work && (!*has_work || reports_no_units(*invocation))) return parent_.say(line.id, members_of(Ending{}));
       if (!has_work) invocation = has_work.error();
     }
     if (calls_.size() == most_calls)

@@ -41,15 +41,20 @@ std::string sentence(const ClaimWish& wish, const ClaimOutcome::Grant& grant) {
 
 // Prints the result of a claim that has taken no units.
 void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
-  const ClaimWish& wish = claims.front().wish;
+  const auto& [wish, grant] = claims.front();
   const Invocation& invocation = session.invocation;
   nlohmann::json facts = facts_of_grants(claims);
   facts.erase("units");
   facts["spec"] = compose_change(invocation.fields).value("spec", nlohmann::json::object());
   const std::string asked = described(invocation.fields);
-  print_claim(session, wish.claim, facts,
-              "accepted by " + invocation.kind->names.singular + " " + kube::to_string(wish.primitive) + ": " +
-                  (asked.empty() ? invocation.command->verb : asked) + "\n");
+  const std::string subject = invocation.kind->names.singular + " " + kube::to_string(wish.primitive);
+  std::string text = "accepted by " + subject + ": " + (asked.empty() ? invocation.command->verb : asked);
+  if (grant.remainder > 0) {
+    text += ", remainder " + std::to_string(grant.remainder);
+    session.console.note("warning: " + subject + " had no room for " + std::to_string(grant.remainder) +
+                         " of the units, and has not counted them; report them again later");
+  }
+  print_claim(session, wish.claim, facts, text + "\n");
 }
 
 // The operator can only see that a Pod works, and no other process.

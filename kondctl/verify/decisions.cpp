@@ -32,8 +32,8 @@ std::string text_of(const Plan& plan) {
   std::string text =
       fmt::format("{} {} {}", plan.state.value_or(""), plan.status.value_or(""), plan.look_again_at.value_or(0));
   for (const auto& one : plan.verdicts) {
-    text += fmt::format("\n{} {} {} {} {} {}", one.claim, static_cast<int>(one.kind), one.reason, one.message,
-                        one.grace, one.given);
+    text += fmt::format("\n{} {} {} {} {} {} {} {}", one.claim, static_cast<int>(one.kind), one.reason, one.message,
+                        one.grace, one.given, one.retry_after, one.remainder);
   }
   for (const auto& one : plan.conditions)
     text += fmt::format("\n{} {} {} {}", one.type, static_cast<int>(one.status), one.reason, one.message);

@@ -137,6 +137,16 @@ class Sink {
   void satisfied(std::size_t claim, std::string_view message) const noexcept {
     verdict(claim, KONDUCTOR_SATISFIED, {}, message, 0);
   }
+  /// Whether the host has abi/amounts.h, which explains the next two. If it has not, they do nothing.
+  [[nodiscard]] bool takes_amounts() const noexcept { return amounts() != nullptr; }
+  /// Follows wait(). `duration` is in microseconds.
+  void retry_after(std::int64_t duration) const noexcept {
+    if (const auto* host = amounts()) host->retry_after(sink_->context, duration);
+  }
+  /// Follows grant_consume().
+  void remainder(std::int64_t units) const noexcept {
+    if (const auto* host = amounts()) host->remainder(sink_->context, units);
+  }
   void state(std::string_view json) const noexcept { sink_->state(sink_->context, str(json)); }
   void status(std::string_view json) const noexcept { sink_->status(sink_->context, str(json)); }
   void condition(std::string_view type, konductor_condition_status status, std::string_view reason,
@@ -157,6 +167,12 @@ class Sink {
                std::int64_t grace, std::string_view given = {}) const noexcept {
     const konductor_verdict made = {sizeof(konductor_verdict), kind, str(reason), str(message), grace, str(given)};
     sink_->verdict(sink_->context, claim, &made);
+  }
+
+  [[nodiscard]] const konductor_amounts* amounts() const noexcept {
+    constexpr std::size_t end = offsetof(konductor_sink, extension) + sizeof(void*);
+    if (sink_->struct_size < end || sink_->extension == nullptr) return nullptr;
+    return static_cast<const konductor_amounts*>(sink_->extension(sink_->context, str(KONDUCTOR_AMOUNTS)));
   }
 
   const konductor_sink* sink_;

@@ -5,7 +5,7 @@
  * A plugin is policy, a host is mechanism. A plugin declares kinds and, for each, one pure function `decide` that looks
  * at one primitive and its claims and says who gets what. It does no I/O, has no clock, no threads, no client. What
  * decide is given is in abi/input.h, what it says in abi/decide.h, how it sees other objects in abi/observe.h, what a
- * plugin declares in abi/declare.h and abi/commands.h. abi/facts.h is an extension.
+ * plugin declares in abi/declare.h and abi/commands.h. abi/facts.h and abi/amounts.h are extensions.
  *
  * RULES OF THE BOUNDARY
  *  - A struct is FROZEN (its layout never changes) or GROWS (it crosses by pointer only, carries its size in
@@ -27,6 +27,7 @@
 #ifndef KONDUCTOR_PLUGIN_H
 #define KONDUCTOR_PLUGIN_H
 
+#include <konductor/abi/amounts.h>
 #include <konductor/abi/decide.h>
 #include <konductor/abi/declare.h>
 #include <konductor/abi/facts.h>
@@ -47,7 +48,7 @@ extern "C" {
  * states N as its oldest host minor. */
 #define KONDUCTOR_ABI_MAJOR 1
 #define KONDUCTOR_ABI_FORMER_MAJOR 1001
-#define KONDUCTOR_ABI_MINOR 4
+#define KONDUCTOR_ABI_MINOR 5
 
 #define KONDUCTOR_EXPORT __attribute__((visibility("default")))
 

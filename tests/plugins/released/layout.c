@@ -128,7 +128,7 @@ MEMBER(verdict, message, 24, 16);
 MEMBER(verdict, grace, 40, 8);
 MEMBER(verdict, given, 48, 16);
 
-SIZE(sink, 72);
+SIZE(sink, 80);
 MEMBER(sink, struct_size, 0, 4);
 MEMBER(sink, reserved, 4, 4);
 MEMBER(sink, context, 8, 8);
@@ -139,6 +139,11 @@ MEMBER(sink, condition, 40, 8);
 MEMBER(sink, need, 48, 8);
 MEMBER(sink, look_again_at, 56, 8);
 MEMBER(sink, event, 64, 8);
+MEMBER(sink, extension, 72, 8);
+
+SIZE(amounts, 16);
+MEMBER(amounts, retry_after, 0, 8);
+MEMBER(amounts, remainder, 8, 8);
 
 SIZE(flag, 88);
 MEMBER(flag, name, 0, 16);

@@ -147,10 +147,8 @@ TEST(StdioLines, are_read_as_programs_write_them) {
 }
 
 TEST(StdioLines, say_when_to_try_again_as_a_number) {
-  const auto after = [](const char* error) { return members_of(Ending{.errors = error}).value("retryAfter", -1); };
-  EXPECT_EQ(after("key \"; try again in 1s\" is paused; try again in 40s; use --wait\n"), 40);
-  for (const char* error : {"busy", "; try again in 4", "; try again in 4m", "; try again in -4s"})
-    EXPECT_EQ(after(error), -1) << error;
+  EXPECT_EQ(members_of(Ending{.retry_after_s = 40}).value("retryAfter", -1), 40);
+  EXPECT_FALSE(members_of(Ending{.errors = "the key \"; try again in 1s\" is held"}).contains("retryAfter"));
 }
 
 TEST(StdioBacklog, keeps_the_first_notes_and_the_last) {

@@ -135,7 +135,7 @@ Output decide(const konductor_kind& kind, const World& world) {
 
   Output output;
   const konductor_sink sink = {sizeof(konductor_sink), 0,       &output,          on_verdict, on_state, on_status,
-                               on_condition,           on_need, on_look_again_at, on_event};
+                               on_condition,           on_need, on_look_again_at, on_event,   nullptr};
   output.returned = kind.decide(&input, &sink);
   return output;
 }

@@ -107,6 +107,9 @@ typedef struct konductor_sink {
   /* A Kubernetes Event on the primitive, never without a reason. The host leaves out repetitions. */
   void (*event)(void* context, konductor_event_type type, konductor_str reason,
                 konductor_str message) KONDUCTOR_NOEXCEPT;
+  /* Since minor 5, and may be null; later additions to the sink go here. Returns the data of the host's extension with
+   * this name, or null. A plugin that checks `struct_size` first, and works without the extension, needs no minor 5. */
+  const void* (*extension)(void* context, konductor_str name)KONDUCTOR_NOEXCEPT;
 } konductor_sink;
 
 /* What decide returns if the claims that it was given are not enough: then nothing of the output is used, and it is

@@ -64,6 +64,8 @@ struct Verdict {
   std::string message;
   std::string given;
   std::int64_t grace = 0;
+  std::int64_t retry_after = 0;
+  std::int64_t remainder = 0;
 };
 
 struct Condition {
@@ -167,6 +169,11 @@ struct Recorder {
 
   static Decision& of(void* context) { return static_cast<Recorder*>(context)->decision; }
 
+  template <std::int64_t Verdict::* Amount>
+  static void set_amount(void* context, std::int64_t amount) noexcept {
+    if (auto& verdicts = of(context).verdicts; !verdicts.empty()) verdicts.back().*Amount = amount;
+  }
+
   konductor_sink sink() {
     konductor_sink made{};
     made.struct_size = sizeof(made);
@@ -188,6 +195,10 @@ struct Recorder {
     };
     made.event = [](void* self, konductor_event_type /*type*/, konductor_str reason, konductor_str message) noexcept {
       of(self).events.push_back(text(reason) + ": " + text(message));
+    };
+    made.extension = [](void* /*self*/, konductor_str name) noexcept -> const void* {
+      static constexpr konductor_amounts amounts = {set_amount<&Verdict::retry_after>, set_amount<&Verdict::remainder>};
+      return view(name) == KONDUCTOR_AMOUNTS ? &amounts : nullptr;
     };
     return made;
   }
