@@ -34,6 +34,7 @@ class Dashboard {
  private:
   void on_change() {
     const Snapshot cluster{survey_.inventory(), session_.client->server_now()};
+    graph_ = Graph();  // so that the next one reuses its memory
     graph_ = build_graph(cluster.inventory, Workers::involved, cluster.now);
     survey_.announce_at(graph_.valid_until);
     feed_.take(graph_, cluster);

@@ -25,6 +25,7 @@ class LiveTop {
  private:
   // The screen opens with the first graph, so that errors before it stay on the terminal.
   void on_change() {
+    graph_ = Graph();  // so that the next one reuses its memory
     graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
     survey_.announce_at(graph_.valid_until);
     if (state_.chosen.empty()) state_ = after_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays

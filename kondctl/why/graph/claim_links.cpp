@@ -172,8 +172,7 @@ void keep_for_trials(Graph& graph, const Snapshot& cluster, NodeId id, const std
   auto primitive = std::make_shared<core::Primitive>(cluster.primitive_at(graph.nodes[id])->primitive);
   if (primitive->ledger) primitive->ledger->pending.clear();
   graph.nodes[id].stored = std::move(primitive);
-  for (const LinkId link : claims)
-    graph.links[link].stored = std::make_shared<const Claim>(cluster.claim_at(graph, link)->view.claim);
+  for (const LinkId link : claims) graph.links[link].stored = cluster.share_claim(graph, link);
 }
 
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {

@@ -64,7 +64,7 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   if (!facts) return objects.erase(name) > 0;
   const auto known = objects.find(name);
   const auto* pod = std::get_if<PodFacts>(&*facts);
-  if (pod != nullptr && known != objects.end() && *pod == std::get<PodFacts>(known->second)) return false;
+  if (pod != nullptr && known != objects.end() && *pod == std::get<PodFacts>(*known->second)) return false;
   if (!home_.empty() && name.ns == home_) follow_references(source, *facts);
   const std::string& scope = home_.empty() ? home_ : name.ns;
   if (pod != nullptr && pod->gated && pod->is_of_deployment()) listings_.try_emplace(deployment_source(scope));
@@ -74,7 +74,7 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
   if ((pod != nullptr && pod->gated) ||
       (workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty()))
     listings_.try_emplace(refusal_source(scope, Of::refused_starts));
-  objects.insert_or_assign(known, name, std::move(*facts));
+  objects.insert_or_assign(known, name, std::make_shared<const Facts>(std::move(*facts)));
   return true;
 }
 
@@ -208,7 +208,7 @@ Leadership Inventory::leadership(const std::string& lease) const {
     if (listing.refusal) return leadership_by(name, *listing.refusal, {});
     if (!listing.is_synced()) return {};
     if (listing.objects().empty()) return leadership_by(name, Error{Errc::not_found, {}}, {});
-    return leadership_by(name, std::get<Election>(listing.objects().begin()->second), listing.seen);
+    return leadership_by(name, std::get<Election>(*listing.objects().begin()->second), listing.seen);
   }
   return {};
 }

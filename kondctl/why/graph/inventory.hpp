@@ -8,6 +8,7 @@
 #include "kube/client/view_event.hpp"
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,7 +22,7 @@ class Inventory {
  public:
   using Facts =
       std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, DeploymentFacts, RefusalFacts, PodFacts>;
-  using Objects = std::map<kube::NamespacedName, Facts>;
+  using Objects = std::map<kube::NamespacedName, std::shared_ptr<const Facts>>;  // graphs share them
 
   struct Listing : kube::Store<Objects> {
     std::optional<Error> refusal;  // it was never read, and another attempt would fail too
@@ -52,7 +53,7 @@ class Inventory {
   void each(Source::Of of, const Visit& visit) const {
     for (const auto& [source, listing] : listings_) {
       if (source.of != of || listing_of(of, source.resource, source.ns) != &listing) continue;
-      for (const auto& [name, facts] : listing.objects()) visit(source, name, std::get<Of>(facts));
+      for (const auto& [name, facts] : listing.objects()) visit(source, name, std::get<Of>(*facts));
     }
   }
 

@@ -75,7 +75,7 @@ std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId prim
   std::vector<NodeId> found;
   for (auto one = listing->objects().lower_bound({ref.ns, {}});
        one != listing->objects().end() && one->first.ns == ref.ns; ++one)
-    if (std::ranges::includes(std::get<WorkloadFacts>(one->second).job.labels, *labels))
+    if (std::ranges::includes(std::get<WorkloadFacts>(*one->second).job.labels, *labels))
       found.push_back(add_worker(graph, cluster, {{ref.type, ref.ns, one->first.name}, {}}));
   if (!found.empty()) return found;
   const NodeId none = unread(graph, primitive, what, "there is none");

@@ -13,7 +13,12 @@ const kube::Resource& pods() {
 const Inventory::Facts* listed_in(const Inventory::Listing* listing, const kube::NamespacedName& name) {
   if (listing == nullptr) return nullptr;
   const auto found = listing->objects().find(name);
-  return found == listing->objects().end() ? nullptr : &found->second;
+  return found == listing->objects().end() ? nullptr : found->second.get();
+}
+
+const Inventory::Listing* listing_of_claim(const Inventory& inventory, const Graph& graph, const Link& link) {
+  const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
+  return inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns);
 }
 
 }  // namespace
@@ -48,9 +53,13 @@ const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
 const ClaimRecord* Snapshot::claim_at(const Graph& graph, LinkId id) const {
   const Link& link = graph.links[id];
   if (link.claim.name.empty()) return nullptr;
-  const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
-  return std::get_if<ClaimRecord>(
-      listed_in(inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns), link.claim));
+  return std::get_if<ClaimRecord>(listed_in(listing_of_claim(inventory, graph, link), link.claim));
+}
+
+std::shared_ptr<const core::Claim> Snapshot::share_claim(const Graph& graph, LinkId id) const {
+  const Link& link = graph.links[id];
+  const auto& facts = listing_of_claim(inventory, graph, link)->objects().at(link.claim);
+  return {facts, &std::get<ClaimRecord>(*facts).view.claim};
 }
 
 std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Of of) const {

@@ -23,6 +23,8 @@ struct Snapshot {
   [[nodiscard]] const PodFacts* pod_at(const Node& node) const;
   [[nodiscard]] const PrimitiveFacts* primitive_at(const Node& node) const;
   [[nodiscard]] const ClaimRecord* claim_at(const Graph& graph, LinkId id) const;
+  /// Returns the claim of a link that has one. It stays valid when the inventory changes.
+  [[nodiscard]] std::shared_ptr<const core::Claim> share_claim(const Graph& graph, LinkId id) const;
   /// Returns the newest Event of these sources for each workload, by its UID.
   [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(Source::Of of) const;
   /// Returns whether each_pod() has the Pods of this namespace that are running.
