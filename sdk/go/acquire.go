@@ -233,13 +233,13 @@ func judgeClaim(s *state, uid types.UID, wait bool) verdict {
 	case isMissing:
 		return verdict{isOver: phase == phaseDenied, err: because(ErrNotFound, "%v", why)}
 	case phase == phaseDenied && why.Reason == "Unavailable":
-		return over(denial{ErrBusy, why})
+		return over(denial{class: ErrBusy, why: why, retryAfterSeconds: s.Status.RetryAfterSeconds})
 	case phase == phaseDenied && why.Reason == "DoneAlready":
 		return over(errDoneAlready)
 	case why.Reason == "ExceedsLimit":
-		return over(fmt.Errorf("%w; ask for less, or raise the limit", denial{ErrRefused, why}))
+		return over(fmt.Errorf("%w; ask for less, or raise the limit", denial{class: ErrRefused, why: why}))
 	case phase == phaseDenied:
-		return over(denial{ErrRefused, why})
+		return over(denial{class: ErrRefused, why: why})
 	case phase == phaseExpired && why.Reason == "TTLExpired" && wait:
 		return over(errExpired)
 	case phase == phaseRevoking && why.Reason != "Superseded" && wait:

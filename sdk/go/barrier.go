@@ -145,11 +145,11 @@ func (b Barrier) awaitDenial(ctx context.Context, c *claim, f *feed) error {
 func (b Barrier) judge(s *state) verdict {
 	switch {
 	case b.round == nil && s.Spec.Reusable:
-		return over(denial{ErrRefused, condition{Reason: "RoundMissing"}})
+		return over(denial{class: ErrRefused, why: condition{Reason: "RoundMissing"}})
 	case b.round == nil:
 		return judgePhase(s, s.Status.Phase == phaseOpen)
 	case !s.Spec.Reusable:
-		return over(denial{ErrRefused, condition{Reason: "NotReusable"}})
+		return over(denial{class: ErrRefused, why: condition{Reason: "NotReusable"}})
 	case *b.round < 1:
 		return over(because(ErrRefused, "there is no round %d: the first is 1", *b.round))
 	}
@@ -165,7 +165,7 @@ func judgeArrival(s *state, uid types.UID, wait bool) verdict {
 	case s.Status.Phase == phaseDenied && why.Reason == "NotAvailable":
 		return over(because(ErrNotFound, "%v", why))
 	case s.Status.Phase == phaseDenied:
-		return over(denial{ErrRefused, why})
+		return over(denial{class: ErrRefused, why: why})
 	case s.Status.PrimitiveUID == "":
 		return waiting(errors.New("no operator has counted the Arrival: is konductor running, and does the Barrier allow this namespace?"))
 	case served.Status == "False":

@@ -3,14 +3,16 @@ package konductor
 import (
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"time"
 )
 
 // A denial is the operator's reason for not granting a claim.
 type denial struct {
-	class error // such as ErrBusy
-	why   condition
+	class             error // such as ErrBusy
+	why               condition
+	retryAfterSeconds int64 // 0: not given
 }
 
 func (d denial) Unwrap() error { return d.class }
@@ -49,6 +51,10 @@ func RetryAfter(err error) (after time.Duration, ok bool) {
 	if !errors.As(err, &d) || d.class != ErrBusy {
 		return 0, false
 	}
+	if d.retryAfterSeconds > 0 {
+		return min(time.Duration(d.retryAfterSeconds), math.MaxInt64/time.Second) * time.Second, true
+	}
+	// With an operator, a plugin or a CRD from before Konductor 0.5.0, only the message has the time.
 	match := tryAgainIn.FindStringSubmatch(d.why.Message)
 	if match == nil {
 		return 0, false

@@ -51,6 +51,7 @@ type status struct {
 	Given              string          `json:"given"`
 	GrantedAt          metav1.Time     `json:"grantedAt"`
 	Grace              metav1.Duration `json:"grace"`
+	RetryAfterSeconds  int64           `json:"retryAfterSeconds"`
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`
 	OpenedRound        int64           `json:"openedRound"`

@@ -3,6 +3,7 @@ package konductortest
 import (
 	"cmp"
 	"encoding/json"
+	"math"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,11 +42,13 @@ func (v verdict) status(phase string) fields {
 func (c *claim) deny(v verdict) { c.setStatus(v.status("Denied")) }
 
 // keepWaiting denies a claim that does not wait.
-func (c *claim) keepWaiting(v verdict) {
+func (c *claim) keepWaiting(o *obstacle) {
 	if !c.asks.Wait {
-		c.deny(verdict{"Unavailable", v.message})
+		status := verdict{"Unavailable", o.message}.status("Denied")
+		status["retryAfterSeconds"] = int64(math.Ceil(o.lasts.Seconds()))
+		c.setStatus(status)
 	} else if c.status == nil {
-		c.setStatus(v.status("Pending"))
+		c.setStatus(o.status("Pending"))
 	}
 }
 

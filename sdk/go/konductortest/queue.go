@@ -98,7 +98,7 @@ func (q *Queue) serve(now time.Time) (after time.Duration) {
 			q.grant(c, now)
 			continue
 		}
-		if c.keepWaiting(o.verdict); !c.asks.Wait {
+		if c.keepWaiting(o); !c.asks.Wait {
 			continue
 		}
 		isBlocked, blockedKeys[c.asks.Key] = isBlocked || !o.isOfKey, true

@@ -3,7 +3,6 @@ package konductortest
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"time"
 )
 
@@ -77,11 +76,7 @@ func (r rateRules) obstacle(c *claim, _ []*claim, now time.Time) *obstacle {
 	}
 	for _, b := range r.buckets(c) {
 		if left := b.timeOf(c.units()).Sub(now); left > 0 {
-			message := "the rate does not allow it yet"
-			if !c.asks.Wait {
-				message += fmt.Sprintf("; try again in %.0fs", math.Ceil(left.Seconds()))
-			}
-			return &obstacle{verdict{"Throttled", message}, b != r.total, left}
+			return &obstacle{verdict{"Throttled", "the rate does not allow it yet"}, b != r.total, left}
 		}
 	}
 	return nil

@@ -59,7 +59,7 @@ class Joint:
             case "done":
                 self._player.say("done", message=event["message"])
             case "ended" if part not in self._grants:
-                self._player.end(event["exitCode"], event["message"])
+                self._player.end(event["exitCode"], event["message"], retry_after=event["retryAfter"])
 
     def _release(self, succeeded: bool) -> None:
         self._finish_parts(succeeded and self._loss is None)

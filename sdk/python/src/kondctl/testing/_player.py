@@ -44,15 +44,15 @@ class Player:
             self._timer.cancel()
         self._timer = None
 
-    def end(self, exit_code: int = 0, message: str = "", result: str = "") -> None:
+    def end(self, exit_code: int = 0, message: str = "", result: str = "", retry_after: int | None = None) -> None:
         if not self.has_ended:
             self.has_ended = True
             self.stop_waiting()
-            self.say("ended", exitCode=exit_code, message=message, result=result)
+            self.say("ended", exitCode=exit_code, message=message, result=result, retryAfter=retry_after)
             self.on_end()
 
-    def fail(self, error: type[Error], why: str) -> None:
-        self.end(error.exit_code, f"{self.command}: {why}")
+    def fail(self, error: type[Error], why: str, retry_after: int | None = None) -> None:
+        self.end(error.exit_code, f"{self.command}: {why}", retry_after=retry_after)
 
     def _time_out(self) -> None:
         if self._timer:

@@ -77,15 +77,15 @@ class FakeQueue:
         if request not in self._waiting:
             return None
         if not flags.get("wait"):
-            return player.fail(Busy, self._why_busy(request))
+            return self._deny(request, player)
         own = [one for one in self._holders if one.name in player.command.callers]
         if own and not next_to_grant(self._rules, [request], own):
             error = Timeout if flags.get("timeout") else UsageError
             return player.fail(error, "this can never be granted, because its own caller holds it")
         return player.begin_waiting("its turn has not come")
 
-    def _why_busy(self, request: Request) -> str:
-        return "nothing is free now"
+    def _deny(self, request: Request, player: Player) -> None:
+        player.fail(Busy, "nothing is free now")
 
     def _show(self, player: Player, namespace: str) -> None:
         """As `kondctl status KIND NAME -o json`, with the members that the package reads."""
@@ -146,9 +146,12 @@ class FakeRate(FakeQueue):
             waits = [seconds for one in self._waiting if (seconds := self._rules.seconds_until(one)) > 0]
             self._timer = later(min(waits, default=0), self._lock, self._decide)
 
-    def _why_busy(self, request: Request) -> str:
-        seconds = self._rules.seconds_until(request) if self._rules.total.rate else 0
-        return f"the rate is used up; try again in {math.ceil(seconds)}s" if seconds > 0 else "other claims come first"
+    def _deny(self, request: Request, player: Player) -> None:
+        seconds = math.ceil(self._rules.seconds_until(request)) if self._rules.total.rate else 0
+        if seconds > 0:
+            player.fail(Busy, f"the rate is used up for {seconds}s", seconds)
+        else:
+            player.fail(Busy, "other claims come first")
 
     def _ask(self, player: Player) -> None:
         if player.command.verb != "pause":
