@@ -52,7 +52,7 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   if (grant.remainder > 0) {
     text += ", remainder " + std::to_string(grant.remainder);
     session.console.note("warning: " + subject + " had no room for " + std::to_string(grant.remainder) +
-                         " of the units, and has not counted them; report them again later");
+                         " of the units, and has not counted them");
   }
   print_claim(session, wish.claim, facts, text + "\n");
 }

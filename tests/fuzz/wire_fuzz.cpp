@@ -34,7 +34,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   core::Observation observation;
   observation.claims = claims;
   observation.max_grants = 1;
-  core::Sink direct(core::Mode::granted);
+  core::KindDeclaration kind;
+  kind.mode = core::Mode::granted;
+  kind.use_within = size % 2 == 0 ? 0 : 1;  // only such a kind has amounts
+  core::Sink direct(kind);
   direct.begin(observation);
   const auto returned = core::replay(bytes, direct.c_sink());
   if (!returned) return 0;
@@ -42,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   core::Recorder recorder;
   recorder.begin(claims.size());
   core::replay(bytes, recorder.c_sink());
-  core::Sink replayed(core::Mode::granted);
+  core::Sink replayed(kind);
   replayed.begin(observation);
   expect(core::replay(recorder.finish(*returned), replayed.c_sink()).has_value(), "a record can be replayed");
   expect(direct.breach().empty() == replayed.breach().empty(), "a record hides no breach, and adds none");

@@ -34,6 +34,7 @@ konductor_test(NAME unit_host
   SOURCES
     decision/description_test.cpp
     loader/abi_adapter_test.cpp
+    loader/amounts_test.cpp
     loader/counted_kind_test.cpp
     loader/declarations_test.cpp
     loader/elf_note_test.cpp
@@ -52,7 +53,7 @@ konductor_test(NAME unit_host
     manifests/portable_enums_test.cpp
     manifests/served_schema_test.cpp
     manifests/words_test.cpp
-  LINK konductor::core_decision konductor::core_loader yaml-cpp::yaml-cpp ${CMAKE_DL_LIBS})
+  LINK konductor_test_objects konductor::core_decision konductor::core_loader yaml-cpp::yaml-cpp ${CMAKE_DL_LIBS})
 add_dependencies(unit_host frozen_abi minimal bad_plugins ${konductor_plugins})
 target_compile_definitions(unit_host PRIVATE
   PLUGIN_DIR="$<TARGET_FILE_DIR:once>"

@@ -40,6 +40,7 @@ TEST(ReleasedAbi, plugin_of_each_released_minor_loads_and_grants) {
   expect_released_plugin_serves("1001.2", 1001);
   expect_released_plugin_serves("1.3", 1);
   expect_released_plugin_serves("1.4", 1);
+  expect_released_plugin_serves("1.5", 1);
 }
 
 }  // namespace
