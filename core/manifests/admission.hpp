@@ -10,6 +10,10 @@
 /// Parts of admission policies and their bindings.
 namespace konductor::core {
 
+/// CEL: the UID of the Pod that the request's token is bound to. It is empty for other tokens and users.
+inline constexpr const char* pod_uid_of_request =
+    "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')";
+
 /// The result also has the fields that the API server would add. Otherwise GitOps tools would show them as drift.
 nlohmann::json admission_object(const char* kind, const std::string& name, nlohmann::json spec);
 

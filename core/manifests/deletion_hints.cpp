@@ -1,6 +1,7 @@
 #include "core/manifests/deletion_hints.hpp"
 
 #include "core/manifests/admission.hpp"
+#include "core/model/claim_lifetime.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -33,6 +34,25 @@ std::optional<WaiterTest> waiter_test(const KindDeclaration& kind) {
                     cel_text(" is not " + kind.wait.open_phase + " yet")};
 }
 
+/// A policy cannot read the Pod. But the operator ends a claim with its Pod, so the Pod of a held claim is running.
+json check_of_held_claim(const KindDeclaration& kind) {
+  const std::string is_for_no_other_work = fmt::format(
+      "(dyn(oldObject).?spec.?lifetime.orValue('') != '{}' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', {}])",
+      to_string(ClaimLifetime::until_released), pod_uid_of_request);
+  return {{"expression",
+           fmt::format("request.resource.resource != {} || "
+                       "!(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || {}{} || "
+                       "has(namespaceObject.metadata.deletionTimestamp)",
+                       cel_text(kind.claim.plural), kind.has_outcomes() ? "has(dyn(oldObject).spec.outcome) || " : "",
+                       is_for_no_other_work)},
+          {"messageExpression",
+           fmt::format("{} + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + "
+                       "(has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : "
+                       "string(dyn(oldObject).spec.?holder.orValue('its holder'))) + "
+                       "'. The limit no longer counts it. If it is still running, delete it too'",
+                       cel_text("deleting " + kind.claim.singular + " "))}};
+}
+
 }  // namespace
 
 bool counts_waiting(const KindDeclaration& kind) {
@@ -55,6 +75,10 @@ std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
   json rules = json::array();
   json checks = json::array();
   for (const auto& kind : kinds) {
+    if (kind.mode == Mode::granted && !kind.consumes()) {
+      rules.push_back(resource_rule(kind.claim_resource(), json::array({"DELETE"})));
+      checks.push_back(check_of_held_claim(kind));
+    }
     const auto test = waiter_test(kind);
     if (!test) continue;
     rules.push_back(resource_rule(kind.primitive_resource(), json::array({"DELETE"})));
@@ -68,8 +92,8 @@ std::vector<json> deletion_hints(std::span<const KindDeclaration> kinds) {
                       cel_text(". " + fate_of_waiters(kind) + " "))}});
   }
   if (rules.empty()) return {};
-  // kubectl and Helm send no precondition. kondctl does, and has a better warning of its own. So does the garbage
-  // collector, which deletes a primitive with the workload that it was made for.
+  // kubectl and Helm send no precondition. kondctl does, and has a better warning of its own. So do the SDKs,
+  // our controllers and the garbage collector. So a handoff costs the API server only this condition.
   const json by_name = named("has-no-precondition", "!request.?options.?preconditions.?uid.hasValue()");
   return with_binding("konductor-waiters",
                       {{"failurePolicy", "Ignore"},

@@ -69,9 +69,8 @@ json validation(const std::string& expression, const std::string& message) {
   return {{"expression", expression}, {"reason", "Forbidden"}, {"message", message}};
 }
 
-/// The Pod that the token is bound to. Other tokens and users have no such member.
 json pod_uid() {
-  return named("podUid", "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')");
+  return named("podUid", pod_uid_of_request);
 }
 
 /// A new Pod of a StatefulSet deletes claims that the last Pod of this name left behind.

@@ -62,16 +62,17 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
   print_claim(session, place.claim, facts, sentence(kind, place, view.claim.status.phase));
 }
 
-/// Nothing stops a workload whose claim is deleted.
-void warn_of_workload(Session& session, const nlohmann::json& claim, const ClaimSnapshot& view) {
-  const nlohmann::json* labels = kube::find_path(claim, "metadata.labels");
-  if (labels == nullptr || !core::holds(view.claim.status.phase)) return;
-  const bool is_of_gate = labels->contains(jobs::pod_uid_label);
-  if (!is_of_gate && !labels->contains(jobs::job_uid_label)) return;
-  const std::string workload = kube::one_line(view.claim.spec.holder);
-  session.console.note(
-      fmt::format("kondctl does not stop {0}. The limit no longer counts it. If {0} is still running, {1} it", workload,
-                  is_of_gate ? "delete" : "suspend or delete"));
+/// Nothing stops a workload or a Pod whose claim somebody else deletes.
+void warn_of_work(Session& session, const Identity& own, const nlohmann::json& object, const core::Claim& claim) {
+  if (!core::holds(claim.status.phase) || claim.is_used_up() || claim.awaits_record()) return;
+  const nlohmann::json* labels = kube::find_path(object, "metadata.labels");
+  const bool is_of_job = labels != nullptr && labels->contains(jobs::job_uid_label);
+  const bool is_of_other_pod = !claim.spec.pod_uid.empty() && !(own.pod && own.pod->uid == claim.spec.pod_uid);
+  if (!is_of_job && !is_of_other_pod) return;
+  session.console.warning(
+      fmt::format("kondctl does not stop {0}. The limit no longer counts it. If {0} is still running, {1} it",
+                  kube::one_line(is_of_other_pod ? "pod/" + claim.spec.pod_name : claim.spec.holder),
+                  is_of_other_pod ? "delete" : "suspend or delete"));
 }
 
 }  // namespace
@@ -101,7 +102,7 @@ ExitCode release(Session& session) {
     if (!gone && gone.error().code == Errc::conflict && kube::mono_now() < until) continue;
     if (!gone && gone.error().code != Errc::not_found) return give_up(session, gone.error(), until);
     print_released(session, there, found->view);
-    warn_of_workload(session, *found->object, found->view);
+    warn_of_work(session, there.identity, *found->object, found->view.claim);
     return ExitCode::done;
   }
 }
