@@ -223,6 +223,7 @@ konductor_library(kondctl_views
     why/graph/cause.cpp
     why/graph/claim_links.cpp
     why/graph/deadlock.cpp
+    why/graph/expired_holders.cpp
     why/graph/facts.cpp
     why/graph/gated_pods.cpp
     why/graph/graph.cpp
@@ -261,6 +262,7 @@ konductor_library(kondctl_views
     why/graph/cause.hpp
     why/graph/claim_links.hpp
     why/graph/deadlock.hpp
+    why/graph/expired_holders.hpp
     why/graph/facts.hpp
     why/graph/gated_pods.hpp
     why/graph/graph.hpp

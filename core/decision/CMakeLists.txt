@@ -4,6 +4,7 @@ konductor_library(core_decision
     claim_view.cpp
     decision.cpp
     description.cpp
+    expired_holder.cpp
     future_state.cpp
     holder_lines.cpp
     holder_reach.cpp
@@ -17,6 +18,7 @@ konductor_library(core_decision
     claim_view.hpp
     decision.hpp
     description.hpp
+    expired_holder.hpp
     future_state.hpp
     holder_lines.hpp
     holder_reach.hpp

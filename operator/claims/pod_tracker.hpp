@@ -49,6 +49,8 @@ class PodTracker {
 
   /// Returns the state of a Pod that a claim names. `unknown` counts as alive.
   [[nodiscard]] core::PodState state(const std::string& uid) const;
+  /// Returns true if the watch shows the Pod. Unlike an answer, the watch also tells when the Pod has ended.
+  [[nodiscard]] bool is_shown(const std::string& uid) const { return alive_.objects().contains(uid); }
   /// Returns true if the watch does not show the Pod, and no answer has said that it has ended.
   [[nodiscard]] bool is_unresolved(const std::string& uid) const;
   /// Returns true if the Pod must be read now. Nobody has read it yet, or the watch has caught up with the last answer

@@ -1,7 +1,9 @@
 #include "operator/claims/statistics.hpp"
 
 #include "core/decision/description.hpp"
+#include "core/decision/expired_holder.hpp"
 #include "core/decision/made_for_job.hpp"
+#include "core/model/readiness.hpp"
 #include "core/model/upkeep.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -52,6 +54,7 @@ void Statistics::put(const core::Primitive& primitive) {
   object.stored = primitive.object;
   object.facts.reset();
   object.blockage = blockage_in_status(kind_, *primitive.object);
+  object.holder_expired = core::says_true(primitive, core::holder_expired);
   const std::int64_t limit = limit_of(kind_, primitive);
   const bool over = has_verdict(kind_, *primitive.object);
   const auto closed = closed_since(kind_, primitive);
@@ -134,8 +137,12 @@ std::vector<ObjectNumbers> Statistics::numbers(kube::WallTime now, std::uint64_t
     const bool is_new = std::max(object->serial, lead_serial_) > scraped;
     add(&name, object->gauges, is_new ? zero_totals : *object->totals, object->is_over);
     if (const auto* facts = facts_of(*object, now)) all.back().usage = facts->usage;
+    all.back().holder_expired = object->holder_expired ? 1 : 0;
   }
-  if (has_sum_) add(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
+  if (!has_sum_) return all;
+  add(nullptr, sum_, lead_serial_ > scraped ? zero_totals : sum_totals_, false);
+  for (const auto& [name, object] : objects_)
+    if (object.holder_expired && is_summed(object)) ++all.back().holder_expired;
   return all;
 }
 

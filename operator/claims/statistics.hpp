@@ -52,7 +52,8 @@ struct ObjectNumbers {
   std::size_t waiting = 0;                     // number of claims; a closed object without claims waits itself
   kube::Duration oldest_wait{0};               // 0: no claim waits
   const ClaimTotals* totals = nullptr;
-  core::Usage usage = {};  // as its kind states it; the sums have none
+  core::Usage usage = {};           // as its kind states it; the sums have none
+  std::int64_t holder_expired = 0;  // number of objects with that condition
 };
 
 /// An object that does not serve. If `name` is empty, this stands for all that have no series of their own.
@@ -114,6 +115,7 @@ class Statistics {
     std::optional<Blockage> blockage;            // that its conditions state
     std::optional<kube::WallTime> closed_since;  // it has no claims and waits; this time is also in `gauges`
     std::uint64_t serial = 0;                    // serial() when its totals began
+    bool holder_expired = false;                 // it has that condition
     bool exists = false;                         // false: only claims name this object
     bool is_over = false;                        // the object has opened or failed, so its claims no longer wait
     std::size_t claims = 0;                      // number of claims that name the object

@@ -29,6 +29,7 @@ void ClaimKeeper::look_at(Entry& entry, core::KnownClaim& known, kube::Now now) 
   const core::Claim& claim = known.claim;
   auto& notes = known.notes;
   notes.pod = use_.pods.state(claim.spec.pod_uid);
+  use_.expired.look_at(entry, claim, now.mono);
   const auto term = use_.terms.term_of(claim, entry.primitive);
   const bool with_pod = use_.kind.claim_lifetime == core::Lifetime::with_pod;
   const bool by_time = use_.kind.mode == core::Mode::granted;
@@ -56,7 +57,7 @@ void ClaimKeeper::look_at(Entry& entry, core::KnownClaim& known, kube::Now now) 
     use_.checker.look_at_holder(entry, known, now);
   if (core::holds(claim.status.phase) && term.lifetime == core::ClaimLifetime::until_released)
     use_.checker.look_at_controller(entry, known, now);
-  if (due.remove) use_.writer.remove(entry, known, now);
+  if (due.remove && use_.expired.give_up(claim)) use_.writer.remove(entry, known, now);
 }
 
 /// A consumed grant holds nothing, and is void long before its claim is deleted.

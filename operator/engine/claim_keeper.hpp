@@ -3,6 +3,7 @@
 #include "operator/engine/access_keeper.hpp"
 #include "operator/engine/pod_checker.hpp"
 #include "operator/policies/serving_policy.hpp"
+#include "operator/primitives/expired_holders.hpp"
 
 namespace konductor::engine {
 
@@ -20,6 +21,7 @@ class ClaimKeeper {
     ServingPolicy& policy;
     AccessKeeper& access;
     PodChecker& checker;
+    ExpiredHolders& expired;
     ClaimWriter& writer;
     const Outbox& outbox;
     Journal& journal;

@@ -38,8 +38,8 @@ KindMachine::Impl::Impl(core::KindDeclaration kind, KindSettings settings)
 std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
   if (kind_.mode == core::Mode::granted) {
     return std::make_unique<GrantedPolicy>(GrantedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
-                                                               withholding_, reader_, decider_, status_, writer_,
-                                                               outbox_, journal_, back_off_});
+                                                               withholding_, expired_, reader_, decider_, status_,
+                                                               writer_, outbox_, journal_, back_off_});
   }
   return std::make_unique<CountedPolicy>(CountedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
                                                              statistics_, led_since_, reader_, decider_, status_,
@@ -94,6 +94,7 @@ void KindMachine::Impl::note(const core::ClaimView::Change& change, kube::Now no
   for (const auto& uid : change.gone) {
     recorder_.lose(uid, now.server);
     pods_.forget_claim(uid);
+    expired_.forget_claim(uid);
     statistics_.forget_claim(uid, now.server);
   }
   if (change.applied != nullptr) {

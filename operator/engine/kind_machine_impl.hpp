@@ -74,6 +74,7 @@ class KindMachine::Impl {
   std::optional<ClaimList> claim_list_;  // while its pages come
   UnknownFields fields_{kind_, claims_};
   PodTracker pods_;
+  ExpiredHolders expired_{{kind_, claims_, pods_}};
   core::NamespaceView namespaces_;
   core::SharedObjects shared_{settings_.shared_types, namespaces_};
   core::ObservedView observed_{observed_settings()};
@@ -95,7 +96,7 @@ class KindMachine::Impl {
   AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
   PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
   ClaimKeeper keeper_{
-      {kind_, settings_, claims_, pods_, terms_, *policy_, access_, checker_, writer_, outbox_, journal_}};
+      {kind_, settings_, claims_, pods_, terms_, *policy_, access_, checker_, expired_, writer_, outbox_, journal_}};
 };
 
 }  // namespace konductor::engine

@@ -233,6 +233,7 @@ void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger,
   const auto first = core::first_holders(use_.kind, claims.holders(), ledger, use_.reader.ledger_view(entry));
   shown.holders.insert(shown.holders.end(), first.begin(), first.end());
   if (shown.holders.size() > core::most_holder_lines) shown.holders.resize(core::most_holder_lines);
+  use_.expired.show(*entry.primitive, shown);
   // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
   // looked at.
   if (core::says_true(*entry.primitive, core::holder_unreachable))

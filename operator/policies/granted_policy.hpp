@@ -5,6 +5,7 @@
 #include "operator/policies/serving_policy.hpp"
 #include "operator/policies/withholding.hpp"
 #include "operator/primitives/decider.hpp"
+#include "operator/primitives/expired_holders.hpp"
 
 #include <optional>
 #include <string>
@@ -22,6 +23,7 @@ class GrantedPolicy final : public ServingPolicy {
     PrimitiveView& primitives;
     const ClaimTerms& terms;
     const Withholding& withholding;
+    const ExpiredHolders& expired;
     FreshReader& reader;
     Decider& decider;
     StatusWriter& status;

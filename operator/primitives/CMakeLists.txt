@@ -7,6 +7,7 @@ konductor_library(operator_primitives
     decider.cpp
     due_queue.cpp
     entry.cpp
+    expired_holders.cpp
     fresh_reader.cpp
     next_step.cpp
     outbox.cpp
@@ -24,6 +25,7 @@ konductor_library(operator_primitives
     due_queue.hpp
     endless_changes.hpp
     entry.hpp
+    expired_holders.hpp
     fresh_reader.hpp
     in_flight.hpp
     journal.hpp

@@ -36,6 +36,7 @@ struct HistogramMetric {
 constexpr std::string_view limit_name = "konductor_object_limit";
 constexpr std::string_view capacity_name = "konductor_object_capacity";
 constexpr std::string_view used_name = "konductor_object_used";
+constexpr std::string_view holder_expired_name = "konductor_object_holder_expired";
 
 constexpr IntegerMetric integers[] = {
     {capacity_name, "gauge", "How much the object has, as its kind counts it",
@@ -53,6 +54,8 @@ constexpr IntegerMetric integers[] = {
      [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->expiries); }},
     {"konductor_object_unrenewed_total", "counter", "Holders whose TTL expired although their Pod was running",
      [](const ObjectNumbers& one) { return static_cast<std::int64_t>(one.totals->unrenewed); }},
+    {holder_expired_name, "gauge", "1 while a Pod runs whose claim has expired; absent otherwise",
+     [](const ObjectNumbers& one) { return one.holder_expired; }},
 };
 
 constexpr HistogramMetric histograms[] = {
@@ -153,6 +156,7 @@ void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
 
 bool has_series(const IntegerMetric& metric, const Row& row) {
   if (metric.name == limit_name) return row.kind->has_limit;
+  if (metric.name == holder_expired_name) return row.numbers->holder_expired > 0;
   if (metric.name == capacity_name) return row.numbers->usage.has_limit();
   return metric.name != used_name || row.numbers->usage.is_stated;
 }

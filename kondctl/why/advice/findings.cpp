@@ -243,6 +243,16 @@ std::vector<Finding> faults_in(const Graph& graph, const Reach& reach, std::size
   return found;
 }
 
+template <class Concerns>
+void append_expired_holders(const Graph& graph, const Concerns& concerns, std::vector<Finding>& found) {
+  std::ranges::copy_if(graph.expired_holders, std::back_inserter(found),
+                       [&concerns](const Finding& one) { return std::ranges::any_of(one.nodes, concerns); });
+}
+
+void append_expired_at_home(const Graph& graph, std::vector<Finding>& found) {
+  append_expired_holders(graph, [&graph](NodeId id) { return graph.concerns_home(id); }, found);
+}
+
 /// All findings leave through here, so no cure anywhere cuts off work that must finish.
 std::vector<Finding> made_safe(const Graph& graph, std::vector<Finding> found) {
   for (Finding& one : found) {
@@ -270,6 +280,7 @@ std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, ku
   std::vector<Finding> found = faults_in(graph, reach, most_findings, now);
   if (auto idle = idle_holders_in(graph, reach, now); !idle.empty()) found.push_back(std::move(idle.front().second));
   if (found.empty()) found = prospects_in(graph, reach, now);
+  append_expired_holders(graph, [&reach](NodeId id) { return reach.has[id]; }, found);
   if (found.size() > most_findings) found.resize(most_findings);
   return made_safe(graph, std::move(found));
 }
@@ -298,6 +309,7 @@ std::vector<Finding> trouble_in(const Graph& graph, kube::WallTime now) {
     lasting->cause.stops = consequences.workers_behind({id});
     found.push_back(std::move(*lasting));
   }
+  append_expired_at_home(graph, found);
   std::ranges::stable_sort(found, std::greater{}, [](const Finding& one) {
     return std::pair(is_about_program(one.cause), one.nodes.size() + one.cause.stops.size());
   });
@@ -315,6 +327,7 @@ std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   for (const NodeId id : all.nodes) take_silence(graph.nodes[id].cause, id);
   for (const Link& link : graph.links) take_silence(link.cause, link.from);
   blame_programs(graph, all, true, found);
+  append_expired_at_home(graph, found);
   return made_safe(graph, std::move(found));
 }
 

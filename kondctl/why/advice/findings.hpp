@@ -24,7 +24,7 @@ inline constexpr const char* deadlock_reason = "Deadlock";
 /// come first, then what stops most. The graph must have Workers::all.
 [[nodiscard]] std::vector<Finding> trouble_in(const Graph& graph, kube::WallTime now);
 
-/// Returns what every viewer should know: programs without a leader, and deadlocks.
+/// Returns what every viewer should know: programs without a leader, deadlocks, and Pods whose claim has expired.
 [[nodiscard]] std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now);
 
 }  // namespace konductor::kondctl

@@ -5,6 +5,7 @@
 #include "kondctl/why/graph/absence.hpp"
 #include "kondctl/why/graph/claim_links.hpp"
 #include "kondctl/why/graph/deadlock.hpp"
+#include "kondctl/why/graph/expired_holders.hpp"
 #include "kondctl/why/graph/gated_pods.hpp"
 #include "kondctl/why/graph/need_links.hpp"
 #include "kondctl/why/graph/owner_links.hpp"
@@ -82,6 +83,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   for (NodeId id = 0; id < stored; ++id)
     add_needs(graph, cluster, id, cluster.primitive_at(graph.nodes[id])->dependencies);
   add_owners(graph, cluster, workers);
+  add_expired_holders(graph, cluster);
   judge_work(graph, cluster);
   note_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);

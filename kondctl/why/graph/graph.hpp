@@ -139,6 +139,8 @@ struct Graph {
   std::vector<IdleClaim> idle_claims;
   std::vector<std::vector<NodeId>> deadlocks;
   std::vector<Finding> stuck_rollouts;
+  /// Pods that still run after their claim has expired. They delay nobody. The first node of each is the primitive.
+  std::vector<Finding> expired_holders;
   /// By id_of(): workers whose end would cut off the work of a holder that reports its outcome. With its primitive.
   std::unordered_map<std::string, NodeId> must_finish;
   std::vector<std::string> hidden;  // sentences about lists that cannot be read, and plugins that fail or are missing

@@ -1,0 +1,94 @@
+#include "kondctl/why/graph/expired_holders.hpp"
+
+#include "core/decision/expired_holder.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
+#include "kondctl/why/graph/primitive_node.hpp"
+#include "kondctl/why/graph/worker_node.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+bool holds_again(const Graph& graph, const Snapshot& cluster, NodeId primitive, const core::Claim& expired) {
+  const Node& node = graph.nodes[primitive];
+  return std::ranges::any_of(node.links, [&](LinkId id) {
+    const auto* held =
+        graph.nodes[graph.links[id].to].ref.name == expired.spec.pod_name ? cluster.claim_at(graph, id) : nullptr;
+    return held != nullptr && held->view.claim.spec.pod_uid == expired.spec.pod_uid &&
+           core::is_acquired_again(expired, held->view.claim, *node.kind);
+  });
+}
+
+/// Returns the running Pods whose expired claims the viewer sees, by their primitives.
+std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot& cluster) {
+  std::map<NodeId, std::set<NodeId>> pods;
+  const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& known) {
+    const core::Claim& claim = known.view.claim;
+    if (!core::has_expired_by_default(claim, *source.kind, core::ClaimLifetime::unsaid)) return;
+    const ObjectRef ref{pod_type, name.ns, claim.spec.pod_name};
+    const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
+    if (pod == nullptr || pod->uid != claim.spec.pod_uid || pod->has_ended()) return;
+    const auto* listed = cluster.inventory.listing_of(Source::Of::primitives, source.kind->primitive_resource(),
+                                                      claim.spec.primitive.ns);
+    if (listed != nullptr && !listed->objects().contains(claim.spec.primitive)) return;
+    const NodeId primitive = add_primitive(graph, cluster, *source.kind, claim.spec.primitive);
+    if (!holds_again(graph, cluster, primitive, claim)) pods[primitive].insert(add_worker(graph, cluster, {ref, {}}));
+  };
+  cluster.inventory.each<ClaimRecord>(Source::Of::claims, add);
+  return pods;
+}
+
+/// The condition decides. A viewer who may not read the primitive still learns of the Pods that it sees.
+std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster, NodeId id,
+                                     const std::set<NodeId>& pods) {
+  const Node& node = graph.nodes[id];
+  if (const auto* stored = cluster.primitive_at(node)) {
+    const auto* said = condition_with(*stored->primitive.object, core::holder_expired, "True");
+    if (said == nullptr) return std::nullopt;
+    Cause cause{core::holder_expired, graph.subject(id) + after_colon(kube::text_at(*said, "message"))};
+    if (stored->primitive.lifetime != core::ClaimLifetime::pod)
+      cause.cures.push_back(fix("Prevent it for other Pods", kubectl_command("patch", node.resource()) +
+                                                                 R"( --type merge -p '{"spec":{"lifetime":"Pod"}}')"));
+    return cause;
+  }
+  if (pods.empty()) return std::nullopt;
+  std::vector<std::string> first;
+  for (auto pod = pods.begin(); pod != pods.end() && first.size() < core::most_expired_named; ++pod)
+    first.push_back(graph.nodes[*pod].ref.ns + "/" + graph.nodes[*pod].ref.name);
+  return Cause{core::holder_expired,
+               graph.subject(id) + after_colon(core::about_expired_holders(*node.kind, first, pods.size())),
+               {hint("To prevent it, acquire with --lifetime pod")}};
+}
+
+}  // namespace
+
+void add_expired_holders(Graph& graph, const Snapshot& cluster) {
+  auto pods = add_expired_pods(graph, cluster);
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    if (graph.nodes[id].kind == nullptr) continue;
+    const std::set<NodeId>& own = pods[id];
+    auto cause = cause_of_expiry(graph, cluster, id, own);
+    if (!cause) continue;
+    // The work of a holder that reports its outcome may be half done.
+    if (own.size() == 1 && !graph.nodes[id].kind->holders_report)
+      cause->cures.push_back(deletion(graph.nodes[*own.begin()].ref, "If its work does harm, end the Pod"));
+    std::set<NodeId> workers = own;
+    for (const NodeId pod : own) {
+      const auto* facts = cluster.pod_at(graph.nodes[pod]);
+      if (facts != nullptr && facts->owner && graph.ids.contains(id_of(facts->owner->ref)))
+        workers.insert(graph.ids.at(id_of(facts->owner->ref)));
+    }
+    std::vector<NodeId> nodes = {id};
+    nodes.insert(nodes.end(), workers.begin(), workers.end());
+    graph.expired_holders.push_back({std::move(*cause), std::move(nodes)});
+  }
+}
+
+}  // namespace konductor::kondctl
