@@ -30,11 +30,16 @@ struct Rate {
 
 /// The stored part of a bucket.
 struct Level {
-  Wide used = 0;                  // parts of the burst that have not come back
+  Wide used = 0;                  // parts that have not come back; those beyond the burst are the debt
   std::int64_t paused_until = 0;  // 0: no pause has an effect
+
+  /// In units, rounded up.
+  [[nodiscard]] constexpr std::int64_t debt(const Rate& rate) const {
+    return static_cast<std::int64_t>(divided_up(std::max<Wide>(used - rate.parts(rate.burst), 0), rate.per));
+  }
 };
 
-/// A token bucket at one time. A pause is a debt that leaves exactly one unit at its end, so no burst follows it.
+/// A token bucket at one time. A pause leaves at most one unit at its end, so no burst follows it.
 class Bucket {
  public:
   Bucket(const Rate& rate, const Level& level, std::int64_t at) : rate_(rate), at_(at), used_(level.used) {

@@ -4,20 +4,32 @@
 #include <limits>
 
 namespace konductor::ratelimit {
+namespace {
+
+/// No version of this plugin reads a level above most_units.
+Wide most_used(const Rate& rate, std::int64_t max_debt) {
+  return rate.parts(std::min(rate.burst + max_debt, most_units));
+}
+
+}  // namespace
 
 Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
     : total_rate_(spec.total), key_rate_(spec.per_key.value_or(spec.total)) {
   state_.at = std::max(now, stored.at);
   state_.per = spec.total.per;
+  state_.max_debt = spec.max_debt.value_or(0);
+  // A lower maxDebt cuts the debts of the present. That is stored, so that the rest is paid from now on.
+  if (state_.max_debt < stored.max_debt) has_changed_ = true;
   const auto is_over = [this](const Rate& rate, std::int64_t pause_end) {
     return pause_end <= state_.at && Bucket(rate, {0, pause_end}, state_.at).is_full();
   };
   const auto present = [&](const Rate& rate, const Level& level) {
-    const Wide used = std::min(divided_up(level.used * rate.per, stored.per), rate.parts(rate.burst));
+    const Wide used = std::min(divided_up(level.used * rate.per, stored.per), most_used(rate, stored.max_debt));
     const Wide returned = Wide{state_.at - stored.at} * rate.limit;
     // Without maxPause all pauses end. That is stored, or they would be back with the field.
     if (spec.max_pause == 0 && level.paused_until > state_.at) has_changed_ = true;
-    return Level{std::max<Wide>(used - returned, 0), spec.max_pause == 0 ? 0 : level.paused_until};
+    return Level{std::clamp<Wide>(used - returned, 0, most_used(rate, state_.max_debt)),
+                 spec.max_pause == 0 ? 0 : level.paused_until};
   };
 
   state_.total = present(total_rate_, stored.total);
@@ -44,6 +56,12 @@ std::optional<std::int64_t> Buckets::pause_end(std::optional<KeyDigest> key) con
   return end > state_.at ? std::optional(end) : std::nullopt;
 }
 
+std::int64_t Buckets::debt(std::optional<KeyDigest> key) const {
+  if (!key) return state_.total.debt(total_rate_);
+  const auto found = state_.keys.find(*key);
+  return found == state_.keys.end() ? 0 : found->second.debt(key_rate_);
+}
+
 Buckets::Leaving Buckets::first_to_leave() const {
   Leaving first{0, std::numeric_limits<std::int64_t>::max()};
   for (const auto& [key, level] : state_.keys) {
@@ -60,6 +78,18 @@ void Buckets::take(std::optional<KeyDigest> key, std::int64_t count) {
     state_.keys[*key].used = used;
   }
   has_changed_ = true;
+}
+
+std::int64_t Buckets::charge(std::optional<KeyDigest> key, std::int64_t count) {
+  const Rate& rate = key ? key_rate_ : total_rate_;
+  Wide& used = (key ? state_.keys[*key] : state_.total).used;
+  // A pause that still lasts is no debt, and takes no room of one. Both pass at the same time.
+  if (!pause_end(key)) used = (key ? of(*key) : total()).used();
+  const auto room = static_cast<std::int64_t>((most_used(rate, state_.max_debt) - used) / rate.per);
+  const std::int64_t charged = std::min(count, room);
+  used += rate.parts(charged);
+  has_changed_ = true;
+  return count - charged;
 }
 
 void Buckets::pause(std::optional<KeyDigest> key, std::int64_t duration) {

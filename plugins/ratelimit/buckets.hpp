@@ -18,6 +18,8 @@ class Buckets {
   [[nodiscard]] Bucket of(KeyDigest key) const;
   /// Returns when the pause of this key ends, or without a key that of the RateLimit. Returns nothing if there is none.
   [[nodiscard]] std::optional<std::int64_t> pause_end(std::optional<KeyDigest> key = std::nullopt) const;
+  /// Returns the debt of this key in units, or without a key that of the total.
+  [[nodiscard]] std::int64_t debt(std::optional<KeyDigest> key = std::nullopt) const;
   /// Returns whether the state has this key, or room for it.
   [[nodiscard]] bool has_room_for(KeyDigest key) const {
     return state_.keys.size() < most_keys || state_.keys.count(key) > 0;
@@ -31,6 +33,8 @@ class Buckets {
   [[nodiscard]] Leaving first_to_leave() const;
 
   void take(std::optional<KeyDigest> key, std::int64_t count);
+  /// Charges one bucket: that of the key, or without a key the total. Returns the units that are beyond maxDebt.
+  [[nodiscard]] std::int64_t charge(std::optional<KeyDigest> key, std::int64_t count);
   /// Never shortens a pause.
   void pause(std::optional<KeyDigest> key, std::int64_t duration);
 

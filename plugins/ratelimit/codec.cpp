@@ -79,6 +79,10 @@ std::optional<Spec> parse_spec(std::string_view json) {
     spec.max_pause = plugin::parse_duration(spec.max_pause_text).value_or(invalid);
     if (!is_within(spec.max_pause, second, longest_pause)) return std::nullopt;
   }
+  if (!object->raw("maxDebt").empty()) {
+    spec.max_debt = integer_or(*object, "maxDebt", invalid);
+    if (!is_within(*spec.max_debt, 0, most_units)) return std::nullopt;
+  }
   return spec;
 }
 
@@ -95,7 +99,8 @@ std::optional<State> parse_state(std::string_view json) {
   if (state.at < 0 || !is_within(used, 0, most_units)) return std::nullopt;
   if (!is_within(state.per, second, longest_per) || !is_within(part, 0, state.per - 1)) return std::nullopt;
   state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", 0)};
-  if (state.total.paused_until < 0) return std::nullopt;
+  state.max_debt = integer_or(*object, "maxDebt", 0);
+  if (state.total.paused_until < 0 || !is_within(state.max_debt, 0, most_units)) return std::nullopt;
   if (object->raw("keys").empty()) return state;
   const auto keys = object->string("keys");
   if (!keys || !parse_keys(*keys, state)) return std::nullopt;
@@ -106,6 +111,7 @@ std::string to_json(const State& state) {
   plugin::JsonWriter json;
   json.integer("at", state.at);
   if (!state.keys.empty()) json.string("keys", keys_text(state));
+  if (state.max_debt > 0) json.integer("maxDebt", state.max_debt);
   json.integer("part", static_cast<std::int64_t>(state.total.used % state.per));
   if (state.total.paused_until > 0) json.integer("pausedUntil", state.total.paused_until);
   return json.integer("per", state.per).integer("used", static_cast<std::int64_t>(state.total.used / state.per)).text();

@@ -15,7 +15,7 @@
 /// The spec, the state and the claims of a RateLimit, and their JSON. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
-inline constexpr std::int64_t most_units = 1'000'000'000;  // of limit and burst
+inline constexpr std::int64_t most_units = 1'000'000'000;  // of a limit, a charge, and a burst with its debt
 inline constexpr std::int64_t longest_per = second * 3600 * 744;
 inline constexpr std::int64_t shortest_pause = 1000;
 inline constexpr std::int64_t longest_pause = longest_per;
@@ -27,6 +27,7 @@ struct Spec {
   std::int64_t max_pause = 0;   // 0: no claim may pause it
   std::string per_text = "1s";  // as the user wrote it
   std::string max_pause_text;
+  std::optional<std::int64_t> max_debt;  // of the total, and of each key; absent: no claim may charge it
 };
 
 /// 48 bits of a key's digest. Two keys with the same ones would share a rate, and so exceed none.
@@ -38,11 +39,18 @@ struct State {
   std::int64_t per = second;        // the parts of a unit in these levels
   Level total;                      // its pause holds for each key too
   std::map<KeyDigest, Level> keys;  // only those whose bucket is not full
+  std::int64_t max_debt = 0;        // that the spec had then
 };
 
 /// The numbers of the claim fields.
 inline constexpr std::size_t key_field = 0;
 inline constexpr std::size_t pause_field = 1;
+inline constexpr std::size_t charge_field = 2;
+
+/// Returns false for a pause and for a charge. Neither waits in line.
+inline bool takes_units(const plugin::Claim& claim) {
+  return !claim.duration(pause_field) && !claim.integer(charge_field);
+}
 
 inline std::int64_t count_of(const plugin::Claim& claim) {
   return std::max<std::int64_t>(claim.units(), 1);

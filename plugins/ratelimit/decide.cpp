@@ -19,10 +19,6 @@ using plugin::Claim;
 using plugin::Input;
 using plugin::Sink;
 
-bool pauses(const Claim& claim) {
-  return claim.duration(pause_field).has_value();
-}
-
 /// A claim that waited before perKey was set or removed goes on waiting, and counts against the total only.
 bool was_accepted(const Claim& claim) {
   return !plugin::one_of("Throttled KeyThrottled KeyPaused TooManyKeys Paused ExceedsLimit UnitsReserved",
@@ -37,12 +33,18 @@ bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
     return true;
   };
   const auto pause = claim.duration(pause_field);
+  const auto charge = claim.integer(charge_field);
+  if (charge && (*charge < 0 || pause || count_of(claim) > 1))
+    return deny("InvalidCharge",
+                "spec.charge must be at least 0, and spec.count or spec.pause needs a claim of its own");
+  if (charge && !spec.max_debt)
+    return deny("ChargeNotAllowed", "no claim may charge the rate limit; to allow that, set spec.maxDebt (--max-debt)");
   if (pause && spec.max_pause == 0)
     return deny("PauseNotAllowed", "no claim may pause the rate limit; to allow that, set spec.maxPause (--max-pause)");
   if (pause > spec.max_pause)
     return deny("PauseTooLong", "a pause may last at most " + spec.max_pause_text +
                                     "; ask for a shorter one, or raise spec.maxPause (--max-pause)");
-  if (!pause && was_accepted(claim)) return false;
+  if (takes_units(claim) && was_accepted(claim)) return false;
   const bool has_key = claim.string(key_field).has_value();
   if (has_key && !spec.per_key)
     return deny(KONDUCTOR_KEY_UNEXPECTED,
@@ -83,6 +85,8 @@ class Round {
   bool is_blocked = false;    // nobody overtakes a claim that waits for the total, or a large count would starve
   bool is_cut_short = false;  // by max_grants
   std::optional<Buckets::Leaving> leaving;  // set: a new key waits for the room of this one
+  bool has_remainder = false;
+  bool has_uncharged_key = false;
 
   void serve(const Claim& claim) {
     if (is_cut_short) return;
@@ -95,6 +99,10 @@ class Round {
       if ((!key || has_room(claim, *key)) && grant(claim)) buckets_.pause(key, std::max(*pause, shortest_pause));
       return;
     }
+    if (const auto units = claim.integer(charge_field)) {
+      if (grant(claim) && *units > 0) charge(key, *units);
+      return;
+    }
     if (rule_out(claim, spec_, sink_) || (key && !(has_room(claim, *key) && has_units(claim, *key)))) return;
     if (!is_blocked && claim.index() >= input_.left_out_from()) return;
     const std::int64_t count = count_of(claim);
@@ -102,7 +110,7 @@ class Round {
     if (!is_blocked && total.has(count)) {
       if (grant(claim)) buckets_.take(key, count);
     } else if (!is_blocked && claim.no_wait()) {
-      sink_.wait(claim.index(), "Throttled", denial(std::nullopt, total.time_of(count)));
+      turn_away(claim, "Throttled", std::nullopt, total.time_of(count));
     } else {
       sink_.wait(claim.index(), "Throttled", "the rate does not allow it yet");
       if (!is_blocked) sink_.look_again_at(total.time_of(count));
@@ -120,9 +128,21 @@ class Round {
     return true;
   }
 
+  /// The cost has been spent already. So the total and the key each take what they can, whatever the other does.
+  void charge(std::optional<KeyDigest> key, std::int64_t units) {
+    std::int64_t rest = buckets_.charge(std::nullopt, units);
+    if (key && buckets_.has_room_for(*key)) {
+      rest = std::max(rest, buckets_.charge(key, units));
+    } else if (key) {
+      has_uncharged_key = true;
+    }
+    sink_.remainder(rest);
+    has_remainder = has_remainder || rest > 0;
+  }
+
   /// A key that is always in use would never leave the state. So later claims of one key yield to a new key.
   bool has_room(const Claim& claim, KeyDigest key) {
-    if (buckets_.has_room_for(key) && (!leaving || leaving->key != key || pauses(claim))) return true;
+    if (buckets_.has_room_for(key) && (!leaving || leaving->key != key || !takes_units(claim))) return true;
     if (!leaving && !claim.no_wait()) {
       leaving = buckets_.first_to_leave();
       sink_.look_again_at(leaving->time);
@@ -140,7 +160,7 @@ class Round {
     const bool is_paused = buckets_.pause_end(key).has_value();
     const char* reason = is_paused ? "KeyPaused" : "KeyThrottled";
     if (claim.no_wait()) {
-      sink_.wait(claim.index(), reason, denial(key, bucket.time_of(wanted)));
+      turn_away(claim, reason, key, std::max(bucket.time_of(wanted), buckets_.total().time_of(count_of(claim))));
       return false;
     }
     sink_.wait(claim.index(), reason,
@@ -151,14 +171,19 @@ class Round {
     return false;
   }
 
-  /// The message for a claim that does not wait. It is denied now, so the message may describe the present.
-  [[nodiscard]] std::string denial(std::optional<KeyDigest> key, std::int64_t time) const {
-    const std::string advice = "; try again in " + seconds_until(time, input_.now());
-    if (buckets_.pause_end()) return "a claim has paused it" + advice;
-    if (key && buckets_.pause_end(key)) return "a claim has paused its key" + advice;
+  /// Answers a claim that does not wait. It is denied now, so the message may describe the present.
+  void turn_away(const Claim& claim, std::string_view reason, std::optional<KeyDigest> key, std::int64_t time) const {
+    sink_.wait(claim.index(), reason, obstacle(key) + "; try again in " + seconds_until(time, input_.now()));
+    sink_.retry_after(time - input_.now());
+  }
+
+  [[nodiscard]] std::string obstacle(std::optional<KeyDigest> key) const {
+    if (buckets_.pause_end()) return "a claim has paused it";
+    if (key && buckets_.pause_end(key)) return "a claim has paused its key";
+    const std::int64_t debt = buckets_.debt(key);
     return (key ? "its key's rate of " + rate_text(*spec_.per_key, spec_)
                 : "the rate of " + rate_text(spec_.total, spec_)) +
-           " is used up" + advice;
+           " is " + (debt > 0 ? debt_text(debt) : "used up");
   }
 
   const Input& input_;
@@ -180,6 +205,11 @@ void show(const Spec& spec, const Buckets& buckets, const Round& round, std::int
                   .json("pausedUntil", pause_end ? plugin::JsonWriter::quoted(until) : "null")
                   .text());
   if (pause_end) sink.look_again_at(*pause_end);
+  if (round.has_remainder)
+    sink.event(KONDUCTOR_EVENT_WARNING, "MaxDebtReached",
+               "a part of a charge was not counted; raise spec.maxDebt, or take more units before the work");
+  if (round.has_uncharged_key)
+    sink.event(KONDUCTOR_EVENT_WARNING, "KeyNotCharged", too_many_keys() + "; a charge counted only against the total");
   const std::string excess = excess_of_keys(spec);
   if (spec.total.limit == 0) {
     sink.condition("Ready", KONDUCTOR_TRUE, "Paused", "limit is 0: nothing is granted until it is raised");
@@ -205,13 +235,13 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
 
   Buckets buckets(*spec, *state, input.now());
   Round round(input, *spec, buckets, sink);
-  for (const Claim claim : input) {  // a pause does not wait in line
-    if (!claim.waits() || !pauses(claim)) continue;
+  for (const Claim claim : input) {  // pauses and charges come before the line
+    if (!claim.waits() || takes_units(claim)) continue;
     if (claim.index() >= input.left_out_from()) return plugin::Answer::show_all;
     round.serve(claim);
   }
   for (const Claim claim : input) {
-    if (claim.waits() && !pauses(claim)) round.serve(claim);
+    if (claim.waits() && takes_units(claim)) round.serve(claim);
   }
   if (!round.is_blocked && !round.is_cut_short && spec->total.limit > 0 && input.left_out_waiting() > 0)
     return plugin::Answer::show_more;

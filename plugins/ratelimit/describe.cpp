@@ -30,6 +30,13 @@ void state_remarks(const Spec& spec, const Facts& facts) {
   };
   explain_burst(spec.total, "it grants", "--burst");
   if (spec.per_key) explain_burst(*spec.per_key, "a key gets", "--per-key-burst");
+  if (const std::int64_t debt = spec.max_debt.value_or(0); debt > 0) {
+    const auto time_to_pay = [debt](const Rate& rate) {
+      return seconds_until(bounded_time(divided_up(rate.parts(debt), rate.limit)), 0);
+    };
+    facts.remark("a debt of " + std::to_string(debt) + " stops all callers for " + time_to_pay(spec.total) +
+                 (spec.per_key ? ", and those of its key for " + time_to_pay(*spec.per_key) : ""));
+  }
   if (const std::string excess = excess_of_keys(spec); !excess.empty()) facts.remark(excess);
 }
 
@@ -40,17 +47,22 @@ void state_usage(const Question& question, const Spec& spec, const Buckets& buck
   std::string summary = std::to_string(left) + " of " + std::to_string(burst) + " left";
   if (left < burst) {
     const std::int64_t next = buckets.total().time_of(left + 1);
-    summary = (buckets.pause_end() ? "paused" : summary) + ", next in " + seconds_until(next, now);
+    if (buckets.pause_end()) summary = "paused";
+    if (buckets.debt() > 0) summary += ", " + debt_text(buckets.debt());
+    summary += ", next in " + seconds_until(next, now);
     // Only a view has claims, and shows the seconds. A Gate would decide again at each of these times.
     facts.changes_at(question.has_claims() ? now + second : std::max(next, now + second));
   }
   summary += ", " + rate_text(spec.total, spec);
   if (spec.per_key) summary += ", " + std::to_string(spec.per_key->limit) + " for each key";
-  const auto& keys = buckets.state().keys;
-  const auto paused =
-      std::count_if(keys.begin(), keys.end(), [now](const auto& key) { return key.second.paused_until > now; });
-  if (paused > 0) summary += ", " + std::to_string(paused) + (paused == 1 ? " key is" : " keys are") + " paused";
-  if (paused > 0 && question.has_claims()) facts.changes_at(now + second);
+  const auto count_keys = [&](const char* words, const auto& matches) {
+    const auto count = std::count_if(buckets.state().keys.begin(), buckets.state().keys.end(), matches);
+    if (count == 0) return;
+    summary += ", " + std::to_string(count) + (count == 1 ? " key is " : " keys are ") + words;
+    if (question.has_claims()) facts.changes_at(now + second);
+  };
+  count_keys("paused", [now](const auto& key) { return key.second.paused_until > now; });
+  count_keys("in debt", [&buckets](const auto& key) { return buckets.debt(key.first) > 0; });
   facts.usage(burst, burst - left, summary);
 }
 
@@ -76,7 +88,7 @@ void state_times(const plugin::Input& input, const Spec& spec, const Buckets& bu
   for (const plugin::Claim claim : input) {
     const auto key = key_of(claim, spec);
     const std::int64_t count = count_of(claim);
-    if (!claim.waits() || claim.no_wait() || claim.duration(pause_field)) continue;
+    if (!claim.waits() || claim.no_wait() || !takes_units(claim)) continue;
     if (count > spec.total.burst || (key && count > spec.per_key->burst)) continue;
     line.emplace_back(now, claim.index());
     if (!key) continue;

@@ -26,6 +26,7 @@ constexpr konductor_column columns[] = {
     column(KONDUCTOR_OF_CLAIM, "PRIORITY", "integer", ".spec.priority", "Higher is served first", 1),
     column(KONDUCTOR_OF_CLAIM, "KEY", "string", ".spec.key", "The key that it counts against", 1),
     column(KONDUCTOR_OF_CLAIM, "PAUSE", "string", ".spec.pause", "The pause that it asks for", 1),
+    column(KONDUCTOR_OF_CLAIM, "CHARGE", "integer", ".spec.charge", "The units that it charges", 1),
 };
 
 constexpr konductor_flag claim_flags[] = {
@@ -39,6 +40,11 @@ constexpr konductor_flag pause_flags[] = {
                   "Instead of --for: the value of a Retry-After header; 0 or a past date does nothing", "spec.pause",
                   shortest_pause, longest_pause),
     string_flag("key", "KEY", "Pause only this key (default: all)", "spec.key"),
+};
+constexpr konductor_flag charge_flags[] = {
+    required(integer_flag("count", "N", "Number of units that the work has used; 0 does nothing", "spec.charge", 0,
+                          most_units)),
+    string_flag("key", "KEY", "Key to charge beside the total; required for a rate limit with --per-key", "spec.key"),
 };
 constexpr konductor_flag limit_flag = integer_flag(
     "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, most_units);
@@ -55,14 +61,20 @@ constexpr konductor_flag key_burst_flag =
 constexpr konductor_flag max_pause_flag =
     duration_flag("max-pause", "DURATION", "Longest pause that a claim may ask for (default: none is allowed)",
                   "spec.maxPause", second, longest_pause);
-constexpr konductor_flag create_flags[] = {required(limit_flag), per_flag,       burst_flag,
-                                           per_key_flag,         key_burst_flag, max_pause_flag};
-constexpr konductor_flag set_flags[] = {limit_flag, per_flag, burst_flag, per_key_flag, key_burst_flag, max_pause_flag};
+constexpr konductor_flag max_debt_flag =
+    integer_flag("max-debt", "N", "Largest debt that charges may cause (default: no charge is allowed)", "spec.maxDebt",
+                 0, most_units);
+constexpr konductor_flag create_flags[] = {required(limit_flag), per_flag,       burst_flag,   per_key_flag,
+                                           key_burst_flag,       max_pause_flag, max_debt_flag};
+constexpr konductor_flag set_flags[] = {limit_flag,     per_flag,       burst_flag,   per_key_flag,
+                                        key_burst_flag, max_pause_flag, max_debt_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "take", "Take units of the rate; there is nothing to release", claim_flags),
     command(KONDUCTOR_RUN, "run", "Take units of the rate, and then run a command", claim_flags),
     command(KONDUCTOR_ACQUIRE, "pause", "Grant nothing for a while, as after a 429 with Retry-After", pause_flags),
+    command(KONDUCTOR_ACQUIRE, "charge", "Count units that are already spent; later callers wait for them",
+            charge_flags),
     command(KONDUCTOR_SHOW, "status", "Show a rate limit and its waiting claims"),
     command(KONDUCTOR_LIST, "list", "List rate limits"),
     command(KONDUCTOR_CREATE, "create", "Create a rate limit", create_flags),
@@ -90,6 +102,8 @@ constexpr std::string_view spec_schema = R"json({
           "description": "limit is how many units one key is granted in the time of per, evenly spread."},
         "burst": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000, "default": 1,
           "description": "burst is how many units one key may be granted at once after a quiet time. Default: 1."}}},
+    "maxDebt": {"type": "integer", "format": "int32", "minimum": 0, "maximum": 1000000000,
+      "description": "maxDebt is how many units the total, and each key, may owe after charges. If you lower or remove it, debt beyond it is dropped. Default: no claim may charge the RateLimit."},
     "maxPause": {"type": "string", "maxLength": 32,
       "x-kubernetes-validations": [{
         "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('744h')",
@@ -108,12 +122,16 @@ constexpr konductor_rule rules[] = {
          "(oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && "
          "self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)",
          "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"),
+    rule(KONDUCTOR_OF_PRIMITIVE, "!has(self.spec.maxDebt) || self.spec.burst + self.spec.maxDebt <= 1000000000",
+         "burst and maxDebt together are above 1000000000; lower maxDebt"),
 };
 
 constexpr std::string_view claim_schema = R"json({
   "properties": {
     "key": {"type": "string", "minLength": 1, "maxLength": 253,
-      "description": "key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed."},
+      "description": "key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take or charge units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed."},
+    "charge": {"type": "integer", "format": "int32", "minimum": 0, "maximum": 1000000000,
+      "description": "charge is how many units the work has already spent, in place of count. The claim is granted at once, and can cause a debt of up to the RateLimit's maxDebt. It cannot be changed."},
     "pause": {"type": "string", "maxLength": 32,
       "x-kubernetes-validations": [{
         "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('744h')",
@@ -121,7 +139,8 @@ constexpr std::string_view claim_schema = R"json({
       "description": "pause is a duration of at most the RateLimit's maxPause. A claim with it takes no units. From its grant on, the RateLimit grants nothing for so long; with key, nothing to that key. It cannot be changed."}}})json";
 
 constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING),
-                                            field("spec.pause", KONDUCTOR_DURATION)};
+                                            field("spec.pause", KONDUCTOR_DURATION),
+                                            field("spec.charge", KONDUCTOR_INTEGER)};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -158,4 +177,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.5.1", 4, &konductor::ratelimit::ratelimit);
+KONDUCTOR_PLUGIN("ratelimit", "0.6.0", 4, &konductor::ratelimit::ratelimit);

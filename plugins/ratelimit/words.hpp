@@ -12,6 +12,10 @@ inline std::string rate_text(const Rate& rate, const Spec& spec) {
   return std::to_string(rate.limit) + " per " + spec.per_text;
 }
 
+inline std::string debt_text(std::int64_t debt) {
+  return std::to_string(debt) + " in debt after charges";
+}
+
 /// Rounds up.
 inline std::string seconds_until(std::int64_t time, std::int64_t now) {
   return std::to_string(static_cast<std::int64_t>(divided_up(Wide{time} - now, second))) + "s";
