@@ -55,6 +55,7 @@ ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWi
                         "its own claim",
                         kube::to_string(claim.metadata.name), other)};
   }
+  if (wish.counts_once) return {Use::adopt, {}, {}};  // its name is random, so this process has made it
   // An earlier process may have used this grant. A crash then wastes a start, and never adds one.
   if (claim.is_used_up()) return {Use::replace, {}, {}};
   const std::string differs = difference(object, wish);
@@ -94,7 +95,7 @@ class ClaimMachine::Impl {
     withdrawing,   // until the claim is gone
     finished
   };
-  enum class Due { withdrawal_over, absence_over, timeout, second_look, silence };
+  enum class Due { withdrawal_over, absence_over, timeout, second_look, silence, trace_gone };
 
   void on_signal(Signal signal);
   void on_answer(const Answered& event);
@@ -122,6 +123,8 @@ class ClaimMachine::Impl {
   Standby standby_;
   GrantWait waiting_;
   Withdrawal withdrawal_;
+  // Only with counts_once, after a create without an answer: when the operator may have granted and deleted the claim.
+  std::optional<MonoTime> trace_gone_at_;
   bool said_silent_ = false;
   bool was_signalled_ = false;
 };
@@ -254,6 +257,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
   Establishing::Next next = establishing_.on_answer(asked.ask, answer, wish, judge_it);
   if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
     stage_ = Stage::waiting;
+    trace_gone_at_.reset();
     // Work that asks again must not count as newer than the work that came meanwhile.
     if (wish.work.created == 0) wish.work.created = claim->view.claim.spec.asked_at;
     return advance(waiting_.begin(*claim, asked.at));
@@ -270,6 +274,8 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
   }
   const auto& failed = std::get<Establishing::Failed>(next);
   if (!is_retryable(failed.error.code)) return fail(failed.error);
+  if (wish.counts_once && !trace_gone_at_ && asked.ask == Ask::create && failed.error.code != Errc::too_many_requests)
+    trace_gone_at_ = asked.at + 2 * Duration{wish.kind->use_within} - withdrawal_reserve;
   context_.retry(slot_, failed.next, failed.error);
 }
 
@@ -295,6 +301,7 @@ Deadlines<ClaimMachine::Impl::Due> ClaimMachine::Impl::deadlines() const {
   const ClaimSettings& settings = context_.settings;
   all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
+  all.add(trace_gone_at_, Due::trace_gone);
   const bool unanswered = stage_ == Stage::waiting && !waiting_.view().answered;
   if (stage_ == Stage::waiting)
     all.add(waiting_.look_again_at(context_.patient_from + until_second_look(settings.patience)), Due::second_look);
@@ -311,6 +318,7 @@ void ClaimMachine::Impl::on_due(Due due) {
       return finish({ExitCode::no_such_object, absence_.sentence(subject_of(context_.wish)), std::nullopt});
     case Due::timeout: return give_up(timed_out(context_, view(), slot_.in_flight()));
     case Due::second_look: return waiting_.look_again();
+    case Due::trace_gone: return give_up(out_of_patience(context_, nullptr));
     case Due::silence: break;
   }
   if (!context_.wish.wait) return give_up(out_of_patience(context_, view()));
@@ -374,6 +382,10 @@ void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
     verdict.message += "; " + what_stays(context_.wish, *known);
     return finish(std::move(verdict));
   }
+  const bool may_be_granted =
+      known != nullptr ? !core::is_terminal(known->claim.status.phase)
+                       : establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Ask::create));
+  if (context_.wish.counts_once && may_be_granted) verdict.message += "; the units may have been counted";
   withdrawal_ = {verdict, known != nullptr ? known->claim.metadata.uid : std::string{},
                  context_.now.mono + withdrawal_patience};
   stage_ = Stage::withdrawing;

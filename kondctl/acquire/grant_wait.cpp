@@ -273,6 +273,8 @@ GrantWait::Next GrantWait::on_revocation() {
 /// A request finds no claim. The operator deletes consumed grants, so this process may have missed its grant.
 GrantWait::Next GrantWait::on_gone() {
   const ClaimWish& wish = context_.wish;
+  if (wish.counts_once)
+    return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer", std::nullopt}};
   if (!wish.kind->consumes() || !wish.wait) return deleted_by_somebody(wish);
   context_.note("the claim is gone; asking again for " + subject_of(wish), Topic::retry);
   return AskAgain{};

@@ -56,6 +56,7 @@ struct ClaimWish {
   std::optional<std::int64_t> priority;
   bool wait = false;
   bool starts_work = true;    // false: the grant itself is all that the user wants, so it cannot come too late
+  bool counts_once = false;   // it reports spent units, so no second claim may follow one that was perhaps granted
   bool leaves_denial = true;  // a claim that does not wait stays after its denial, so that `status` can show why
   // From flags and fixed values of the command; paths start at the claim's root.
   std::vector<core::FixedValue> fields;

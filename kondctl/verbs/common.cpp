@@ -13,6 +13,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
 #include <functional>
@@ -151,6 +152,8 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.priority = invocation.claim.priority;
   wish.wait = invocation.claim.wait;
   wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
+  wish.counts_once = !wish.starts_work && std::ranges::count(invocation.command->flags, invocation.kind->units_field,
+                                                             &core::FlagDeclaration::name) > 0;
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
   wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));

@@ -55,6 +55,37 @@ TEST(ClaimMachine, never_adopts_a_grant_that_is_used_up) {
   EXPECT_NE(outcome.grant->uid, "u-old");
 }
 
+TEST(ClaimMachine, reports_spent_units_once_however_late_it_learns_of_its_claim) {
+  struct Case {
+    bool is_answer_lost;
+    int delay;  // of the answer to the create, in seconds
+    ExitCode code;
+  };
+  for (const Case one :
+       {Case{true, 1, ExitCode::done}, Case{true, 11, ExitCode::unreachable}, Case{false, 11, ExitCode::unreachable}}) {
+    SCOPED_TRACE(testing::Message() << one.is_answer_lost << " " << one.delay);
+    auto kind = widget_kind();
+    kind.use_within = 5'000'000;
+    ClaimWorld world(true);
+    world.wish.kind = &kind;
+    world.wish.starts_work = false;
+    world.wish.counts_once = true;
+    world.watch_forbidden = true;
+    world.ways[1] = seconds{one.delay};
+    if (one.is_answer_lost) world.faults[1] = ClaimWorld::Fault::answer_lost;
+    int counted = 0;
+    world.on_created = [&counted](ClaimWorld& at) {
+      ++counted;
+      at.set_status({{"phase", "Granted"}, {"token", 1}, {"units", 0}});
+      at.at(seconds{10}, [](ClaimWorld& later) { later.delete_claim(); });
+    };
+    const ClaimOutcome outcome = world.run();
+    EXPECT_EQ(counted, 1);
+    EXPECT_EQ(outcome.code, one.code);
+    EXPECT_EQ(outcome.message.find("may have been counted") == std::string::npos, one.code == ExitCode::done);
+  }
+}
+
 TEST(ClaimMachine, asks_again_only_after_the_outcome_of_an_earlier_process_is_recorded) {
   auto kind = widget_kind();
   kind.holders_report = true;
