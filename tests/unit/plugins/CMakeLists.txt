@@ -44,7 +44,8 @@ konductor_test(NAME unit_plugins
 
 # Kinds that are tested as a third party does it, with konductor/testing.hpp.
 konductor_test(NAME unit_kinds
-  SOURCES built_kind.cpp once_test.cpp pool_test.cpp ratelimit_keys_test.cpp ratelimit_test.cpp rwlock_test.cpp semaphore_keys_test.cpp
+  SOURCES built_kind.cpp once_test.cpp pool_test.cpp ratelimit_charge_test.cpp ratelimit_keys_test.cpp ratelimit_test.cpp
+    rwlock_test.cpp semaphore_keys_test.cpp
   LINK konductor::once konductor::ratelimit konductor::plugin_api ${CMAKE_DL_LIBS})
 target_compile_definitions(unit_kinds PRIVATE PLUGIN_DIR="$<TARGET_FILE_DIR:once>")
 add_dependencies(unit_kinds once pool ratelimit rwlock semaphore)
