@@ -62,12 +62,11 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
 }
 
 Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
-  const auto value = kube::parse_duration(kube::trimmed(text));
-  const char* hint = kube::trimmed(text).ends_with('d') ? "; a day is 24h" : "";
+  const auto value = kube::parse_typed_duration(kube::trimmed(text));
   // The usual advice, "0s", would be refused too.
   if (!value && kube::trimmed(text) == "0" && range.minimum > 0)
     return wrong(flag, "\"0\" has no unit, and " + out_of_range(0, range, duration));
-  if (!value) return wrong(flag, kube::quoted(text) + ": " + value.error().detail + hint);
+  if (!value) return wrong(flag, kube::quoted(text) + ": " + value.error().detail);
   const std::string why = out_of_range(value->count(), range, duration);
   if (!why.empty()) return wrong(flag, why + ", not " + kube::one_line(text, 40));
   return *value;

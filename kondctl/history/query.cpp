@@ -19,10 +19,7 @@ constexpr std::size_t date_size = 10;  // "2024-01-15"
 /// Reads "24h" or "7d", also with "ago" behind it.
 std::optional<kube::Duration> parse_age(std::string_view text) {
   if (text.ends_with(" ago")) text.remove_suffix(4);
-  const bool is_days = text.size() > 1 && text.size() < 7 && text.ends_with('d') &&
-                       std::all_of(text.begin(), text.end() - 1, kube::is_digit);
-  if (is_days) return std::chrono::days{std::stoi(std::string(text))};
-  const auto age = kube::parse_duration(text);
+  const auto age = kube::parse_typed_duration(text);
   return age ? std::optional(*age) : std::nullopt;
 }
 

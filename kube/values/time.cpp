@@ -141,6 +141,28 @@ void append_fixed(std::string& text, std::uint64_t value, std::uint64_t scale, s
   text += unit;
 }
 
+Result<Duration> duration_in(std::string_view text, bool takes_days) {
+  const std::string example = R"(: write "90s", "5m" or "1h30m")";
+  if (text.empty()) return invalid_duration(text, "is empty" + example);
+  if (text.front() == '-' || text.front() == '+') return invalid_duration(text, "has a sign" + example);
+  std::int64_t total = 0;
+  using Fault = plugin::detail::DurationFault;
+  switch (plugin::detail::read_duration(text, total, takes_days)) {
+    case Fault::none: break;
+    case Fault::no_number: return invalid_duration(text, "is not understood" + example);
+    case Fault::no_unit: {
+      const bool plain = count_digits(text) == text.size() && text.size() < 10;
+      const std::string mine = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
+      return invalid_duration(text, "has no unit" + mine);
+    }
+    case Fault::unknown_unit:
+      return invalid_duration(
+          text, "has an unknown unit (known: " + std::string(takes_days ? "d, " : "") + "h, m, s, ms, us)" + example);
+    case Fault::too_long: return invalid_duration(text, "is too long");
+  }
+  return std::chrono::floor<Duration>(std::chrono::nanoseconds{total});
+}
+
 }  // namespace
 
 Result<WallTime> parse_rfc3339(std::string_view text) {
@@ -206,23 +228,11 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
 }
 
 Result<Duration> parse_duration(std::string_view text) {
-  const std::string example = R"(: write "90s", "5m" or "1h30m")";
-  if (text.empty()) return invalid_duration(text, "is empty" + example);
-  if (text.front() == '-' || text.front() == '+') return invalid_duration(text, "has a sign" + example);
-  std::int64_t total = 0;
-  using Fault = plugin::detail::DurationFault;
-  switch (plugin::detail::read_duration(text, total)) {
-    case Fault::none: break;
-    case Fault::no_number: return invalid_duration(text, "is not understood" + example);
-    case Fault::no_unit: {
-      const bool plain = count_digits(text) == text.size() && text.size() < 10;
-      const std::string mine = plain ? ": write \"" + std::string(text) + R"(s", "5m" or "1h30m")" : example;
-      return invalid_duration(text, "has no unit" + mine);
-    }
-    case Fault::unknown_unit: return invalid_duration(text, "has an unknown unit (known: h, m, s, ms, us)" + example);
-    case Fault::too_long: return invalid_duration(text, "is too long");
-  }
-  return std::chrono::floor<Duration>(std::chrono::nanoseconds{total});
+  return duration_in(text, false);
+}
+
+Result<Duration> parse_typed_duration(std::string_view text) {
+  return duration_in(text, true);
 }
 
 std::string to_string(Duration duration) {

@@ -143,13 +143,13 @@ std::string take_within(Condition& condition) {
   if (at == nowhere) return {};
   std::string typed = condition.name.substr(at + 1);
   condition.name.resize(at);
-  condition.within = plugin::parse_duration(typed).value_or(0);
+  condition.within = plugin::parse_typed_duration(typed).value_or(0);
   condition.of_cron_job = names_type(condition.kind, cron_job_names, "batch");
   if (condition.of_cron_job) condition.kind = "job";
   if (!names_type(condition.kind, "job jobs", "batch")) {
     condition.trouble = "only a Job or a CronJob takes @ and a duration";
   } else if (condition.within <= 0) {
-    condition.trouble = "after @ write a duration such as 90m or 2h; d is no unit, and a day is 24h";
+    condition.trouble = "after @ write a duration such as 90m, 2h or 1d";
   }
   return typed;
 }

@@ -13,6 +13,8 @@ namespace konductor::plugin {
 /// Microseconds, rounded down, as the host reads the same text. Empty where it is no such duration: no text, no unit, a
 /// sign, or more than 292 years.
 std::optional<std::int64_t> parse_duration(std::string_view text) noexcept;
+/// Like parse_duration(), and a day is 24 hours: "7d", "1d12h". Not for a field that Kubernetes reads as a duration.
+std::optional<std::int64_t> parse_typed_duration(std::string_view text) noexcept;
 
 // ---------------------------------------------------------------- implementation
 
@@ -30,7 +32,8 @@ inline constexpr DurationUnit duration_units[] = {{"ns", 1},
                                                   {"ms", 1'000'000},
                                                   {"s", 1'000'000'000},
                                                   {"m", 60'000'000'000},
-                                                  {"h", 3'600'000'000'000}};
+                                                  {"h", 3'600'000'000'000},
+                                                  {"d", 86'400'000'000'000}};
 
 inline constexpr std::int64_t longest_duration = std::numeric_limits<std::int64_t>::max();  // nanoseconds
 
@@ -73,7 +76,7 @@ inline bool add_duration(std::int64_t& total, std::string_view whole, std::strin
 enum class DurationFault { none, no_number, no_unit, unknown_unit, too_long };
 
 /// Adds the nanoseconds of `text` to `total`. The host uses this too, and explains the fault.
-inline DurationFault read_duration(std::string_view text, std::int64_t& total) noexcept {
+inline DurationFault read_duration(std::string_view text, std::int64_t& total, bool takes_days = false) noexcept {
   do {
     const std::string_view whole = take_digits(text);
     std::string_view fraction;
@@ -84,7 +87,7 @@ inline DurationFault read_duration(std::string_view text, std::int64_t& total) n
     if (whole.empty() && fraction.empty()) return DurationFault::no_number;
     if (text.empty()) return DurationFault::no_unit;
     const DurationUnit* unit = take_unit(text);
-    if (unit == nullptr) return DurationFault::unknown_unit;
+    if (unit == nullptr || (unit->name == "d" && !takes_days)) return DurationFault::unknown_unit;
     if (!add_duration(total, whole, fraction, unit->nanoseconds)) return DurationFault::too_long;
   } while (!text.empty());
   return DurationFault::none;
@@ -92,10 +95,14 @@ inline DurationFault read_duration(std::string_view text, std::int64_t& total) n
 
 }  // namespace detail
 
-inline std::optional<std::int64_t> parse_duration(std::string_view text) noexcept {
+inline std::optional<std::int64_t> parse_typed_duration(std::string_view text) noexcept {
   std::int64_t total = 0;
-  if (detail::read_duration(text, total) != detail::DurationFault::none) return std::nullopt;
+  if (detail::read_duration(text, total, true) != detail::DurationFault::none) return std::nullopt;
   return total / 1000;
+}
+
+inline std::optional<std::int64_t> parse_duration(std::string_view text) noexcept {
+  return text.find('d') == std::string_view::npos ? parse_typed_duration(text) : std::nullopt;
 }
 
 }  // namespace konductor::plugin

@@ -116,7 +116,7 @@ WRONG = {
     "ping": ("job/pong", "Deadlock: ", "ping > pong > ping"),
     "pong": ("job/ping@1h", "Deadlock: ", "pong > ping > pong"),
     "endless": ("cronjob/load", "InvalidCondition: ", "write cronjob/NAME@2h"),
-    "day": ("cronjob/load@1d", "InvalidCondition: ", "a day is 24h"),
+    "week": ("cronjob/load@1w", "InvalidCondition: ", "2h or 1d"),
     "secret": ("secret/tls=Exists", "Forbidden: ", "never reads Secrets"),
 }
 

@@ -99,7 +99,7 @@ TEST(Needs, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation)
       {{.labels = {{widget_label, "w"}, {"sync.konductor.io/Door", "d"}}}, "The kinds are: widget, door"},
       {{.labels = {{"konductor.io/widget", "w"}}}, "label konductor.io/widget must be called sync.konductor.io/widget"},
       {{.annotations = {{jobs::priority_annotation, "high"}}}, "priority is \"high\": write a whole number"},
-      {{.annotations = {{jobs::timeout_annotation, "1d"}}}, "a day is 24h"},
+      {{.annotations = {{jobs::timeout_annotation, "1w"}}}, "6h or 2d"},
       {{.annotations = {{jobs::timeout_annotation, "0s"}}}, "write a duration"},
       {{.annotations = {{jobs::on_failure_annotation, "skip"}}}, "write Fail or Wait"},
       {{.annotations = {{jobs::replacement_annotation, "true"}}}, "write Failed or TerminatingOrFailed"},

@@ -137,7 +137,7 @@ TEST(GateRuns, count_the_next_attempt_after_a_failure_only_for_a_pod) {
 TEST(GateRuns, say_what_is_wrong_with_a_duration) {
   const std::vector<std::pair<const char*, const char*>> cases = {
       {"cronjob/load", "write cronjob/NAME@2h"},     {"cronjob/load=Complete", "write cronjob/NAME@2h"},
-      {"cronjob/load@", "after @ write a duration"}, {"job/load@1d", "a day is 24h"},
+      {"cronjob/load@", "after @ write a duration"}, {"job/load@1w", "2h or 1d"},
       {"job/load@0s", "after @ write a duration"},   {"deployment/db@2h", "only a Job or a CronJob"},
       {"job/load@2h=Deleted", "leave out @2h"}};
   for (const auto& [text, words] : cases) EXPECT_THAT(judged(text, {}).message(), HasSubstr(words)) << text;
