@@ -3,6 +3,7 @@ konductor_library(core_model
     allowed_namespaces.cpp
     claim.cpp
     claim_lifetime.cpp
+    claim_list.cpp
     claim_writes.cpp
     event_write.cpp
     identity.cpp
@@ -25,6 +26,7 @@ konductor_library(core_model
     asking_order.hpp
     claim.hpp
     claim_lifetime.hpp
+    claim_list.hpp
     claim_writes.hpp
     command.hpp
     event_write.hpp

@@ -43,6 +43,8 @@ Result<std::string> value_for(const Settable& field, std::string_view text, cons
   if (field.choices->empty()) return std::string(text);
   for (const auto& choice : *field.choices)
     if (kube::in_lower_case(choice) == kube::in_lower_case(text)) return choice;
+  for (const auto& choice : *field.choices)
+    if (kube::is_same_word(choice, text)) return choice;
   return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), joined(*field.choices, " or "))};
 }
 
@@ -72,18 +74,18 @@ Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind) {
   return fields;
 }
 
-Result<std::pair<std::string, std::string>> item_field(std::string_view text, const core::KindDeclaration& kind) {
-  const std::string name = kube::in_lower_case(text.substr(0, text.find('=')));
-  text.remove_prefix(name.size() + 1);
+Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,
+                                                       const core::KindDeclaration& kind) {
   std::vector<std::string> names;
   for (const auto& field : settable_fields(kind)) {
-    if (kube::in_lower_case(names.emplace_back(field.name)) != name) continue;
-    auto value = text.empty() ? std::string{} : value_for(field, text, kind);
+    names.push_back(field.name + "=VALUE");
+    if (kube::in_lower_case(field.name) != option.name || !option.value) continue;
+    auto value = option.value->empty() ? std::string{} : value_for(field, *option.value, kind);
     if (!value) return Error{Errc::invalid, fmt::format("the {} {}", field.name, value.error().detail)};
     return std::pair(field.name, std::move(*value));
   }
-  return Error{Errc::invalid, fmt::format("a {} takes {} here. For units, write KIND/NAME=UNITS", kind.names.singular,
-                                          names.empty() ? "no field" : "only " + joined(names))};
+  return Error{Errc::invalid, fmt::format("a {} takes {} here. Write each primitive as KIND/NAME or KIND/NAME=UNITS",
+                                          kind.names.singular, names.empty() ? "no field" : "only " + joined(names))};
 }
 
 }  // namespace konductor::jobs

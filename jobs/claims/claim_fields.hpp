@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/model/kind.hpp"
+#include "core/model/claim_list.hpp"
 #include "jobs/workloads/job.hpp"
 #include "kube/values/error.hpp"
 
@@ -18,8 +18,8 @@ namespace konductor::jobs {
 /// Returns the members of the claim's spec. The error is the message for people.
 [[nodiscard]] Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind);
 
-/// Reads "FIELD=VALUE" of one item of a list, which comes before both annotations. An empty value means none.
-[[nodiscard]] Result<std::pair<std::string, std::string>> item_field(std::string_view text,
+/// Reads an option of one item of a list, which comes before both annotations. An empty value means none.
+[[nodiscard]] Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,
                                                                      const core::KindDeclaration& kind);
 
 }  // namespace konductor::jobs

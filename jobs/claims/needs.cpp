@@ -1,6 +1,7 @@
 #include "jobs/claims/needs.hpp"
 
 #include "core/model/asking_order.hpp"
+#include "core/model/claim_list.hpp"
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/eligibility.hpp"
 #include "jobs/claims/idle_annotations.hpp"
@@ -179,25 +180,36 @@ std::string read_path(std::string_view path, const Job& job, Need& need) {
   return {};
 }
 
-/// Reads "KIND/NAME" or "KIND/NAMESPACE/NAME", perhaps with "=UNITS".
-void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& reading) {
-  const std::string where = std::string("annotation ") + for_annotation + ": " + kube::quoted(item);
-  const auto equals = item.find('=');
-  const auto path = item.substr(0, equals);
-  const auto slash = path.find('/');
-  const auto* kind = kind_called(path.substr(0, slash), kinds);
-  if (slash == std::string_view::npos || kind == nullptr) {
-    return reading.refuse(
-        where + " is not KIND/NAME or KIND/NAMESPACE/NAME, perhaps with =UNITS. The kinds are: " + names_of(kinds) +
-        (slash == std::string_view::npos
-             ? ""
-             : fmt::format(". For another kind, give its plugin to `konductor {}`", job.type->program())));
-  }
+/// Returns what to write instead of an item that names no kind.
+std::string advice_on_item(std::string_view item, const Job& job, Kinds kinds) {
+  if (item.find('=') <= item.find('/')) return "An option must follow the KIND/NAME that it is for";
+  std::string advice;
+  for (const auto& kind : kinds)
+    if (!kind.for_job.word.empty())
+      advice = fmt::format("To wait for a Job or another object, move it to the annotation {}{}. ", prefix,
+                           kind.for_job.word);
+  return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, job.type->program());
+}
+
+void read_item(core::ListedClaim item, const Job& job, Kinds kinds, Reading& reading) {
+  const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.typed));
+  const auto* kind = item.kind;
+  if (kind == nullptr)
+    return reading.refuse(fmt::format("{} is not KIND/NAME of a primitive. {}. The kinds are: {}", where,
+                                      advice_on_item(item.typed, job, kinds), names_of(kinds)));
   Need need{.kind = kind, .primitive = {}, .units = 1};
-  if (const auto why = read_path(path.substr(slash + 1), job, need); !why.empty())
-    return reading.refuse(where + ": " + why);
-  if (equals != std::string_view::npos) {
-    const auto units = parse_units(item.substr(equals + 1), job);
+  if (const auto why = read_path(item.path, job, need); !why.empty()) return reading.refuse(where + ": " + why);
+  for (const auto& option : item.options) {
+    const std::string with = fmt::format("{} with {}: ", where, kube::quoted(option.typed));
+    const bool is_units = option.field.name == kube::in_lower_case(kind->units_field);
+    const auto field = item_field(option.field, *kind);
+    if (!is_units && !field) return reading.refuse(with + field.error().detail);
+    if (is_units ? item.units.has_value() : !need.fields.insert(*field).second)
+      return reading.refuse(with + to_string(need) + " has one already");
+    if (is_units) item.units = option.field.value.value_or("");
+  }
+  if (item.units) {
+    const auto units = parse_units(*item.units, job);
     if (!units || kind->units_field.empty())
       return reading.refuse(where + (kind->units_field.empty() ? ": this kind has no units" : how_to_write_units(job)));
     need.units = *units;
@@ -208,17 +220,6 @@ void read_item(std::string_view item, const Job& job, Kinds kinds, Reading& read
       std::ranges::any_of(std::span(reading.needs).first(reading.of_labels),
                           [kind](const Need& one) { return one.kind->units_field == kind->units_field; });
   (is_for_label ? add : add_with_units)(job, reading, where, std::move(need));
-}
-
-/// Reads "FIELD=VALUE", which belongs to the item before it.
-void read_item_field(std::string_view item, bool has_item, Reading& reading) {
-  const std::string where = std::string("annotation ") + for_annotation + ": " + kube::quoted(item);
-  if (!has_item) return reading.refuse(where + " must follow the KIND/NAME that it is for");
-  Need& need = reading.needs.back();
-  auto field = item_field(item, *need.kind);
-  if (!field) return reading.refuse(where + ": " + field.error().detail);
-  if (!need.fields.insert(std::move(*field)).second)
-    reading.refuse(where + ": " + to_string(need) + " has one already");
 }
 
 /// Returns what makes a workload wait for the lists in its annotations, for messages.
@@ -255,13 +256,8 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
 void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
   reading.of_labels = reading.needs.size();
-  for (const auto& item : items_of(job, for_annotation, has_wait_sign(job), reading)) {
-    if (item.find('=') < item.find('/') && kind_called(item.substr(0, item.find('=')), kinds) == nullptr) {
-      read_item_field(item, reading.needs.size() > reading.of_labels, reading);
-    } else {
-      read_item(item, job, kinds, reading);
-    }
-  }
+  for (auto& item : core::parse_claim_list(items_of(job, for_annotation, has_wait_sign(job), reading), kinds))
+    read_item(std::move(item), job, kinds, reading);
   for (const auto& kind : kinds) {
     if (kind.for_job.word.empty()) continue;
     const auto& key = keys.emplace_back(prefix + kind.for_job.word);

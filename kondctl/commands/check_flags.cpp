@@ -47,9 +47,10 @@ Result<void> take_check_flags(const RawCommandLine& raw, std::span<const core::K
     if (invocation.global.ns.empty()) invocation.global.ns = invocation.account.ns;
   }
   if (!raw.has("try")) return {};
+  const auto claims = claims_in_flag(raw.text("try"), kinds);
+  if (claims.size() > 1) return Error{Errc::bad_config, "--try takes one primitive. For another one, run check again"};
   auto tried =
-      parse_claim_flag(raw.text("try"), kinds,
-                       {command_to_try, "whose grants use nothing up and do not count as a run", "run check again"});
+      invocation_for(claims.front(), kinds, {command_to_try, "whose grants use nothing up and do not count as a run"});
   if (!tried)
     return Error{Errc::bad_config, fmt::format("--try {}: {}", kube::quoted(raw.text("try")), tried.error().detail)};
   tried->global = invocation.global;

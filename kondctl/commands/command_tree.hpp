@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/claim_list.hpp"
 #include "kondctl/commands/command_description.hpp"
 #include "kondctl/commands/options.hpp"
 
@@ -12,6 +13,8 @@
 #include <vector>
 
 namespace konductor::kondctl {
+
+using core::kind_named;
 
 /// The words that the user typed, before their values are checked.
 struct RawCommandLine {
@@ -66,9 +69,6 @@ class CommandTree {
 [[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
-/// Returns the kind with this singular, plural or short name, or null. Its API group may follow after a dot.
-[[nodiscard]] const core::KindDeclaration* kind_named(std::span<const core::KindDeclaration> kinds,
-                                                      std::string_view word);
 /// Returns the kind's first command with this action, or null.
 [[nodiscard]] const core::CommandDeclaration* command_for(const core::KindDeclaration& kind, core::Action action);
 /// Returns whether the command's claim asks the primitive to do something, and not for units. That is a further

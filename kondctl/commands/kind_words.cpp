@@ -32,18 +32,6 @@ bool is_view_word(std::string_view word, std::span<const KindDeclaration> kinds)
   return std::ranges::find(view_words, word) != view_words.end() && kind_named(kinds, word) == nullptr;
 }
 
-const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view word) {
-  for (const KindDeclaration& kind : kinds) {
-    if (word == kind.word() || word == kind.full_name()) return &kind;
-  }
-  const std::string_view name = word.substr(0, word.find('.'));
-  for (const KindDeclaration& kind : kinds) {
-    const bool is_in_group = name == word ? !kind.yields_name : word.substr(name.size() + 1) == kind.group;
-    if (is_in_group && !name.empty() && (name == kind.names.plural || name == kind.names.short_name)) return &kind;
-  }
-  return nullptr;
-}
-
 std::vector<std::string> host_fields(const KindDeclaration& kind) {
   if (kind.mode != core::Mode::granted) return {};
   std::vector<std::string> fields = {"ttl"};

@@ -3,6 +3,7 @@
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/commands/typed_words.hpp"
+#include "kondctl/commands/with_flag.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -92,7 +93,9 @@ std::string MissingKinds::sentence_about(std::string_view word) const {
 
 std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
                                             std::span<const core::KindDeclaration> kinds) {
-  std::vector<std::string> words = given_to("--with", args);
+  std::vector<std::string> words;
+  for (const std::string& value : given_to("--with", args))
+    for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.typed);
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
   if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);

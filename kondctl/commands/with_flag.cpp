@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
@@ -18,13 +19,6 @@ using core::Action;
 using core::CommandDeclaration;
 using core::KindDeclaration;
 
-/// Cuts the text up to the separator off `rest`, and returns it without blanks at its ends.
-std::string cut_off(std::string_view& rest, char separator) {
-  const std::string_view first = rest.substr(0, rest.find(separator));
-  rest.remove_prefix(std::min(first.size() + 1, rest.size()));
-  return std::string(kube::trimmed(first));
-}
-
 Error mistake(std::string why) {
   return {Errc::bad_config, std::move(why)};
 }
@@ -33,88 +27,83 @@ const CommandDeclaration* command_to_run(const KindDeclaration& kind) {
   return kind.mode == core::Mode::granted ? command_for(kind, Action::run) : nullptr;
 }
 
-Result<const KindDeclaration*> kind_to_hold(const std::string& word, std::span<const KindDeclaration> kinds,
-                                            const ClaimFlag& syntax) {
-  std::vector<std::string> words;
-  for (const KindDeclaration& kind : kinds) {
-    if (syntax.command_of(kind) == nullptr) continue;
-    if (kind_named(kinds, kube::in_lower_case(word)) == &kind) return &kind;
-    words.push_back(kind.word());
-  }
-  return mistake(
-      fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds, joined(words)));
-}
-
-/// Takes "FLAG" or "FLAG=VALUE". The host's flags are the same for all claims, so only the kind's own are allowed.
-Result<std::string> own_flag(std::string_view text, const CommandDeclaration& command, const ClaimFlag& syntax) {
-  const bool has_value = text.find('=') != std::string_view::npos;
-  std::string name = cut_off(text, '=');
-  name.erase(0, name.find_first_not_of('-'));
+/// The host's flags are the same for all claims, so only the kind's own are allowed.
+Result<std::string> own_flag(const core::ListedOption& option, const CommandDeclaration& command) {
   std::vector<std::string> names;
   for (const core::FlagDeclaration& flag : command.flags) {
     const bool is_switch = flag.type == core::ValueType::boolean;
-    if (flag.name == name && (has_value || is_switch))
-      return fmt::format("--{}={}", name, has_value ? kube::trimmed(text) : "true");
+    if (flag.name == option.flag.name && (option.flag.value || is_switch))
+      return fmt::format("--{}={}", flag.name, option.flag.value.value_or("true"));
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
   }
-  return mistake(fmt::format("after a comma comes a flag of this kind ({}). For another primitive, {}",
-                             names.empty() ? "it has none" : joined(names), syntax.for_another));
+  return mistake(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}",
+                             names.empty() ? "it has none" : joined(names), kube::quoted(option.typed)));
 }
 
 }  // namespace
 
-Result<Invocation> parse_claim_flag(std::string_view rest, std::span<const KindDeclaration> kinds,
-                                    const ClaimFlag& syntax) {
-  const std::string first = cut_off(rest, ',');
-  std::string_view units = first;
-  const std::string path = cut_off(units, '=');
-  std::string_view behind_kind = path;
-  const auto kind = kind_to_hold(path.find('/') == std::string::npos ? "" : cut_off(behind_kind, '/'), kinds, syntax);
-  if (!kind) return kind.error();
-  const std::string_view name = kube::trimmed(behind_kind);
-  if (name.empty() || name.starts_with('-')) return mistake("the name is missing, or begins with a dash");
-  const CommandDeclaration& command = *syntax.command_of(**kind);
-  std::vector<std::string> words = {(*kind)->word(), command.verb, std::string(name)};
-  if (first.find('=') != std::string::npos) {
-    const auto* flag = command.flag_for("spec." + (*kind)->units_field);
-    if (flag == nullptr) return mistake("this kind has no units");
-    words.push_back(fmt::format("--{}={}", flag->name, kube::trimmed(units)));
+std::vector<core::ListedClaim> claims_in_flag(std::string_view value, std::span<const KindDeclaration> kinds) {
+  std::vector<std::string> words;
+  while (words.empty() || !kube::trimmed(value).empty()) {
+    words.emplace_back(value.substr(0, value.find(',')));
+    value.remove_prefix(std::min(words.back().size() + 1, value.size()));
   }
-  while (!rest.empty()) {
-    auto flag = own_flag(cut_off(rest, ','), command, syntax);
+  return core::parse_claim_list(words, kinds);
+}
+
+Result<Invocation> invocation_for(const core::ListedClaim& claim, std::span<const KindDeclaration> kinds,
+                                  const ClaimFlag& syntax) {
+  if (claim.kind == nullptr || syntax.command_of(*claim.kind) == nullptr) {
+    std::vector<std::string> names;
+    for (const KindDeclaration& kind : kinds)
+      if (syntax.command_of(kind) != nullptr) names.push_back(kind.word());
+    return mistake(
+        fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds, joined(names)));
+  }
+  if (claim.path.empty() || claim.path.starts_with('-')) return mistake("the name is missing, or begins with a dash");
+  const CommandDeclaration& command = *syntax.command_of(*claim.kind);
+  std::vector<std::string> words = {claim.kind->word(), command.verb, claim.path};
+  if (claim.units) {
+    const auto* flag = command.flag_for("spec." + claim.kind->units_field);
+    if (flag == nullptr) return mistake("this kind has no units");
+    words.push_back(fmt::format("--{}={}", flag->name, *claim.units));
+  }
+  for (const core::ListedOption& option : claim.options) {
+    auto flag = own_flag(option, command);
     if (!flag) return flag.error();
     words.push_back(std::move(*flag));
   }
   if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
-  CommandLine line = parse_command_line(words, {*kind, 1});
+  CommandLine line = parse_command_line(words, {claim.kind, 1});
   if (auto* invocation = std::get_if<Invocation>(&line)) return std::move(*invocation);
   return mistake(why_refused(std::get<Farewell>(line)));
 }
 
 std::string why_refused(const Farewell& farewell) {
-  std::string_view said = farewell.err;
-  cut_off(said, ':');  // the name of the program
-  return std::string(kube::trimmed(said));
+  // The name of the program stands before the colon.
+  return std::string(kube::trimmed(farewell.err.substr(farewell.err.find(':') + 1)));
 }
 
 Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values, const Invocation& run,
                                                  std::span<const KindDeclaration> kinds) {
-  if (values.size() > most_with)
-    return mistake(fmt::format("--with is given {} times, and the limit is {}", values.size(), most_with));
+  std::vector<core::ListedClaim> claims;
+  for (const std::string& value : values) std::ranges::move(claims_in_flag(value, kinds), std::back_inserter(claims));
+  if (claims.size() > most_with)
+    return mistake(fmt::format("--with names {} primitives, and the limit is {}", claims.size(), most_with));
   if (!values.empty() && run.action == Action::run && run.claim.holding.keep)
     return mistake(
         "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
         "others");
   std::vector<Invocation> all;
-  for (const std::string& value : values) {
-    auto one = parse_claim_flag(value, kinds, {command_to_run, "that can be held", "repeat --with"});
-    if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(value), one.error().detail));
+  for (const core::ListedClaim& claim : claims) {
+    auto one = invocation_for(claim, kinds, {command_to_run, "that can be held"});
+    if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(claim.typed), one.error().detail));
     const HoldingOptions& holding = run.claim.holding;
     if (one->kind->holders_report && run.action == Action::hold && !holding.stdio)
       return mistake(
           fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
                       "`hold --stdio`",
-                      kube::quoted(value)));
+                      kube::quoted(claim.typed)));
     ClaimOptions options = run.claim;
     options.identity = one->claim.identity;
     options.wait = options.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/claim_list.hpp"
 #include "kondctl/commands/options.hpp"
 #include "kube/values/error.hpp"
 
@@ -19,14 +20,16 @@ inline constexpr std::size_t most_with = 32;
 struct ClaimFlag {
   const core::CommandDeclaration* (*command_of)(const core::KindDeclaration&);  // null for a kind that it refuses
   const char* which_kinds;                                                      // in errors, after "a kind"
-  const char* for_another;  // in errors: how to name a second primitive
 };
-/// Reads KIND/[NAMESPACE/]NAME[=UNITS][,FLAG[=VALUE]...] as the command line that would ask for this claim.
-[[nodiscard]] Result<Invocation> parse_claim_flag(std::string_view rest, std::span<const core::KindDeclaration> kinds,
-                                                  const ClaimFlag& syntax);
+/// Returns the claims in the value of such a flag, at least one.
+[[nodiscard]] std::vector<core::ListedClaim> claims_in_flag(std::string_view value,
+                                                            std::span<const core::KindDeclaration> kinds);
+/// Returns the command line that would ask for this claim.
+[[nodiscard]] Result<Invocation> invocation_for(const core::ListedClaim& claim,
+                                                std::span<const core::KindDeclaration> kinds, const ClaimFlag& syntax);
 
-/// Reads the values of --with. Each becomes the command line that would run a command under that claim alone, with the
-/// host's flags of `run`.
+/// Reads the values of --with. Each claim becomes the command line that would run a command under that claim alone,
+/// with the host's flags of `run`.
 [[nodiscard]] Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values,
                                                                const Invocation& run,
                                                                std::span<const core::KindDeclaration> kinds);

@@ -44,7 +44,7 @@ TEST(With, says_what_is_wrong) {
   for (const auto& [value, words] :
        {std::pair("z", "write KIND/NAME"), std::pair("party/z", "can be held: widget"),
         std::pair("widget/", "name is missing"), std::pair("widget/--help", "begins with a dash"),
-        std::pair("widget/z=0", "--size"), std::pair("widget/z,widget/y", "repeat --with"),
+        std::pair("widget/z=0", "--size"), std::pair("widget/z,y", "comes KIND/NAME"),
         std::pair("widget/z,ttl=1s", "size=VALUE"), std::pair("widget/team/m", "named twice")})
     EXPECT_THAT(asked({value}), HasSubstr(words)) << value;
   EXPECT_THAT(asked(std::vector<std::string>(33, "widget/z")), HasSubstr("the limit is 32"));
