@@ -230,6 +230,7 @@ ExitCode carry_out(Invocation& invocation, const Understood& understood, Console
     case Invocation::Purpose::dashboard:
     case Invocation::Purpose::action: break;
   }
+  if (invocation.dry_run == DryRun::client) return print_manifest(invocation, console);
   const auto has_work = resolve_retry_after(invocation, kube::wall_now());
   if (!has_work) return report(console, has_work.error());
   if (*has_work && !reports_no_units(invocation)) return act(invocation, understood, console, started);

@@ -71,6 +71,12 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   if (waits) add_host_flag(app, "timeout", "DURATION", timeout_help);
   if (leaf.command != nullptr) add_declared_flags(app, leaf);
   if (leaf.action == Action::create || leaf.action == Action::set) add_primitive_flags(app, *leaf.kind);
+  if (leaf.action == Action::create && !declares(leaf.command, "dry-run")) {
+    add_host_flag(app, "dry-run", "client|server|none",
+                  "Store nothing; -o yaml prints the manifest. client needs no cluster, and server also validates");
+  }
+  if (leaf.action == Action::delete_ && !declares(leaf.command, "ignore-not-found"))
+    app.add_flag("--ignore-not-found", raw_.ignore_not_found, "Exit with 0 if the object does not exist");
 }
 
 // If the kind declares a flag of one of these names, the kind's flag counts.

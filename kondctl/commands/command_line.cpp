@@ -59,6 +59,13 @@ Result<void> check_format(const std::string& text, Format& format) {
   return Error{Errc::bad_config, "-o must be json, yaml, name, wide or table, not " + kube::quoted(text), 0};
 }
 
+std::optional<DryRun> parse_dry_run(std::string_view text) {
+  const std::string word = kube::in_lower_case(kube::trimmed(text));
+  if (word == "client" || word == "true") return DryRun::client;
+  if (word == "none" || word == "false") return DryRun::none;
+  return word == "server" ? std::optional(DryRun::server) : std::nullopt;
+}
+
 Result<void> check_namespace(const std::string& ns) {
   const std::string why = ns.empty() ? std::string{} : kube::why_not_dns_label(ns);
   if (why.empty()) return {};
@@ -294,6 +301,12 @@ Result<Invocation> checked(const RawCommandLine& raw, const std::string& partici
   invocation.folder = raw.folder;
   invocation.seed = raw.seed;
   invocation.spec = raw.spec;
+  invocation.ignore_not_found = raw.ignore_not_found;
+  const auto dry_run = parse_dry_run(raw.has("dry-run") ? raw.text("dry-run") : "none");
+  if (!dry_run)
+    return Error{Errc::bad_config,
+                 "--dry-run must be client, server or none, not " + kube::quoted(raw.text("dry-run"))};
+  invocation.dry_run = *dry_run;
   if (const auto ok = check_format(raw.format, invocation.global.output); !ok) return ok.error();
   if (const auto ok = check_namespace(raw.global.ns); !ok) return ok.error();
   if (const auto ok = take_view_flags(raw, invocation); !ok) return ok.error();
@@ -342,6 +355,9 @@ std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
     word = with_long_name(command, word);
     const bool has_value = i + 1 < words.size() && (words[i + 1] == "true" || words[i + 1] == "false");
     if (is_switch(command, word) && !has_value) word += "=true";
+    const bool is_dry_run = word == "--dry-run" && command != nullptr && command->action == Action::create &&
+                            std::ranges::count(command->flags, word.substr(2), &core::FlagDeclaration::name) == 0;
+    if (is_dry_run && (i + 1 == words.size() || !parse_dry_run(words[i + 1]))) word += "=client";
   }
   return words;
 }

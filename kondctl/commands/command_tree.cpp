@@ -344,6 +344,7 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
     std::ranges::sort(description.values);
   }
   if (OptionDescription* lifetime = description.option("--lifetime")) lifetime->values = {"pod", "ttl"};
+  if (OptionDescription* dry_run = description.option("--dry-run")) dry_run->values = {"client", "server", "none"};
   if (leaf.command == nullptr) return;
   const bool of_primitive =
       leaf.action == Action::create || leaf.action == Action::set || leaf.action == Action::evaluate;

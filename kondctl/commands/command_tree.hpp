@@ -28,6 +28,7 @@ struct RawCommandLine {
   bool wait = false;
   bool keep = false;
   bool stdio = false;
+  bool ignore_not_found = false;
   std::string format = "table";
   std::string topic;
   std::string folder;

@@ -13,6 +13,7 @@
 namespace konductor::kondctl {
 
 enum class Format { table, wide, json, yaml, name };
+enum class DryRun { none, client, server };
 
 struct GlobalOptions {
   std::string ns;  // -n; empty: the Pod's namespace, else the kubeconfig's
@@ -101,6 +102,8 @@ struct Invocation {
   std::string name_ns;  // the namespace that was typed with the name, as NAMESPACE/NAME; empty: none was
   bool all_namespaces = false;
   bool watch = false;
+  bool ignore_not_found = false;
+  DryRun dry_run = DryRun::none;
   std::string topic;   // for completion, explain, manual and why: the shell, the field, the kind or the object
   std::string folder;  // for manual: the directory for all pages
   std::string seed;    // for plugin_verify, as it was typed; `topic` is the file

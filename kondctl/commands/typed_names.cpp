@@ -1,5 +1,6 @@
 #include "kondctl/commands/typed_names.hpp"
 
+#include "core/model/claim_list.hpp"
 #include "core/model/identity.hpp"
 #include "kondctl/commands/flag_value.hpp"
 #include "kondctl/commands/typed_words.hpp"
@@ -56,6 +57,12 @@ std::string warning_on_as(std::span<const std::string> args) {
         kube::quoted(value));
   }
   return {};
+}
+
+std::string kind_as_namespace(const Invocation& invocation) {
+  if (invocation.kind == nullptr || core::kind_named({invocation.kind, 1}, invocation.name_ns) == nullptr) return {};
+  return fmt::format(R"(in {0}/{1}, kondctl took "{0}" for a namespace. If you mean the kind, write only {1})",
+                     invocation.name_ns, invocation.name);
 }
 
 }  // namespace konductor::kondctl

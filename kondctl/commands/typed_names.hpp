@@ -15,4 +15,7 @@ namespace konductor::kondctl {
 /// kubectl takes --as for a user to act as. Returns a warning if its value looks like one, or else an empty text.
 [[nodiscard]] std::string warning_on_as(std::span<const std::string> args);
 
+/// Returns a sentence for an object that was not found, if its name was typed as KIND/NAME. Otherwise it is empty.
+[[nodiscard]] std::string kind_as_namespace(const Invocation& invocation);
+
 }  // namespace konductor::kondctl

@@ -33,6 +33,8 @@ ExitCode wait(Session& session);
 ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds);
 /// These create, change, reset and delete the primitive itself.
 ExitCode create(Session& session);
+/// `create --dry-run=client`, which needs no cluster.
+ExitCode print_manifest(const Invocation& invocation, Console& console);
 ExitCode set(Session& session);
 ExitCode reset(Session& session);
 ExitCode remove(Session& session);
@@ -60,7 +62,7 @@ ExitCode list_plugins(const core::PluginRegistry& plugins, Format format, Consol
 /// Prints an error, and returns its exit code.
 ExitCode report(Console& console, const Error& error);
 
-/// If the command failed because a right was missing, prints the role that gives this right.
+/// Says what the user may have meant. If a right was missing, prints the role that gives this right.
 void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds);
 
 /// Returns --timeout, another jitter for each process, and how often people are told that they wait.

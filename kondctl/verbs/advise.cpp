@@ -1,12 +1,35 @@
 #include "kondctl/client/missing_role.hpp"
+#include "kondctl/commands/typed_names.hpp"
 #include "kondctl/verbs/actions.hpp"
 
 #include <algorithm>
 
 namespace konductor::kondctl {
+namespace {
+
+/// Returns whether --timeout alone was given, and --wait would have made the command wait.
+bool has_not_waited(const Session& session, ExitCode code) {
+  const Invocation& typed = session.invocation;
+  if (!typed.claim.timeout || typed.claim.wait || typed.claim.holding.stdio) return false;
+  if (typed.action == core::Action::join) return code == ExitCode::done && !typed.kind->wait.open_phase.empty();
+  return session.console.has_said("--wait waits");  // --conflict-exit-code can make any code of this
+}
+
+/// A user without rights in a namespace is refused there, even if it does not exist.
+bool has_found_nothing(const Session& session, ExitCode code) {
+  return !session.command_exited &&
+         (code == ExitCode::no_such_object ||
+          session.console.has_said("in the namespace \"" + session.invocation.name_ns + '"'));
+}
+
+}  // namespace
 
 void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds) {
+  if (has_not_waited(session, code))
+    session.console.note("did not wait, because --timeout does not imply --wait: give both");
   if (code == ExitCode::done) return;
+  if (const auto note = kind_as_namespace(session.invocation); !note.empty() && has_found_nothing(session, code))
+    session.console.error(note);
   if (session.withholds_credentials() &&
       (session.console.has_said("unauthorized") || session.console.has_said("system:anonymous"))) {
     return session.console.note("the credentials of the kubeconfig are not sent to an http:// server: use https://");

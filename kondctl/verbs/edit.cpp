@@ -1,5 +1,6 @@
 #include "core/decision/description.hpp"
 #include "core/model/primitive.hpp"
+#include "kondctl/commands/typed_names.hpp"
 #include "kondctl/dialogue/retry_delay.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kondctl/edits/value_reset.hpp"
@@ -37,20 +38,20 @@ std::string resource_text(const Session& session) {
   return to_string(session.invocation.kind->primitive_resource()) + " " + kube::to_string(session.primitive());
 }
 
-void print(Session& session, const json& object, const std::string& sentence) {
-  const Format format = session.invocation.global.output;
-  if (format == Format::json || format == Format::yaml) {
-    session.console.print(to_text(object, format));
-  } else if (format == Format::name) {
-    session.console.print(resource_line(session.invocation.kind->names.singular, session.invocation.kind->group,
-                                        session.invocation.name));
-  } else {
-    session.console.print(sentence + "\n");
-  }
+std::string result_of_edit(const Invocation& invocation, const json& object, const std::string& sentence) {
+  const Format format = invocation.global.output;
+  if (format == Format::json || format == Format::yaml) return to_text(object, format);
+  if (format == Format::name)
+    return resource_line(invocation.kind->names.singular, invocation.kind->group, invocation.name);
+  return sentence + (invocation.dry_run == DryRun::none ? "\n" : " (dry run)\n");
 }
 
-std::string with_fields(const std::string& text, const Session& session) {
-  const std::string fields = described(session.invocation.fields);
+void print(Session& session, const json& object, const std::string& sentence) {
+  session.console.print(result_of_edit(session.invocation, object, sentence));
+}
+
+std::string with_fields(const std::string& text, const Invocation& invocation) {
+  const std::string fields = described(invocation.fields);
   return fields.empty() ? text : text + ": " + fields;
 }
 
@@ -106,7 +107,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
     return code;
   };
   const auto succeed = [&session](const json& object) {
-    print(session, object, with_fields("reset " + subject(session), session));
+    print(session, object, with_fields("reset " + subject(session), session.invocation));
     if (const std::string why = why_not_ready(object); !why.empty())
       session.console.note("the reset takes effect when " + subject(session) + " is ready again: " + why);
     return ExitCode::done;
@@ -140,18 +141,29 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
 
 }  // namespace
 
+ExitCode print_manifest(const Invocation& invocation, Console& console) {
+  json object = compose_primitive(*invocation.kind, invocation.name, invocation.fields);
+  // As with kubectl, the manifest has a namespace only if the user has named one.
+  const kube::NamespacedName name{invocation.name_ns.empty() ? invocation.global.ns : invocation.name_ns,
+                                  invocation.name};
+  if (!name.ns.empty()) object["metadata"]["namespace"] = name.ns;
+  const std::string created = fmt::format("created {} {}", invocation.kind->names.singular, kube::to_string(name));
+  console.print(result_of_edit(invocation, object, with_fields(created, invocation)));
+  return ExitCode::done;
+}
+
 ExitCode create(Session& session) {
   const Invocation& invocation = session.invocation;
   const json object = compose_primitive(*invocation.kind, invocation.name, invocation.fields);
-  const auto request = kube::create(invocation.kind->primitive_resource(), session.primitive().ns, object);
-  const auto made =
-      session.ask(kube::strict(request), "create " + resource_text(session), session.limit(Session::for_objects));
+  auto request = kube::strict(kube::create(invocation.kind->primitive_resource(), session.primitive().ns, object));
+  if (invocation.dry_run == DryRun::server) request.target += "&dryRun=All";
+  const auto made = session.ask(request, "create " + resource_text(session), session.limit(Session::for_objects));
   if (!made) {
     Error error = made.error();
     if (error.code == Errc::already_exists) error.detail += how_to_change(*invocation.kind);
     return report(session.console, error);
   }
-  print(session, *made, with_fields("created " + subject(session), session));
+  print(session, *made, with_fields("created " + subject(session), invocation));
   remark_on(session, *made);
   return ExitCode::done;
 }
@@ -170,7 +182,7 @@ ExitCode set(Session& session) {
     session.console.error(lacked->sentence + ", because " + subject(session) + " has no " + lacked->path);
     return ExitCode::usage;
   }
-  print(session, *changed, with_fields("set " + subject(session), session));
+  print(session, *changed, with_fields("set " + subject(session), invocation));
   remark_on(session, *changed);
   const std::string in_vain = why_in_vain(*invocation.kind, subject(session), *changed);
   if (!in_vain.empty()) session.console.note(in_vain);
@@ -200,6 +212,10 @@ ExitCode remove(Session& session) {
   const kube::MonoTime until = session.limit(Session::for_objects);
   while (true) {
     const auto object = session.ask(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
+    if (!object && object.error().code == Errc::not_found && session.invocation.ignore_not_found) {
+      if (const auto note = kind_as_namespace(session.invocation); !note.empty()) session.console.note(note);
+      return ExitCode::done;
+    }
     if (!object) return report(session.console, object.error());
     const kube::Preconditions same{kube::text_at(*object, "metadata.uid"), {}};
     const auto gone = session.ask(kube::delete_object(kind.primitive_resource(), name, same),
