@@ -118,6 +118,16 @@ Result<Identity> identify(const Surroundings& surroundings, const std::optional<
   return identity;
 }
 
+std::string warning_on_holder(const Surroundings& surroundings, const std::string& ns, const std::string& name) {
+  const auto pod = identify(surroundings, std::nullopt, {});
+  const std::string& own = pod && pod->pod ? pod->pod_namespace : surroundings.pod_namespace;
+  if (own.empty() || own == ns || !why_not_this_pod(surroundings).empty()) return {};
+  return fmt::format(
+      "with --holder, {0} means {1}/{0} in the kubeconfig's namespace, and not {2}/{0} in this Pod's (POD_NAMESPACE). "
+      "These are two objects: choose one with --namespace",
+      name, ns, own);
+}
+
 Result<std::string> namespace_of_claim(const Identity& holder, const std::string& ns, bool is_meant) {
   const std::string& own = holder.pod_namespace;
   if (!holder.pod || own.empty() || own == ns) return ns;

@@ -58,6 +58,10 @@ std::string advice_on_pod_variables(const Surroundings& surroundings, std::strin
 Result<Identity> identify(const Surroundings& surroundings, const std::optional<std::string>& holder,
                           const std::string& slot);
 
+/// With --holder a name without a namespace is looked up in `ns`, which is the kubeconfig's. Returns a warning if this
+/// process runs in a Pod of another namespace, whose other callers would take another lock. Otherwise it is empty.
+std::string warning_on_holder(const Surroundings& surroundings, const std::string& ns, const std::string& name);
+
 /// Returns the namespace of this holder's claims: that of its Pod, or else `ns`. `is_meant` says whether the user gave
 /// `ns` for the claim, as in `-n NS NAMESPACE/NAME`. It is then an error if the Pod is in another namespace.
 Result<std::string> namespace_of_claim(const Identity& holder, const std::string& ns, bool is_meant);

@@ -79,6 +79,13 @@ Session::Session(std::shared_ptr<Cluster> cluster, const Invocation& command, Co
   if (!ns_.empty()) return;
   const auto who = identity();
   ns_ = who && !who->pod_namespace.empty() ? who->pod_namespace : cluster_->default_ns;
+  const auto warn_of = [this](const Invocation& one) {
+    if (!one.claim.holder || !one.name_ns.empty()) return;
+    if (const auto text = warning_on_holder(cluster_->surroundings, ns_, one.name); !text.empty())
+      console.warning(text);
+  };
+  warn_of(command);
+  std::ranges::for_each(command.with, warn_of);
 }
 
 Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Console& console, kube::MonoTime started,

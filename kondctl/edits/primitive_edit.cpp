@@ -8,6 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <fmt/format.h>
+#include <set>
 #include <string_view>
 
 namespace konductor::kondctl {
@@ -84,6 +86,36 @@ std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind, const c
     }
   }
   return std::nullopt;
+}
+
+std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& command,
+                                           std::span<const core::FixedValue> fields) {
+  std::vector<ImpliedObject> implied;
+  std::set<std::string> asked_for;
+  for (const core::FixedValue& field : fields) {
+    const core::FlagDeclaration* flag = command.flag_for(field.path);
+    const std::string parent = field.path.substr(0, field.path.rfind('.'));
+    if (flag == nullptr || !parent.starts_with("spec.") || parent.find('[') != std::string::npos) continue;
+    if (kube::is_same_word(flag->name, shown_name(parent))) asked_for.insert(parent);
+    if (std::ranges::count(implied, parent, &ImpliedObject::path) == 0) implied.push_back({flag->name, parent});
+  }
+  std::erase_if(implied, [&asked_for](const ImpliedObject& one) { return asked_for.contains(one.path); });
+  return implied;
+}
+
+std::string warning_on_implied(const core::KindDeclaration& kind, const ImpliedObject& implied, const json& before,
+                               const json& after) {
+  const json* added = kube::find_path(after, implied.path);
+  if (added == nullptr || kube::find_path(before, implied.path) != nullptr) return {};
+  const json schema = json::parse(kind.spec_schema, nullptr, false);
+  const json* field = field_schema(schema, implied.path);
+  json undo = json::object();
+  kube::set_path(undo, implied.path, json(nullptr));
+  return fmt::format(
+      "--{} has turned on {}, which is now {}. {} To turn it off: kubectl patch {} {} -n {} --type=merge -p '{}'",
+      implied.flag, implied.path, added->dump(),
+      field == nullptr ? std::string{} : kube::text_at(*field, "description"), kind.full_name(),
+      kube::text_at(after, "metadata.name"), kube::text_at(after, "metadata.namespace"), undo.dump());
 }
 
 std::string how_to_change(const core::KindDeclaration& kind) {

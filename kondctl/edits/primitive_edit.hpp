@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 /// Returns the object for `create`, from the values of declared flags.
 namespace konductor::kondctl {
@@ -31,5 +32,17 @@ struct LackedFlag {
 [[nodiscard]] std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind,
                                                     const core::CommandDeclaration& command,
                                                     std::span<const core::FixedValue> fields);
+
+/// An object in the spec that a flag makes in passing, because it sets one of its fields.
+struct ImpliedObject {
+  std::string flag;
+  std::string path;  // "spec.perTag"
+};
+/// Leaves out an object if a given flag has its name, as --per-tag has: the user then asks for it.
+[[nodiscard]] std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& command,
+                                                         std::span<const core::FixedValue> fields);
+/// Returns a warning if only `after` has the object, with its meaning and the way back. Otherwise it is empty.
+[[nodiscard]] std::string warning_on_implied(const core::KindDeclaration& kind, const ImpliedObject& implied,
+                                             const nlohmann::json& before, const nlohmann::json& after);
 
 }  // namespace konductor::kondctl

@@ -171,6 +171,14 @@ ExitCode create(Session& session) {
 ExitCode set(Session& session) {
   const Invocation& invocation = session.invocation;
   const kube::NamespacedName name = session.primitive();
+  const auto implied = implied_objects(*invocation.command, invocation.fields);
+  Result<json> before(boost::system::in_place_value, json::object());
+  if (!implied.empty()) {
+    before = session.ask(kube::get(invocation.kind->primitive_resource(), name), "get " + resource_text(session),
+                         session.limit(Session::for_objects));
+    // The right to patch is enough for the change itself.
+    if (!before && before.error().code != Errc::forbidden) return report(session.console, before.error());
+  }
   const auto patch = kube::merge_patch(invocation.kind->primitive_resource(), name, compose_change(invocation.fields));
   const auto changed =
       session.ask(kube::strict(patch), "patch " + resource_text(session), session.limit(Session::for_objects));
@@ -183,6 +191,10 @@ ExitCode set(Session& session) {
     return ExitCode::usage;
   }
   print(session, *changed, with_fields("set " + subject(session), invocation));
+  for (const ImpliedObject& one : implied) {
+    const std::string warning = before ? warning_on_implied(*invocation.kind, one, *before, *changed) : "";
+    if (!warning.empty()) session.console.warning(warning);
+  }
   remark_on(session, *changed);
   const std::string in_vain = why_in_vain(*invocation.kind, subject(session), *changed);
   if (!in_vain.empty()) session.console.note(in_vain);
