@@ -22,6 +22,32 @@ std::string primitive_path(const Job& job, const Need& need) {
   return fmt::format("{}/{}/{}", need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
 }
 
+std::string name_in_queue(const Job& job, const Need& need) {
+  std::string text = fmt::format(" {}={}", primitive_path(job, need), need.units);
+  for (const auto& [name, value] : need.fields) text += fmt::format(",{}={}", name, value);
+  return text;
+}
+
+/// Returns a demand that is in no queue yet. Returns nothing unless the Job waits, and only for grants.
+std::optional<Demand> demand_for_held(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
+  if (job == nullptr || !job->suspended || job->is_over()) return std::nullopt;
+  Demand demand{.queue = {}, .primitives = {}, .priority = needs.terms.priority.value_or(0), .created = job->created};
+  for (const auto& need : needs.all) {
+    if (need.kind->mode != Mode::granted && !is_met(need, claims)) return std::nullopt;
+    if (need.is_held()) demand.primitives.push_back(primitive_path(*job, need));
+  }
+  return demand;
+}
+
+std::span<const Need> consumed_of(const Needs& needs) {
+  return {std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); }), needs.all.end()};
+}
+
+bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
+  return std::ranges::any_of(needs.all,
+                             [&claims](const Need& need) { return need.is_held() && !is_met(need, claims); });
+}
+
 /// Drops what a suspended Job no longer asks for, and what it is asked to give back before it has started. A refused
 /// claim goes too: its successor is served as soon as the primitive allows the Job's namespace.
 Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kube::WallTime now) {
@@ -65,14 +91,42 @@ bool has_prospects(const core::Claim& claim) {
          !claim.status.reason.ends_with(core::not_found_suffix);
 }
 
+bool is_awaited(const KeptClaim& kept) {
+  return kept.kind->mode == Mode::granted && !kept.holds() && !kept.claim.stands_by();
+}
+
+bool awaits_held(const KeptClaim& kept) {
+  return is_awaited(kept) && !kept.kind->consumes();
+}
+
+bool is_held_grant(const KeptClaim& kept) {
+  return kept.holds() && !kept.kind->consumes();
+}
+
+bool only_reserves(const KeptClaim& kept) {
+  return kept.claim.spec.intent == core::Intent::reserve && has_prospects(kept.claim);
+}
+
+/// A consumed grant comes with time, whoever holds what. So the Job keeps its other grants unless that takes long.
+Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
+                   const Situation& situation) {
+  const auto held = std::ranges::find_if(claims, is_held_grant);
+  if (held == claims.end() || awaited.claim.status.is_reserved || situation.insists_on_turn) return {};
+  const bool is_deferred = only_reserves(awaited) && consumed_of(needs).size() == 1;
+  if (situation.waited < long_wait && !situation.follows_throttled && !is_deferred) return {};
+  // The brief wait begins again after `defer`. So a grant that the operator has just recorded still starts the Job.
+  return only_reserves(awaited) ? Step{Step::Kind::give_back, nullptr, &*held}
+                                : Step{Step::Kind::defer, nullptr, &awaited};
+}
+
 /// A Job that waits for one grant gives back the others. One that insists keeps those that come before all that it
 /// lacks, in the order of the needs. That order is the same for all Jobs, so no two wait for each other.
 Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
                     const Situation& situation) {
   if (awaited.claim.status.phase == Phase::pending && awaited.job_priority != needs.terms.priority)
     return {Step::Kind::reorder, nullptr, &awaited};
-  // A consumed grant comes with time, whoever holds what. So the Job can wait for it with all its other grants.
-  if (!situation.has_waited || (awaited.kind->consumes() && has_prospects(awaited.claim))) return {};
+  if (!situation.has_waited) return {};
+  if (awaited.kind->consumes() && has_prospects(awaited.claim)) return wait_for_turn(awaited, claims, needs, situation);
   const bool insists = situation.insists && has_prospects(awaited.claim);
   std::vector<bool> met;
   met.reserve(needs.all.size());
@@ -97,9 +151,15 @@ core::Reservation reservation_of(const KeptClaim* kept, kube::WallTime now) {
   return asks && kept->claim.status.phase == Phase::pending ? Reservation::spoiled : Reservation::waiting;
 }
 
-/// Gets several grants that soon become void. The Job has all its other needs.
-Step take_together(std::span<const Need> consumed, const std::vector<KeptClaim>& claims, const Situation& situation) {
+/// Reserves the grants that soon become void. If all are reserved it takes them, so the Job must have its other needs
+/// then.
+Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
   using Next = core::ReservationStep::Kind;
+  if (const auto* awaited = awaited_claim(claims)) {
+    if (const Step step = wait_for_grant(*awaited, claims, needs, situation); step.kind != Step::Kind::rest)
+      return step;
+  }
+  const auto consumed = consumed_of(needs);
   std::vector<core::Reservation> states;
   for (const Need& need : consumed) states.push_back(reservation_of(claim_for(need, claims), situation.now));
   const auto next = core::next_reservation_step(states, situation.waited, situation.yields);
@@ -130,9 +190,6 @@ Step announce(const std::vector<KeptClaim>& claims, const Needs& needs, const Si
 /// `lacked` is the first need that is not met, and is a grant.
 Step take_in_order(const Need& lacked, const std::vector<KeptClaim>& claims, const Needs& needs,
                    const Situation& situation) {
-  // The Job has lost an earlier grant, so it could not use this one in time.
-  for (const auto& kept : claims)
-    if (kept.kind->consumes() && !lacked.kind->consumes() && has_prospects(kept.claim)) return drop_claim(kept);
   if (const auto* awaited = awaited_claim(claims)) {
     const Step step = wait_for_grant(*awaited, claims, needs, situation);
     const bool is_queued = step.kind == Step::Kind::rest && situation.has_waited && has_prospects(awaited->claim);
@@ -144,18 +201,51 @@ Step take_in_order(const Need& lacked, const std::vector<KeptClaim>& claims, con
   return claim->claim.stands_by() ? Step{Step::Kind::confirm, nullptr, claim} : Step{};
 }
 
+/// A Job that lacks a held grant waits for its reservations without any. Of equal Jobs only the first one keeps them.
+Step reserve_first(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+  for (const auto& kept : claims) {
+    if (is_held_grant(kept)) return {Step::Kind::give_back, nullptr, &kept};
+    if (situation.follows_throttled && kept.claim.status.is_reserved) return drop_claim(kept);
+  }
+  if (const Step step = announce(claims, needs, situation); step.kind != Step::Kind::rest) return step;
+  if (situation.follows_throttled && awaited_claim(claims) == nullptr) return {};
+  return take_together(claims, needs, situation);
+}
+
+/// `lacked` is the first need that is not met, and is a held grant.
+Step take_held(const Need& lacked, const std::vector<KeptClaim>& claims, const Needs& needs,
+               const Situation& situation) {
+  // The Job has lost an earlier grant, so it could not use this one in time.
+  for (const auto& kept : claims)
+    if (kept.kind->consumes() && has_prospects(kept.claim) && !only_reserves(kept)) return drop_claim(kept);
+  const bool has_turn = std::ranges::all_of(consumed_of(needs), [&claims](const Need& need) {
+    const auto* kept = claim_for(need, claims);
+    return kept != nullptr && !is_awaited(*kept);
+  });
+  if (situation.is_throttled && !competes_for_held(claims) && (!has_turn || situation.follows_throttled))
+    return reserve_first(claims, needs, situation);
+  const auto reserving = std::ranges::find_if(claims, only_reserves);
+  if (reserving == claims.end()) return take_in_order(lacked, claims, needs, situation);
+  if (const auto awaited = std::ranges::find_if(claims, awaits_held); awaited != claims.end()) {
+    // A holder may wait for the reserved units, so they go back unless the grant comes at once.
+    const bool is_ignored = !awaited->claim.status.acknowledged &&
+                            situation.now >= awaited->requested_at.value_or(situation.now) + long_wait;
+    return has_turn && !situation.has_waited && !is_ignored ? Step{} : drop_claim(*reserving);
+  }
+  if (!has_turn) return reserve_first(claims, needs, situation);
+  const Step step = take_in_order(lacked, claims, needs, situation);
+  return step.kind == Step::Kind::rest ? drop_claim(*reserving) : step;
+}
+
 Step go_on_waiting(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
   const auto lacked = std::ranges::find_if(needs.all, [&claims](const Need& need) { return !is_met(need, claims); });
-  const auto consumed = std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); });
-  if (lacked >= consumed && needs.all.end() - consumed > 1) {
-    const auto* awaited = awaited_claim(claims);
-    const Step step = awaited == nullptr ? Step{} : wait_for_grant(*awaited, claims, needs, situation);
-    return step.kind != Step::Kind::rest ? step : take_together({consumed, needs.all.end()}, claims, situation);
-  }
+  const bool has_all_others = lacked == needs.all.end() || lacked->kind->consumes();
+  if (has_all_others && consumed_of(needs).size() > 1) return take_together(claims, needs, situation);
   // The operator deletes the claim of a void grant. The Job then asks again.
   const bool has_void = std::ranges::any_of(claims, [&](const KeptClaim& one) { return one.is_void(situation.now); });
   if (lacked == needs.all.end())
     return needs.all.empty() || has_void ? Step{} : Step{Step::Kind::start, nullptr, nullptr};
+  if (lacked->is_held()) return take_held(*lacked, claims, needs, situation);
   if (lacked->kind->mode == Mode::granted) return take_in_order(*lacked, claims, needs, situation);
   // The newer Job may be deleted before this one can pass. So its primitive must judge this one now.
   const Step step = wait_to_pass(*lacked, claims);
@@ -196,42 +286,48 @@ const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& n
 }
 
 const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
-  const auto found = std::ranges::find_if(claims, [](const KeptClaim& one) {
-    return one.kind->mode == Mode::granted && !one.holds() && !one.claim.stands_by();
-  });
+  const auto found = std::ranges::find_if(claims, is_awaited);
   return found == claims.end() ? nullptr : &*found;
 }
 
 std::string queue_of(const Job& job, const Needs& needs) {
   std::string queue = job.name.ns;
-  for (const auto& need : needs.all) {
-    if (!need.is_held()) continue;
-    queue += fmt::format(" {}={}", primitive_path(job, need), need.units);
-    for (const auto& [name, value] : need.fields) queue += fmt::format(",{}={}", name, value);
-  }
+  for (const auto& need : needs.all)
+    if (need.is_held()) queue += name_in_queue(job, need);
   return queue;
 }
 
 std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
-  if (job == nullptr || !job->suspended || job->is_over()) return std::nullopt;
-  Demand demand{.queue = queue_of(*job, needs),
-                .primitives = {},
-                .priority = needs.terms.priority.value_or(0),
-                .created = job->created};
-  bool lacks_one = false;
-  for (const auto& need : needs.all) {
-    const bool met = is_met(need, claims);
-    if (need.kind->mode != Mode::granted) {
-      if (!met) return std::nullopt;
-      continue;
-    }
-    if (need.kind->consumes()) continue;
-    lacks_one = lacks_one || !met;
-    demand.primitives.push_back(primitive_path(*job, need));
-  }
-  const auto others = std::ssize(demand.primitives) - 1;
-  demand.is_starved = times_given_back(*job) >= rounds_until_starved * others;
-  return lacks_one && others > 0 ? std::optional(std::move(demand)) : std::nullopt;
+  auto demand = demand_for_held(job, claims, needs);
+  if (!demand || demand->primitives.size() < 2 || !lacks_held(claims, needs)) return std::nullopt;
+  demand->queue = queue_of(*job, needs);
+  demand->is_starved = times_given_back(*job) >= rounds_until_starved * (std::ssize(demand->primitives) - 1);
+  return demand;
+}
+
+bool competes_for_held(const std::vector<KeptClaim>& claims) {
+  return std::ranges::any_of(claims, is_held_grant) || std::ranges::any_of(claims, awaits_held);
+}
+
+bool shows_throttling(const std::vector<KeptClaim>& claims, const Needs& needs, kube::Duration waited) {
+  if (lacks_held(claims, needs)) return std::ranges::any_of(claims, only_reserves);
+  const auto* awaited = awaited_claim(claims);
+  return awaited != nullptr && has_prospects(awaited->claim) && waited >= long_wait;
+}
+
+std::string throttled_queue_of(const Job& job, const Needs& needs) {
+  std::string queue = queue_of(job, needs);
+  for (const auto& need : consumed_of(needs)) queue += name_in_queue(job, need);
+  return queue;
+}
+
+std::optional<Demand> throttled_demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
+  if (consumed_of(needs).empty()) return std::nullopt;
+  auto demand = demand_for_held(job, claims, needs);
+  if (!demand || demand->primitives.empty()) return std::nullopt;
+  demand->queue = throttled_queue_of(*job, needs);
+  demand->is_starved = times_given_back(*job) >= rounds_until_starved * std::ssize(demand->primitives);
+  return demand;
 }
 
 std::int64_t times_given_back(const Job& job) {

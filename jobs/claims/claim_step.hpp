@@ -5,11 +5,15 @@
 #include "jobs/claims/wait_queues.hpp"
 #include "jobs/workloads/job.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 namespace konductor::jobs {
+
+/// A Job that has waited so long for a consumed grant takes its turn to be far away. docs/decisions/0049 has the rules.
+inline constexpr kube::Duration long_wait = std::chrono::seconds{10};
 
 /// The next write that a Job needs. Decided again on its own result, the answer is the step after it.
 struct Step {
@@ -18,6 +22,7 @@ struct Step {
     make,       // create the Job's own primitive `need`, or give it the present list
     ask,        // create the claim for `need`
     confirm,    // let `claim`, which is announced or reserved, ask for its grant
+    defer,      // let `claim`, which waits for a consumed grant, only reserve it
     overtake,   // say on `claim`, which waits, that a newer Job has started
     yield,      // delete `claim`, which is reserved, because the Job waits too long for another one
     reorder,    // give `claim`, which waits, the Job's priority
@@ -40,13 +45,16 @@ struct Step {
 /// A step depends on these facts, and on the Job's own objects.
 struct Situation {
   kube::WallTime now{};
-  bool is_first = true;          // WaitQueues::is_first()
-  bool insists = false;          // WaitQueues::insists()
-  bool has_waited = false;       // the awaited_claim() was not granted at once
-  const Job* deleted = nullptr;  // the last state of a Job that no longer exists, if that is known
-  kube::Duration waited{0};      // for the awaited_claim(), since the operator's answer
-  int yields = 0;                // the Job's steps `yield`
-  bool may_announce = true;      // false: the operator has granted a claim that was only announced
+  bool is_first = true;            // WaitQueues::is_first()
+  bool insists = false;            // WaitQueues::insists()
+  bool has_waited = false;         // the awaited_claim() was not granted at once
+  const Job* deleted = nullptr;    // the last state of a Job that no longer exists, if that is known
+  kube::Duration waited{0};        // for the awaited_claim(), since the operator's answer
+  int yields = 0;                  // the Job's steps `yield`
+  bool may_announce = true;        // false: the operator has granted a claim that was only announced
+  bool is_throttled = false;       // shows_throttling() was true at some time of this wait
+  bool follows_throttled = false;  // a throttled Job with the same needs goes before this one
+  bool insists_on_turn = false;    // WaitQueues::insists(), among the throttled Jobs
 };
 
 /// Returns the next step towards all the claims of these needs, for a workload that has not started. It does not depend
@@ -79,6 +87,16 @@ enum class NeedStage {
 [[nodiscard]] std::string queue_of(const Job& job, const Needs& needs);
 /// Returns nothing unless the Job needs several grants, lacks one of them, and waits for nothing else.
 [[nodiscard]] std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs);
+
+/// Returns whether the Job has a grant that it would keep while it runs, or asks for one.
+[[nodiscard]] bool competes_for_held(const std::vector<KeptClaim>& claims);
+/// Returns whether the Job's turn for a consumed grant is far away, or was when the Job gave its other grants back.
+[[nodiscard]] bool shows_throttling(const std::vector<KeptClaim>& claims, const Needs& needs, kube::Duration waited);
+/// Like queue_of(), but the consumed grants must be the same too.
+[[nodiscard]] std::string throttled_queue_of(const Job& job, const Needs& needs);
+/// Returns nothing unless the Job needs both held and consumed grants, and waits for nothing else.
+[[nodiscard]] std::optional<Demand> throttled_demand_of(const Job* job, const std::vector<KeptClaim>& claims,
+                                                        const Needs& needs);
 
 /// Returns the value of the gave_back_annotation.
 [[nodiscard]] std::int64_t times_given_back(const Job& job);

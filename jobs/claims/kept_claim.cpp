@@ -222,6 +222,12 @@ kube::Request confirm_claim(const KeptClaim& kept) {
   return patch_claim(kept, {{"metadata", {{"annotations", {{core::intent_annotation, nullptr}}}}}});
 }
 
+kube::Request defer_claim(const KeptClaim& kept) {
+  json patch;
+  core::describe_work(patch, core::Intent::reserve, {});
+  return patch_claim(kept, std::move(patch));
+}
+
 kube::Request mark_overtaken(const KeptClaim& kept) {
   return patch_claim(kept, {{"metadata", {{"annotations", {{core::overtaken_annotation, "true"}}}}}});
 }

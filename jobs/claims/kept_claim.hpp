@@ -101,6 +101,8 @@ void drop_unexpected_identities(Needs& needs, const std::vector<KeptClaim>& clai
                                          core::Intent intent = core::Intent::acquire);
 /// Lets a claim that is announced or reserved ask for its grant.
 [[nodiscard]] kube::Request confirm_claim(const KeptClaim& claim);
+/// Lets a claim that waits for a consumed grant only reserve it. The claim keeps its position in the queue.
+[[nodiscard]] kube::Request defer_claim(const KeptClaim& claim);
 /// Says on a waiting claim that newer work has started.
 [[nodiscard]] kube::Request mark_overtaken(const KeptClaim& claim);
 /// Gives a waiting claim the priority of its Job.

@@ -10,7 +10,7 @@
 
 namespace konductor::jobs {
 
-/// The needs of a Job that must hold several primitives at once, and lacks one of them.
+/// The needs of a Job that must have several grants at once, and lacks one of them.
 struct Demand {
   std::string queue;                    // the same for all Jobs of a namespace that need the same units
   std::vector<std::string> primitives;  // as "KIND/NAMESPACE/NAME"
@@ -26,6 +26,8 @@ class WaitQueues {
   /// Sets the demand of a Job, or ends it. Returns the key of another Job that is first in its queue because of this.
   std::optional<std::string> put(const std::string& key, std::optional<Demand> demand);
 
+  [[nodiscard]] bool has_job(const std::string& key) const { return members_.contains(key); }
+  [[nodiscard]] bool has_queue(const std::string& queue) const { return queues_.contains(queue); }
   /// Returns false if another Job that needs the same goes before this one.
   [[nodiscard]] bool is_first(const std::string& key) const;
   /// Returns whether this is the oldest starved Job among those that share a primitive with it.

@@ -39,9 +39,8 @@ Error claim_names_no_job(const std::string& doing) {
 }
 
 Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
-  set_demand(key, demand_of(known.job ? &*known.job : nullptr, known.claims, needs));
   if (known.job && !known.job->is_over()) leaving_.erase(key);
-  Situation situation{.now = now.server, .is_first = queues_.is_first(key), .insists = queues_.insists(key)};
+  Situation situation{.now = now.server};
   if (known.deleted) situation.deleted = &*known.deleted;
   auto& state = jobs_[key];
   for (const auto& kept : known.claims)
@@ -49,16 +48,44 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
   situation.may_announce = state.may_announce;
   situation.yields = state.yields;
   const auto* awaited = awaited_claim(known.claims);
-  if (awaited == nullptr || !awaited->claim.status.acknowledged) return situation;
-  const auto since = state.awaited.since(awaited->claim.metadata.uid, now.mono);
-  situation.waited = now.mono - since;
-  situation.has_waited = situation.waited >= use_.settings.give_back_after;
-  if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
+  if (awaited != nullptr && awaited->claim.status.acknowledged) {
+    const bool reserves = awaited->claim.spec.intent == core::Intent::reserve;
+    const auto since = state.awaited.since(awaited->claim.metadata.uid + (reserves ? " reserves" : ""), now.mono);
+    situation.waited = now.mono - since;
+    situation.has_waited = situation.waited >= use_.settings.give_back_after;
+    if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
+    // This repeats, because a Job insists only until an older one does.
+    if (situation.has_waited && awaited->kind->consumes() && competes_for_held(known.claims))
+      use_.due.add(key, now.mono + long_wait - situation.waited % long_wait);
+  }
+  join_queues(key, known, needs, situation);
   return situation;
 }
 
+void ClaimAcquirer::join_queues(const std::string& key, const KnownJob& known, const Needs& needs,
+                                Situation& situation) {
+  const Job* job = known.job ? &*known.job : nullptr;
+  const auto demand = throttled_demand_of(job, known.claims, needs);
+  situation.is_throttled =
+      demand && (throttled_.has_job(key) || shows_throttling(known.claims, needs, situation.waited));
+  set_demand(throttled_, key, situation.is_throttled ? demand : std::nullopt);
+  situation.follows_throttled =
+      situation.is_throttled ? !throttled_.is_first(key) : demand && throttled_.has_queue(demand->queue);
+  situation.insists_on_turn = throttled_.insists(key);
+  // Jobs with the same held needs, and another key for their consumed ones, must not wait behind this one.
+  const bool stands_aside = situation.is_throttled && !competes_for_held(known.claims);
+  set_demand(queues_, key, stands_aside ? std::nullopt : demand_of(job, known.claims, needs));
+  situation.is_first = queues_.is_first(key) && throttled_.is_first(key);
+  situation.insists = queues_.insists(key);
+}
+
+void ClaimAcquirer::stand_aside(const std::string& key) {
+  set_demand(queues_, key, std::nullopt);
+  set_demand(throttled_, key, std::nullopt);
+}
+
 void ClaimAcquirer::leave_queue(const std::string& key, const KnownJob& known) {
-  set_demand(key, std::nullopt);
+  stand_aside(key);
   if (std::ranges::any_of(known.claims, [](const KeptClaim& one) { return one.kind->mode == core::Mode::counted; }))
     leaving_.insert(key);
 }
@@ -71,8 +98,8 @@ bool ClaimAcquirer::counts_a_former_job(const Job& job, const Need& need) const 
          });
 }
 
-void ClaimAcquirer::set_demand(const std::string& key, std::optional<Demand> demand) {
-  if (const auto next = queues_.put(key, std::move(demand))) use_.due.add(*next);
+void ClaimAcquirer::set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand) {
+  if (const auto next = queues.put(key, std::move(demand))) use_.due.add(*next);
 }
 
 void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
@@ -108,6 +135,7 @@ void ClaimAcquirer::take_step(const Step& step, const Job& job, const Terms& ter
     case Step::Kind::make: return write_primitive(job, *step.need, now);
     case Step::Kind::ask: return create(job, step, terms, now);
     case Step::Kind::confirm: return send(*step.claim, Verb::patch, confirm_claim(*step.claim));
+    case Step::Kind::defer: return send(*step.claim, Verb::patch, defer_claim(*step.claim));
     case Step::Kind::overtake: return send(*step.claim, Verb::patch, mark_overtaken(*step.claim));
     case Step::Kind::reorder: return send(*step.claim, Verb::patch, reorder_claim(*step.claim, terms));
     case Step::Kind::yield: ++jobs_[job.key()].yields; return release(*step.claim, nullptr);
@@ -142,7 +170,7 @@ void ClaimAcquirer::release(const KeptClaim& claim, const char* outcome) {
 }
 
 void ClaimAcquirer::forget(const std::string& key) {
-  set_demand(key, std::nullopt);
+  stand_aside(key);
   leaving_.erase(key);
   jobs_.erase(key);
 }

@@ -22,11 +22,11 @@ class ClaimAcquirer {
   /// for long enough to give a claim back.
   Situation update(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
   /// Lets the Jobs behind this one ask, until its next update().
-  void stand_aside(const std::string& key) { set_demand(key, std::nullopt); }
+  void stand_aside(const std::string& key);
   /// Call this when the Job asks for nothing any more.
   void leave_queue(const std::string& key, const KnownJob& known);
 
-  /// Takes one of the steps make, ask, confirm, overtake, yield and reorder.
+  /// Takes one of the steps make, ask, confirm, defer, overtake, yield and reorder.
   void take_step(const Step& step, const Job& job, const Terms& terms, kube::Now now);
 
   /// Returns whether the claim still existed when this state of the Job was known. Otherwise asks the API server. The
@@ -43,7 +43,7 @@ class ClaimAcquirer {
   enum class Verb { get, patch, remove };
   struct PerJob {
     kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
-    StateTimer awaited;                     // of the UID of the awaited_claim()
+    StateTimer awaited;                     // of the UID and the intent of the awaited_claim()
     std::string verified_for;               // resourceVersion of the Job when `verified` was begun
     std::set<std::string> verified;         // UIDs of claims that the API server has shown since then
     int yields = 0;                         // of the Situation, like the next one
@@ -53,12 +53,14 @@ class ClaimAcquirer {
   void write_primitive(const Job& job, const Need& need, kube::Now now);
   void create(const Job& job, const Step& step, const Terms& terms, kube::Now now);
   [[nodiscard]] bool counts_a_former_job(const Job& job, const Need& need) const;
-  void set_demand(const std::string& key, std::optional<Demand> demand);
+  void join_queues(const std::string& key, const KnownJob& known, const Needs& needs, Situation& situation);
+  void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
   void send(const KeptClaim& claim, Verb verb, kube::Request request);
 
   MachineParts use_;
   std::map<std::string, PerJob> jobs_;  // by their keys
   WaitQueues queues_;
+  WaitQueues throttled_;             // a Job stays here until it starts
   std::set<std::string> leaving_;    // keys of Jobs that may be over, and still have a claim that is counted
   kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
 };

@@ -145,6 +145,7 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
     case Step::Kind::make:
     case Step::Kind::ask:
     case Step::Kind::confirm:
+    case Step::Kind::defer:
     case Step::Kind::overtake:
     case Step::Kind::yield:
     case Step::Kind::reorder: return claims_.take_step(step, *job, needs.terms, now);
