@@ -217,6 +217,7 @@ konductor_library(kondctl_views
     why/advice/prospects.cpp
     why/advice/queue_cures.cpp
     why/advice/root_causes.cpp
+    why/advice/throttled_holders.cpp
     why/advice/trial.cpp
     why/graph/build.cpp
     why/graph/absence.cpp
@@ -235,6 +236,7 @@ konductor_library(kondctl_views
     why/graph/pod_facts.cpp
     why/graph/primitive_node.cpp
     why/graph/refused_starts.cpp
+    why/graph/remarks.cpp
     why/graph/rollouts.cpp
     why/graph/snapshot.cpp
     why/graph/source.cpp

@@ -5,6 +5,7 @@
 #include "kondctl/why/advice/prospects.hpp"
 #include "kondctl/why/advice/queue_cures.hpp"
 #include "kondctl/why/advice/root_causes.hpp"
+#include "kondctl/why/advice/throttled_holders.hpp"
 #include "kondctl/why/graph/deadlock.hpp"
 
 #include <algorithm>
@@ -236,6 +237,7 @@ std::vector<Finding> faults_in(const Graph& graph, const Reach& reach, std::size
   std::ranges::stable_partition(causes, std::not_fn(is_hidden));
   std::vector<Finding> found = deadlocks_in(graph, reach, most_deadlocks);
   std::ranges::move(causes, std::back_inserter(found));
+  std::ranges::move(throttled_holders(graph, reach.links, now), std::back_inserter(found));
   const auto is_stored = [&graph](NodeId id) {
     return graph.nodes[id].kind != nullptr && !graph.nodes[id].ref.name.empty();
   };
@@ -251,6 +253,18 @@ void append_expired_holders(const Graph& graph, const Concerns& concerns, std::v
 
 void append_expired_at_home(const Graph& graph, std::vector<Finding>& found) {
   append_expired_holders(graph, [&graph](NodeId id) { return graph.concerns_home(id); }, found);
+}
+
+/// Returns the nearest remark of each reason.
+std::vector<Finding> remarks_in(const Graph& graph, const Reach& reach) {
+  std::vector<Finding> found;
+  std::set<std::string> reasons;
+  for (const LinkId id : reach.links) {
+    const NodeId worker = graph.links[id].from;
+    for (const Cause& remark : graph.nodes[worker].remarks)
+      if (reasons.insert(remark.reason).second) found.push_back({remark, {worker}});
+  }
+  return found;
 }
 
 /// All findings leave through here, so no cure anywhere cuts off work that must finish.
@@ -281,6 +295,7 @@ std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, ku
   if (auto idle = idle_holders_in(graph, reach, now); !idle.empty()) found.push_back(std::move(idle.front().second));
   if (found.empty()) found = prospects_in(graph, reach, now);
   append_expired_holders(graph, [&reach](NodeId id) { return reach.has[id]; }, found);
+  std::ranges::move(remarks_in(graph, reach), std::back_inserter(found));
   if (found.size() > most_findings) found.resize(most_findings);
   return made_safe(graph, std::move(found));
 }

@@ -10,7 +10,8 @@ inline constexpr const char* deadlock_reason = "Deadlock";
 
 /// Returns whether the cause names nothing that is broken.
 [[nodiscard]] inline bool is_harmless(const Cause& cause) {
-  return cause.reason == "InUse" || cause.reason == "InProgress" || cause.reason == "NotFollowed";
+  return cause.reason == "InUse" || cause.reason == "InProgress" || cause.reason == "NotFollowed" ||
+         cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason;
 }
 
 /// Returns the links that lead on from the subject.

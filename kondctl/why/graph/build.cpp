@@ -11,6 +11,7 @@
 #include "kondctl/why/graph/owner_links.hpp"
 #include "kondctl/why/graph/primitive_node.hpp"
 #include "kondctl/why/graph/refused_starts.hpp"
+#include "kondctl/why/graph/remarks.hpp"
 #include "kondctl/why/graph/rollouts.hpp"
 #include "kondctl/why/graph/wait_links.hpp"
 #include "kondctl/why/graph/work_signs.hpp"
@@ -96,6 +97,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   for (const Finding& rollout : graph.stuck_rollouts)
     for (const NodeId id : rollout.nodes) graph.nodes[id].is_deadlocked = true;
   mark_repeats(graph, cluster);
+  add_remarks(graph, cluster);
   if (const auto* warnings = inventory.catalogue().plugin_warnings)
     graph.hidden.insert(graph.hidden.end(), warnings->begin(), warnings->end());
   return graph;

@@ -70,5 +70,8 @@ inline constexpr const char* not_running_reason = "PodNotRunning";
 inline constexpr const char* sidecar_reason = "SidecarRunning";
 /// The reason for a Pod that also has the scheduling gate of another controller.
 inline constexpr const char* other_gate_reason = "OtherGate";
+// The reasons of Node::remarks.
+inline constexpr const char* priority_class_reason = "PriorityClassIgnored";
+inline constexpr const char* awaits_rollout_reason = "WaitsForRollout";
 
 }  // namespace konductor::kondctl

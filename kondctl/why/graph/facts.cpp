@@ -63,6 +63,21 @@ void read_running_job(const json& job, WorkloadFacts& facts) {
   for (const json& container : *containers) facts.containers.push_back(text_at(container, "name"));
 }
 
+/// Each type of workloads has its Pod templates at another path.
+std::string priority_class_in(const json& workload) {
+  std::vector<const json*> parts;
+  if (const json* spec = kube::member(workload, "spec")) parts.push_back(spec);
+  while (!parts.empty()) {
+    const json& part = *parts.back();
+    parts.pop_back();
+    for (const char* field : {"priorityClassName", "podPriorityClassName"})
+      if (const std::string& name = text_at(part, field); !name.empty()) return name;
+    for (const json& inner : part)
+      if (inner.is_structured()) parts.push_back(&inner);
+  }
+  return {};
+}
+
 /// Reads a number of Pods, or a percentage of `all`, which it rounds down.
 std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all) {
   if (const auto number = kube::integer_at(object, path)) return *number;
@@ -170,6 +185,7 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
                       std::move(failure), controller_of(object, catalogue),
                       is_superseded,      lacks_pod ? time_at(object, "status.startTime") : std::nullopt};
   if (type.is_batch_job() && !facts.job.is_held && !facts.job.finished) read_running_job(object, facts);
+  if (facts.job.is_waiting()) facts.priority_class = priority_class_in(object);
   return facts;
 }
 

@@ -46,6 +46,7 @@ struct WorkloadFacts {
   bool has_ready_pod = false;
   std::string service_account = {};
   std::vector<std::string> containers = {};  // the names in its template
+  std::string priority_class = {};           // of its Pods; only read while it waits
 };
 
 /// An Event that says why the API server has refused a Pod of a workload, or its start.

@@ -18,10 +18,6 @@ namespace {
 constexpr std::chrono::minutes usual_creation{1};
 constexpr std::chrono::minutes usual_start{5};
 
-bool is_for_replicas(const std::string& type) {
-  return type == deployment_type || type == "statefulset" || type == "daemonset" || type == "replicaset";
-}
-
 bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
   const Catalogue& catalogue = cluster.inventory.catalogue();
   return catalogue.missing.empty() && std::ranges::all_of(catalogue.kinds, [&](const core::KindDeclaration& kind) {
@@ -40,7 +36,7 @@ void judge_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Opene
                                    graph.label(held.to), graph.subject(held.from)),
                        {hint("Read its Events", kubectl_command("describe", node.ref))},
                        opened.since + usual_creation};
-  held.is_of_replica = !opened.holds_until_ready && pod.owner && is_for_replicas(pod.owner->ref.type);
+  held.is_of_replica = !opened.holds_until_ready && pod.is_replica();
   if (!opened.holds_until_ready) return;
   node.needs_controller = true;
   held.message = "until it is ready";

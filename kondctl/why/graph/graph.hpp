@@ -103,6 +103,7 @@ struct Node {
   bool is_seen_working = false;     // a Pod of it runs, and shows no sign that its work has ended
   bool can_be_repeated = false;     // it has failed, and people may delete it and create it again
   std::optional<NodeId> full_need;  // a primitive without room for it, which it asks for only later
+  std::vector<Cause> remarks;       // about settings that may not mean what people expect
 
   // Only primitives.
   const core::KindDeclaration* kind = nullptr;

@@ -154,10 +154,17 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
 
 }  // namespace
 
+bool PodFacts::is_replica() const {
+  if (!owner) return false;
+  const std::string& type = owner->ref.type;
+  return type == deployment_type || type == "statefulset" || type == "daemonset" || type == "replicaset";
+}
+
 PodFacts PodReader::read(const json& pod) {
   PodFacts facts;
   facts.uid = text_at(pod, "metadata.uid");
   facts.phase = text_at(pod, "status.phase");
+  facts.priority_class = text_at(pod, "spec.priorityClassName");
   facts.owner = controller_of(pod, catalogue_);
   if (!facts.owner) facts.orphan_of = creators_of(pod, catalogue_);
   if (const auto deadline = time_at(pod, "metadata.deletionTimestamp"); deadline && !facts.has_ended()) {

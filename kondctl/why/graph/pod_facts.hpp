@@ -40,6 +40,7 @@ struct PodFacts {
   std::string phase;  // empty: only its metadata was read
   std::optional<Incarnation> owner;
   std::vector<std::string> orphan_of;  // without an owner: see creators_of
+  std::string priority_class;
   bool is_terminating = false;
   std::vector<RunningClient> clients;
   std::optional<Cause> script;     // an init container runs a script that starts kondctl
@@ -56,6 +57,7 @@ struct PodFacts {
   bool operator==(const PodFacts&) const = default;
 
   [[nodiscard]] bool is_of_deployment() const { return owner && owner->ref.type == deployment_type; }
+  [[nodiscard]] bool is_replica() const;
   [[nodiscard]] bool has_ended() const { return phase == "Succeeded" || phase == "Failed"; }
 };
 

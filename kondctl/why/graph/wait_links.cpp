@@ -50,8 +50,10 @@ void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fact
 }
 
 /// Jobs and Pods have their queues in different programs.
-std::string queue_key(const WorkloadFacts& facts) {
-  return fmt::format("{} {}", facts.job.type->program(), jobs::queue_of(facts.job, facts.needs));
+std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
+  return fmt::format(
+      "{} {}", facts.job.type->program(),
+      is_throttled ? jobs::throttled_queue_of(facts.job, facts.needs) : jobs::queue_of(facts.job, facts.needs));
 }
 
 /// A primitive has refused a Pod if the message of `konductor pods` begins with its name.
@@ -102,7 +104,8 @@ void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
 bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Need& next,
                   const FirstWaits& firsts) {
   if (firsts.empty() || !is_held(*next.kind)) return false;
-  const auto first = firsts.find(queue_key(facts));
+  auto first = firsts.find(queue_key(facts, /*is_throttled=*/true));
+  if (first == firsts.end()) first = firsts.find(queue_key(facts));
   if (first == firsts.end() || graph.link_between(graph.links[first->second].to, id)) return false;
   Link link = graph.links[first->second];
   link.from = id;
@@ -126,6 +129,8 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   for (const LinkId waits : graph.open_links(id->second, Link::Kind::waits)) {
     const core::KindDeclaration* kind = graph.nodes[graph.links[waits].to].kind;
     if (kind != nullptr && is_held(*kind)) firsts.emplace(queue_key(facts), waits);
+    if (const auto& claim = graph.links[waits].stored; claim && claim->spec.intent == core::Intent::reserve)
+      firsts.emplace(queue_key(facts, /*is_throttled=*/true), waits);
   }
 }
 

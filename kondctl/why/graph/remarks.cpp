@@ -1,0 +1,87 @@
+#include "kondctl/why/graph/remarks.hpp"
+
+#include "jobs/workloads/keys.hpp"
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace konductor::kondctl {
+namespace {
+
+/// Returns null unless the worker is a workload or a gated Pod.
+const WorkloadFacts* workload_facts_at(const Snapshot& cluster, const Node& worker) {
+  const PodFacts* pod = cluster.pod_at(worker);
+  return pod != nullptr ? pod->gated.get() : std::get_if<WorkloadFacts>(cluster.facts_of(worker.ref));
+}
+
+std::string priority_class_at(const Snapshot& cluster, const Node& worker) {
+  if (const PodFacts* pod = cluster.pod_at(worker)) return pod->priority_class;
+  const WorkloadFacts* workload = workload_facts_at(cluster, worker);
+  return workload != nullptr ? workload->priority_class : std::string{};
+}
+
+void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId primitive) {
+  const std::vector<LinkId>& queue = graph.nodes[primitive].queue;
+  const auto class_of = [&](LinkId id) { return priority_class_at(cluster, graph.nodes[graph.links[id].from]); };
+  // Nobody expects an order from a class that all have, such as the cluster's default.
+  if (queue.size() > 1 && std::ranges::count(queue, class_of(queue.front()), class_of) == std::ssize(queue)) return;
+  for (const LinkId id : queue) {
+    const std::string name = class_of(id);
+    if (name.empty()) continue;
+    const NodeId waiter = graph.links[id].from;
+    const WorkloadFacts* workload = workload_facts_at(cluster, graph.nodes[waiter]);
+    const ClaimRecord* known = cluster.claim_at(graph, id);
+    if (workload != nullptr && workload->needs.terms.priority) continue;
+    if (known != nullptr && !known->view.claim.spec.by_default) continue;
+    const std::string means = workload != nullptr ? fmt::format("the annotation {}", jobs::priority_annotation)
+                                                  : "a priority for its claim, as by kondctl's --priority";
+    graph.nodes[waiter].remarks.push_back(
+        {priority_class_reason,
+         fmt::format("{} has the PriorityClass {}, which does not order the queue of {}", graph.label(waiter),
+                     kube::one_line(name), graph.subject(primitive)),
+         {hint(fmt::format("To order it, give such work {}. A higher number goes first", means))}});
+  }
+}
+
+/// Returns whether an item of a workload's own list names this Deployment, and no state or condition of it.
+bool names_only_deployment(const std::string& item, const ObjectRef& ref) {
+  return ref.type == deployment_type && item.ends_with("/" + ref.name) &&
+         builtin_type(kube::in_lower_case(item.substr(0, item.find_first_of("./")))) == ref.type;
+}
+
+/// `primitive` was made for the worker `waiter`.
+void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive, NodeId waiter) {
+  const PodFacts* pod = cluster.pod_at(graph.nodes[waiter]);
+  if (pod == nullptr || !pod->gated || !pod->owner || !pod->is_replica()) return;
+  for (const LinkId id : graph.open_links(primitive, Link::Kind::needs)) {
+    const Node& awaited = graph.nodes[graph.links[id].to];
+    if (awaited.presence == Node::Presence::missing) continue;
+    for (const jobs::Need& need : pod->gated->needs.all) {
+      const auto item = std::ranges::find_if(
+          need.items, [&awaited](const std::string& one) { return names_only_deployment(one, awaited.ref); });
+      if (item == need.items.end()) continue;
+      graph.nodes[waiter].remarks.push_back(
+          {awaits_rollout_reason,
+           fmt::format("each new Pod of {} stays gated during each rollout of {}, also if it only replaces a lost Pod",
+                       graph.label(pod->owner->ref), graph.label(awaited.ref)),
+           {owners_decision(
+               fmt::format("If the previous version is enough, write {}:Available in the template's annotation {}{}",
+                           kube::one_line(*item), jobs::prefix, need.kind->for_job.word),
+               kubectl_command("edit", pod->owner->ref))}});
+    }
+  }
+}
+
+}  // namespace
+
+void add_remarks(Graph& graph, const Snapshot& cluster) {
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const Node& node = graph.nodes[id];
+    if (node.kind == nullptr || node.presence == Node::Presence::missing) continue;
+    if (node.kind->mode == core::Mode::granted) remark_on_priority_classes(graph, cluster, id);
+    if (node.made_for) remark_on_rollouts(graph, cluster, id, *node.made_for);
+  }
+}
+
+}  // namespace konductor::kondctl
