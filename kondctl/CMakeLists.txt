@@ -139,6 +139,7 @@ konductor_library(kondctl_terminal
     commands/unknown_word.cpp
     commands/view_flags.cpp
     commands/with_flag.cpp
+    commands/work_created.cpp
     edits/field_schema.cpp
     edits/primitive_edit.cpp
     edits/value_reset.cpp
@@ -173,6 +174,7 @@ konductor_library(kondctl_terminal
     commands/unknown_word.hpp
     commands/view_flags.hpp
     commands/with_flag.hpp
+    commands/work_created.hpp
     edits/field_schema.hpp
     edits/primitive_edit.hpp
     edits/value_reset.hpp
@@ -340,9 +342,11 @@ konductor_library(kondctl_os
     os/file.cpp
     os/full_screen.cpp
     os/group_guard.cpp
+    os/inheritance.cpp
     os/input_file.cpp
     os/name_lock.cpp
     os/parent_link.cpp
+    os/program.cpp
     os/secret.cpp
     os/signals.cpp
     os/stray_processes.cpp
@@ -351,9 +355,11 @@ konductor_library(kondctl_os
     os/file.hpp
     os/full_screen.hpp
     os/group_guard.hpp
+    os/inheritance.hpp
     os/input_file.hpp
     os/name_lock.hpp
     os/parent_link.hpp
+    os/program.hpp
     os/secret.hpp
     os/signals.hpp
     os/stray_processes.hpp

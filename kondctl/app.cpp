@@ -15,6 +15,7 @@
 #include "kondctl/commands/typed_words.hpp"
 #include "kondctl/os/file.hpp"
 #include "kondctl/os/full_screen.hpp"
+#include "kondctl/os/program.hpp"
 #include "kondctl/serve/server.hpp"
 #include "kondctl/tables/colour.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -34,7 +35,9 @@
 #include <fmt/format.h>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <span>
+#include <sstream>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -255,12 +258,14 @@ int exit_code(Console& console, ExitCode code) {
   return static_cast<int>(ExitCode::failed);
 }
 
-}  // namespace
+int report_not_run(const Error& error) {
+  Console(std::cout, std::cerr, {}).error(error.detail);
+  return shell_code_for(error);
+}
 
-int run(const std::string& program, const std::vector<std::string>& args, kube::MonoTime started) {
-  const std::string called = program.substr(program.rfind('/') + 1);
-  if (called.starts_with(kubectl_completion)) return complete(args, started, Asker::kubectl);
-  if (!args.empty() && args.front() == completion_word) return complete(args, started, Asker::script);
+// Does all that kondctl does itself. `next` gets the command that is to follow, if there is one.
+int run_own_part(const std::string& called, const std::vector<std::string>& args, kube::MonoTime started,
+                 std::vector<std::string>& next) {
   Console early(std::cout, std::cerr, {});
   auto understood = understand(args, typed_name(called));
   if (!understood) return static_cast<int>(report(early, understood.error()));
@@ -277,14 +282,36 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   auto& invocation = std::get<Invocation>(understood->line);
   invocation.global.words_on_terminal = is_terminal(StandardFile::error);
   invocation.global.colours = may_paint(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
-  Console console(std::cout, std::cerr, invocation.global);
+  if (may_become_command(invocation.action)) next = invocation.words;
+  if (const auto ok = next.empty() ? Result<void>{} : check_program(next.front()); !ok)
+    return report_not_run(ok.error());
+  // Standard output belongs to that command, unless -o asks for our result.
+  std::ostringstream result;
+  const bool prints_result = next.empty() || invocation.global.output != Format::table;
+  Console console(prints_result ? std::cout : result, std::cerr, invocation.global);
   for (const core::RefusedPlugin& plugin : understood->plugins.refused) {
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
   if (const std::string warning = warning_on_as(args); !warning.empty()) console.warning(warning);
   const ExitCode code = carry_out(invocation, *understood, console, started);
   if (invocation.purpose != Invocation::Purpose::action) blame_missing_kind(code, args, *understood, console);
+  if (!result.str().empty()) console.note(kube::trimmed(result.str()));
   return exit_code(console, code);
+}
+
+}  // namespace
+
+int run(const std::string& program, const std::vector<std::string>& args, kube::MonoTime started) {
+  const std::string called = program.substr(program.rfind('/') + 1);
+  if (called.starts_with(kubectl_completion)) return complete(args, started, Asker::kubectl);
+  if (!args.empty() && args.front() == completion_word) return complete(args, started, Asker::script);
+  std::optional<Inheritance> inheritance;
+  if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
+  std::vector<std::string> next;
+  const int code = run_own_part(called, args, started, next);
+  if (code != 0 || next.empty() || !inheritance) return code;
+  // By now the processes of the plugins have ended, and were collected.
+  return report_not_run(become_command(std::move(next), *inheritance));
 }
 
 }  // namespace konductor::kondctl

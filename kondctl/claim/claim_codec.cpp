@@ -69,6 +69,10 @@ void say_who(const ClaimWish& wish, kube::WallTime requested_at, json& object) {
   object["spec"]["requestedAt"] = kube::to_rfc3339_micro(requested_at);
 }
 
+core::WorkAge work_age_of(const ClaimWish& wish) {
+  return wish.work_created ? core::WorkAge{wish.work_created->time_since_epoch().count(), 0} : wish.work;
+}
+
 bool goes_with_pod(const ClaimWish& wish) {
   return wish.pod && wish.kind->claim_lifetime == core::Lifetime::with_pod;
 }
@@ -113,7 +117,7 @@ json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
   if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);
   if (wish.priority) object["spec"]["priority"] = *wish.priority;
-  core::describe_work(object, wish.intent, wish.kind->orders_work ? wish.work : core::WorkAge{});
+  core::describe_work(object, wish.intent, wish.kind->orders_work ? work_age_of(wish) : core::WorkAge{});
   return object;
 }
 
@@ -185,6 +189,8 @@ std::string difference(const json& object, const ClaimWish& wish) {
     return "spec." + units;
   }
   if (wish.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
+  if (wish.work_created && core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(wish))
+    return core::work_annotation;
   // A claim that holds no longer needs spec.wait.
   const std::string phase = text_at(object, "status.phase");
   const bool waiting = phase.empty() || phase == core::to_string(core::Phase::pending);

@@ -63,8 +63,9 @@ struct ClaimWish {
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits
   std::vector<std::string> callers;    // the names in the callers_variable
   core::Intent intent = core::Intent::acquire;
-  core::WorkAge work;     // created at 0: the work is as old as this claim
-  ProcessMark mark = {};  // only for a Pod's claim that no other process can adopt
+  core::WorkAge work;                               // created at 0: the work is as old as this claim
+  ProcessMark mark = {};                            // only for a Pod's claim that no other process can adopt
+  std::optional<kube::WallTime> work_created = {};  // as the user says; it replaces `work`
 
   /// Returns whether the primitive is in another namespace than the claim. This user may have no right there, so
   /// kondctl does not read the primitive.

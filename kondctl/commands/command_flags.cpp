@@ -69,6 +69,11 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   if (leaf.action == Action::join) add_join_flags(app, *leaf.kind);
   const bool waits = leaf.action == Action::wait_for_phase || leaf.action == Action::evaluate;
   if (waits) add_host_flag(app, "timeout", "DURATION", timeout_help);
+  if (may_become_command(leaf.action)) {
+    app.footer(
+        "With -- COMMAND [ARGUMENT...] at the end, kondctl becomes that command if all has gone well.\nIt exits at "
+        "once with 127 if the command is not found, and with 126 if it is not executable.");
+  }
   if (leaf.command != nullptr) add_declared_flags(app, leaf);
   if (leaf.action == Action::create || leaf.action == Action::set) add_primitive_flags(app, *leaf.kind);
   if (leaf.action == Action::create && !declares(leaf.command, "dry-run")) {
@@ -120,6 +125,11 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "holder", "TEXT",
       "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
+  if (kind.orders_work && !declares(leaf.command, "work-created")) {
+    add_host_flag(app, "work-created", "TIME",
+                  "When the work was created, such as its commit, so that a retry displaces no newer work: "
+                  "2024-01-15T10:30:00Z, or seconds since 1970 (default: now)");
+  }
   add_slot_flags(app, leaf.command, "Name of a slot, so that one holder can have several claims");
   add_host_flag(app, "conflict-exit-code", "N", "Exit with this code instead of 3 if the claim cannot be granted now");
 }

@@ -12,6 +12,7 @@
 #include "kondctl/commands/unknown_word.hpp"
 #include "kondctl/commands/view_flags.hpp"
 #include "kondctl/commands/with_flag.hpp"
+#include "kondctl/commands/work_created.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
 #include "kube/values/resource.hpp"
 #include "kube/values/text.hpp"
@@ -109,6 +110,11 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     const auto priority = parse_integer_flag("priority", raw.text("priority"), priority_range);
     if (!priority) return priority.error();
     claim.priority = *priority;
+  }
+  if (raw.has("work-created")) {
+    const auto created = parse_work_created(raw.text("work-created"));
+    if (!created) return created.error();
+    claim.work_created = *created;
   }
   if (raw.has("lifetime")) {
     const std::string lifetime = raw.text("lifetime");
@@ -362,6 +368,22 @@ std::vector<std::string> as_kubectl_takes_it(std::span<const std::string> args,
   return words;
 }
 
+// Returns the place of the `--` that the user's command follows, or else the number of words.
+std::size_t end_of_own_words(std::span<const std::string> args, const core::CommandDeclaration* command,
+                             std::span<const core::KindDeclaration> kinds) {
+  if (command == nullptr) return args.size();
+  const auto dashes = static_cast<std::size_t>(std::ranges::find(args, "--") - args.begin());
+  if (command->action == Action::run) return dashes;
+  // In a wait, `--` may also come before global flags, or before the name as the last word.
+  if (!may_become_command(command->action) || dashes + 1 >= args.size() || args[dashes + 1].starts_with('-'))
+    return args.size();
+  if (dashes + 2 < args.size()) return dashes;
+  const auto whole = CommandTree(kinds).parse(as_kubectl_takes_it(args, command));
+  const auto* raw = std::get_if<RawCommandLine>(&whole);
+  const bool is_name = raw != nullptr && (command->action != Action::evaluate || raw->declared_flags.empty());
+  return is_name ? args.size() : dashes;
+}
+
 }  // namespace
 
 FirstLook first_look(std::span<const std::string> args) {
@@ -380,9 +402,7 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   if (const std::string unknown = unknown_word(asked, kinds); !unknown.empty()) return usage(unknown);
   CommandTree tree(kinds, program);
   const core::CommandDeclaration* command = command_of(asked, kinds);
-  // The words after `--` are the command to run.
-  const bool runs = command != nullptr && command->action == Action::run;
-  const auto end = runs ? static_cast<std::size_t>(std::ranges::find(asked, "--") - asked.begin()) : asked.size();
+  const std::size_t end = end_of_own_words(asked, command, kinds);
   auto raw = tree.parse(as_kubectl_takes_it(std::span(asked).first(end), command));
   if (const auto* farewell = std::get_if<Farewell>(&raw)) return *farewell;
   auto invocation = checked(std::get<RawCommandLine>(raw), participant);

@@ -85,4 +85,9 @@ class CommandTree {
 /// Returns the kind's verbs that kondctl has code for, in the order of the declaration.
 [[nodiscard]] std::vector<std::string> verbs_of(const core::KindDeclaration& kind);
 
+/// Returns whether kondctl can become a user's command after this action.
+[[nodiscard]] constexpr bool may_become_command(core::Action action) {
+  return action == core::Action::wait_for_phase || action == core::Action::evaluate || action == core::Action::join;
+}
+
 }  // namespace konductor::kondctl

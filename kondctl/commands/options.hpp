@@ -44,6 +44,7 @@ struct ClaimOptions {
   std::optional<kube::Duration> timeout;
   std::optional<kube::Duration> ttl;
   std::optional<std::int64_t> priority;
+  std::optional<kube::WallTime> work_created;
   core::ClaimLifetime lifetime = core::ClaimLifetime::unsaid;
   std::optional<std::string> holder;
   std::string slot;
@@ -115,7 +116,7 @@ struct Invocation {
   kube::NamespacedName account;          // for check: the service account; both parts may be empty
   std::vector<Invocation> with;          // the other claims of `run` or `hold`; for check: the claim of --try
   std::vector<core::FixedValue> fields;  // from declared flags and fixed values
-  std::vector<std::string> words;        // for `run`: the user's command
+  std::vector<std::string> words;        // the user's command, of `run` or after a wait
 };
 
 /// The answer to a command line that does nothing else: help, or an error.

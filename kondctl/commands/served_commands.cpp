@@ -25,6 +25,7 @@ Result<void> check_served(const Invocation& invocation) {
                          (action == Action::hold || action == Action::join || action == Action::wait_for_phase ||
                           action == Action::evaluate || (action == Action::acquire && invocation.kind->consumes()));
   if (!is_served) return not_served("serve has only `hold`, and the commands that take units, join or wait");
+  if (!invocation.words.empty()) return not_served("a call runs no command: leave out the words after --");
   if (!invocation.with.empty()) return not_served("a call has no --with: use the field `with` of its line");
   if (!invocation.global.kubeconfig.empty() || !invocation.global.context.empty())
     return not_served("a call cannot choose its cluster: give --kubeconfig and --context to `kondctl serve`");

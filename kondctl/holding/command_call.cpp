@@ -1,7 +1,7 @@
 #include "kondctl/holding/command_call.hpp"
 
+#include "kondctl/os/program.hpp"
 #include "kondctl/os/signals.hpp"
-#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,9 +17,6 @@ namespace {
 
 constexpr Duration look_again = std::chrono::milliseconds{5};
 constexpr Duration remains_patience = std::chrono::seconds{1};
-
-constexpr int not_executable = 126;
-constexpr int not_found = 127;
 
 }  // namespace
 
@@ -71,8 +68,7 @@ void CommandCall::start_command() {
   const auto started = command_.start(words, variables, [this](pid_t group) { guard_->watch(group); });
   if (started) return;
   guard_->done();
-  const int code = started.error().code == Errc::not_found ? not_found : not_executable;
-  tell_run(CommandNotStarted{code, kube::quoted(words.front()) + " " + started.error().detail});
+  tell_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
 }
 
 // ---- signals and child processes

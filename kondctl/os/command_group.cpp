@@ -1,22 +1,17 @@
 #include "kondctl/os/command_group.hpp"
 
+#include "kondctl/os/program.hpp"
 #include "kube/os/child_process.hpp"
 #include "kube/os/pipe.hpp"
 #include "kube/os/process.hpp"
-#include "kube/os/system_calls.hpp"
 
 #include <algorithm>
-#include <bitset>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdlib>
-#include <dirent.h>
 #include <fcntl.h>
-#include <string_view>
 #include <sys/prctl.h>
 #include <sys/wait.h>
-#include <system_error>
 #include <unistd.h>
 #include <utility>
 
@@ -25,55 +20,16 @@ namespace konductor::kondctl {
 namespace {
 
 constexpr int signal_base = 128;
-constexpr unsigned close_on_exec = 4;  // CLOSE_RANGE_CLOEXEC, Linux 5.11
-
-std::vector<int> inherited_files() {
-  std::vector<int> files;
-  DIR* const folder = opendir("/proc/self/fd");
-  if (folder == nullptr) return files;
-  while (const dirent* entry = readdir(folder)) {  // NOLINT(concurrency-mt-unsafe): a stream of our own
-    const std::string_view name = entry->d_name;
-    int file = -1;
-    if (std::from_chars(name.data(), name.data() + name.size(), file).ec != std::errc{}) continue;
-    const int flags = fcntl(file, F_GETFD);
-    if (file > STDERR_FILENO && flags >= 0 && (flags & FD_CLOEXEC) == 0) files.push_back(file);
-  }
-  closedir(folder);
-  std::ranges::sort(files);
-  return files;
-}
-
-std::bitset<last_signal + 1> ignored_signals() {
-  std::bitset<last_signal + 1> ignored;
-  for (int number = 1; number <= last_signal; ++number) {
-    struct sigaction now{};
-    ignored[static_cast<std::size_t>(number)] = sigaction(number, nullptr, &now) == 0 && now.sa_handler == SIG_IGN;
-  }
-  return ignored;
-}
 
 struct ToRun {
   char** words;
   char** environment;
-  const int* kept;  // file descriptors in ascending order
-  std::size_t kept_count;
-  const std::bitset<last_signal + 1>* ignored;
-  const sigset_t* mask;
+  const Inheritance* inheritance;
   pid_t parent;
   int terminal;  // -1: the command does not take the terminal
   int go;        // the command may run after one byte; at the end of the file it exits
   int failure;   // gets errno if exec() fails
 };
-
-void keep_only(const int* kept, std::size_t count) {
-  unsigned from = STDERR_FILENO + 1;
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto file = static_cast<unsigned>(kept[i]);
-    if (file > from) syscall(SYS_close_range, from, file - 1, close_on_exec);
-    from = file + 1;
-  }
-  syscall(SYS_close_range, from, ~0U, close_on_exec);
-}
 
 // Runs in the child, while the parent may have other threads. So it only calls what is safe in a signal handler. Never
 // returns.
@@ -89,15 +45,7 @@ void keep_only(const int* kept, std::size_t count) {
     told = read(what.go, &go, 1);
   } while (told < 0 && errno == EINTR);
   if (told != 1) _exit(signal_base - 1);
-  // exec() keeps ignored signals ignored, as the parent of kondctl wants it. Our handlers must not run in the child.
-  for (int number = 1; number <= last_signal; ++number) {
-    signal(number, what.ignored->test(static_cast<std::size_t>(number)) ? SIG_IGN : SIG_DFL);
-  }
-  pthread_sigmask(SIG_SETMASK, what.mask, nullptr);
-  keep_only(what.kept, what.kept_count);
-  environ = what.environment;
-  execvp(what.words[0], what.words);
-  const int code = errno;
+  const int code = what.inheritance->exec(what.words, what.environment);
   [[maybe_unused]] const auto written = write(what.failure, &code, sizeof code);
   _exit(signal_base - 1);
 }
@@ -116,18 +64,9 @@ bool has_job_control() {
   return getpgrp() != getsid(0) && getsid(getppid()) == getsid(0);
 }
 
-Error could_not(int code) {
-  return Error{Errc::unavailable, "could not be run: " + std::generic_category().message(code), 0};
-}
-
 }  // namespace
 
-CommandGroup::CommandGroup()
-    : inherited_(inherited_files()),
-      ignored_(ignored_signals()),
-      terminal_(open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)) {
-  pthread_sigmask(SIG_SETMASK, nullptr, &blocked_);
-}
+CommandGroup::CommandGroup() : terminal_(open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)) {}
 
 CommandGroup::~CommandGroup() {
   if (pid_ > 0) signal(SIGKILL);
@@ -138,7 +77,7 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
                                  const std::function<void(pid_t)>& before) {
   kube::Pipe go;
   kube::Pipe failure;
-  if (!go.good() || !failure.good()) return could_not(errno);
+  if (!go.good() || !failure.good()) return why_not_run(words[0], errno);
   std::vector<std::string> variables = kube::merged_environment(environment);
   std::vector<char*> word_list = kube::pointers_to(words);
   std::vector<char*> variable_list = kube::pointers_to(variables);
@@ -148,9 +87,8 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
   sigset_t mask;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &mask);
-  const ToRun what{
-      word_list.data(), variable_list.data(),   inherited_.data(), inherited_.size(),  &ignored_, &blocked_,
-      getpid(),         gave_ ? terminal_ : -1, go.read_end(),     failure.write_end()};
+  const ToRun what{word_list.data(),       variable_list.data(), &inheritance_,      getpid(),
+                   gave_ ? terminal_ : -1, go.read_end(),        failure.write_end()};
   const pid_t child = fork();
   if (child == 0) {
     close(go.write_end());
@@ -158,7 +96,7 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
   }
   const int fork_failed = errno;
   pthread_sigmask(SIG_SETMASK, &mask, nullptr);
-  if (child < 0) return could_not(fork_failed);
+  if (child < 0) return why_not_run(words[0], fork_failed);
   pid_ = group_ = child;
   setpgid(child, child);  // parent and child both do this, so that the group exists before it can be killed
   before(group_);
@@ -168,12 +106,7 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
   if (code == 0) return {};
   waitpid(std::exchange(pid_, -1), nullptr, 0);
   if (std::exchange(gave_, false)) give_terminal(getpgrp());
-  Error error = could_not(code);
-  error.code = code == ENOENT ? Errc::not_found : Errc::bad_config;
-  if (code == ENOENT && words[0].find('/') != std::string::npos && access(words[0].c_str(), F_OK) == 0) {
-    error.detail += ". The file exists, but not its interpreter: check for Windows line ends, or another C library";
-  }
-  return error;
+  return why_not_run(words[0], code);
 }
 
 void CommandGroup::signal(int number) const {

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "kondctl/os/inheritance.hpp"
 #include "kube/values/error.hpp"
 
-#include <bitset>
 #include <csignal>
 #include <cstddef>
 #include <functional>
@@ -12,8 +12,6 @@
 #include <vector>
 
 namespace konductor::kondctl {
-
-inline constexpr int last_signal = 64;
 
 /// The end of a command.
 struct CommandEnd {
@@ -61,9 +59,7 @@ class CommandGroup {
   void give_terminal(pid_t group) const;
   [[nodiscard]] bool may_take_terminal() const;
 
-  std::vector<int> inherited_;  // file descriptors above 2
-  std::bitset<last_signal + 1> ignored_;
-  sigset_t blocked_{};
+  Inheritance inheritance_;
   int terminal_ = -1;     // -1: this process has no terminal
   bool gave_ = false;     // the command has our place at the terminal
   bool had_ = false;      // the command had the terminal when it ended

@@ -1,6 +1,7 @@
 #include "kondctl/verbs/claiming.hpp"
 
 #include "kondctl/commands/with_flag.hpp"
+#include "kondctl/commands/work_created.hpp"
 #include "kondctl/holding/command_call.hpp"
 #include "kondctl/holding/parent.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -17,6 +18,7 @@ Result<ClaimPlan> plan_claims(Session& session) {
   if (const auto ok = check_parent(holding); !ok) return ok.error();
   const auto order = in_asking_order(session.invocation, session.ns());
   if (!order) return order.error();
+  if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
   ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready()};
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
   for (const Invocation* one : *order) {

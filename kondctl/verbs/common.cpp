@@ -150,6 +150,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   const bool renews = invocation.action != core::Action::acquire && invocation.kind->offers_lifetime();
   wish.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
   wish.priority = invocation.claim.priority;
+  if (wish.kind->orders_work) wish.work_created = invocation.claim.work_created;
   wish.wait = invocation.claim.wait;
   wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
   wish.counts_once = !wish.starts_work && std::ranges::count(invocation.command->flags, invocation.kind->units_field,

@@ -63,6 +63,8 @@ ExitCode join(Session& session) {
                                   ? drive(session, RemoteJoinMachine(wish, dialogue_settings(session), session.ready()))
                                   : drive(session, WaitMachine(wish, dialogue_settings(session), session.ready()));
   if (outcome.code == ExitCode::done) print_joined(session, wish, outcome);
+  if (outcome.code == ExitCode::done && !wish.wait && !session.invocation.words.empty())
+    session.console.note("the command starts now; with --wait it would wait for " + subject_of(wish));
   if (outcome.joined && !place->identity.lasting && session.invocation.claim.participant.empty()) {
     session.console.note(
         "not in a Pod, and no name was given: each run of this command counts as a new participant. With --holder "

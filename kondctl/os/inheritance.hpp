@@ -1,0 +1,27 @@
+#pragma once
+
+#include <bitset>
+#include <csignal>
+#include <vector>
+
+namespace konductor::kondctl {
+
+inline constexpr int last_signal = 64;
+
+/// The open files, and the ignored and blocked signals, that this process has from its parent. A user's command gets
+/// these, and none of ours.
+class Inheritance {
+ public:
+  /// Make it before you open files or catch signals.
+  Inheritance();
+
+  /// Replaces this process with a command, or returns errno. It may be called between fork() and exec().
+  [[nodiscard]] int exec(char** words, char** environment) const;
+
+ private:
+  std::vector<int> files_;  // descriptors above 2, in ascending order
+  std::bitset<last_signal + 1> ignored_;
+  sigset_t blocked_{};
+};
+
+}  // namespace konductor::kondctl
