@@ -408,6 +408,7 @@ konductor_library(kondctl
     verbs/follow_object.cpp
     verbs/following.cpp
     verbs/hand_over.cpp
+    verbs/explain.cpp
     verbs/history.cpp
     verbs/hold.cpp
     verbs/join.cpp
@@ -461,6 +462,7 @@ konductor_library(kondctl
     verbs/evaluation.hpp
     verbs/follow.hpp
     verbs/following.hpp
+    verbs/explain.hpp
     verbs/history.hpp
     verbs/other_claims.hpp
     verbs/plugin_verify.hpp

@@ -8,7 +8,6 @@
 #include "kondctl/commands/command_line.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/completion.hpp"
-#include "kondctl/commands/explanation.hpp"
 #include "kondctl/commands/retry_after.hpp"
 #include "kondctl/commands/stdio_flags.hpp"
 #include "kondctl/commands/typed_names.hpp"
@@ -21,6 +20,7 @@
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/check.hpp"
 #include "kondctl/verbs/claiming.hpp"
+#include "kondctl/verbs/explain.hpp"
 #include "kondctl/verbs/history.hpp"
 #include "kondctl/verbs/plugin_verify.hpp"
 #include "kondctl/verbs/surveying.hpp"
@@ -183,7 +183,7 @@ ExitCode print_script(const std::string& shell, Console& console) {
 }
 
 ExitCode print_explanation(std::span<const core::KindDeclaration> kinds, const std::string& path, Console& console) {
-  const auto text = explain(kinds, path);
+  const auto text = explain_topic(kinds, path);
   if (!text) return report(console, text.error());
   console.print(*text);
   return ExitCode::done;

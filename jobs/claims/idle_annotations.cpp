@@ -19,7 +19,7 @@ std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
 
 bool is_for_any_pod(const std::string& key, std::span<const core::KindDeclaration> kinds) {
   if (key == until_annotation || key == ready_timeout_annotation || key == opened_annotation) return true;
-  if (is_reserved_key(key)) return key != replacement_annotation;
+  if (is_reserved_key(key)) return key != replacement_annotation && key != on_replace_annotation;
   return std::ranges::any_of(
       kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
 }
@@ -34,6 +34,9 @@ std::vector<std::string> idle_annotations(const Job& job, std::span<const core::
     for (const auto& [key, value] : job.annotations)
       if (!is_for_any_pod(key, kinds)) idle.insert(key);
   } else {
+    for (const Texts* texts : {&job.labels, &job.annotations})
+      for (const auto& [key, value] : *texts)
+        if (!key.starts_with(prefix) && parse_gate_name(key)) idle.insert(key);
     for (const char* key : {until_annotation, ready_timeout_annotation})
       if (job.has_annotation(key)) idle.insert(key);
     for (const auto& kind : kinds)

@@ -155,6 +155,9 @@ void refuse_misspelt_labels(const Job& job, Kinds kinds, Reading& reading) {
     } else if (has_prefix && !is_known && !job.annotations.contains(key)) {
       reading.refuse("label " + key +
                      " names no kind that `konductor jobs` has loaded. The kinds are: " + names_of(kinds));
+    } else if (const auto gate = parse_gate_name(key); gate && !has_prefix && reading.needs.empty()) {
+      reading.refuse(fmt::format("label {} is spelled like a scheduling gate: write {}{}: {}", key, prefix, gate->kind,
+                                 gate->name));
     } else if (!has_prefix && is_known && slash != std::string::npos && key.find("konductor") < slash) {
       reading.refuse("label " + key + " must be called " + prefix + name);
     }
@@ -370,7 +373,8 @@ Needs needs_of(const Job& job, Kinds kinds) {
   };
   std::ranges::sort(reading.needs, {}, rank);
   auto idle = idle_annotations(job, kinds, reading.needs);
-  return {std::move(reading.needs), {}, terms, std::move(idle)};
+  auto not_taken = why_nothing_is_taken(reading.needs, kinds);
+  return {std::move(reading.needs), {}, terms, std::move(idle), std::move(not_taken)};
 }
 
 }  // namespace konductor::jobs

@@ -85,6 +85,7 @@ struct Needs {
   core::PlanEvent event = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
   Terms terms = {};
   std::vector<std::string> idle = {};  // keys of annotations for kinds that the Job does not name
+  std::string not_taken = {};          // why_nothing_is_taken()
 };
 
 /// Reads what the Job waits for. Asks for nothing if it waits for nothing, if people have stopped it, if another

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <fmt/format.h>
 #include <map>
 
 namespace konductor::jobs {
@@ -49,6 +50,41 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   spec[kind.for_job.job_field] = job.type->singular + "/" + job.name.name;
   if (!kind.since_field.empty()) spec[kind.since_field] = kube::to_rfc3339(job.scheduled);
   return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
+}
+
+std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
+  std::vector<std::string> names;
+  for (const auto& name : {kind.names.singular, kind.names.plural, kind.names.short_name}) {
+    if (name.empty()) continue;
+    if (!kind.yields_name) names.push_back(name);
+    if (kind.yields_name || kind.group != core::api_group) names.push_back(name + "." + kind.group);
+  }
+  return names;
+}
+
+bool limits_work(const core::KindDeclaration& kind) {
+  return kind.mode == core::Mode::granted && !kind.holders_report;
+}
+
+std::string takes_nothing(std::string_view item, std::string_view key) {
+  return fmt::format(
+      "{} in {} takes nothing, so it limits nothing. To take it, move it to {}. To only wait for it, add =NUMBER or "
+      "=PHASE",
+      item, key, for_annotation);
+}
+
+std::string why_nothing_is_taken(const std::vector<Need>& needs, std::span<const core::KindDeclaration> kinds) {
+  for (const Need& need : needs) {
+    for (const std::string& item : need.items) {
+      if (item.find_first_of("=:") != std::string::npos) continue;
+      std::string type = kube::in_lower_case(item.substr(0, item.find('/')));
+      if (type.ends_with(std::string(".") + core::api_group)) type.resize(type.find('.'));
+      for (const auto& kind : kinds)
+        if (limits_work(kind) && std::ranges::count(names_in_lists(kind), type) > 0)
+          return takes_nothing(item, prefix + need.kind->for_job.word);
+    }
+  }
+  return {};
 }
 
 std::vector<std::string> jobs_awaited_by(const Need& need, const Job& job) {

@@ -5,7 +5,9 @@
 #include "kube/values/request.hpp"
 
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 /// A primitive that this program makes for one Job, from a list in the Job's annotation. The Job owns it.
@@ -16,6 +18,19 @@ namespace konductor::jobs {
 
 /// Creates the primitive. If it exists, gives it the Job's present list.
 [[nodiscard]] kube::Request write_own_primitive(const Job& job, const Need& need);
+
+/// Returns the names by which an item of a list can mean this kind, in lower case. The first is its word().
+[[nodiscard]] std::vector<std::string> names_in_lists(const core::KindDeclaration& kind);
+
+/// Returns whether the kind limits only the work that takes a grant. People rarely mean to just wait for such a kind.
+[[nodiscard]] bool limits_work(const core::KindDeclaration& kind);
+
+/// Returns the warning about an item of such a kind, in the annotation `key`.
+[[nodiscard]] std::string takes_nothing(std::string_view item, std::string_view key);
+
+/// Returns takes_nothing() for the first such item that does not say which state it waits for. Empty if there is none.
+[[nodiscard]] std::string why_nothing_is_taken(const std::vector<Need>& needs,
+                                               std::span<const core::KindDeclaration> kinds);
 
 /// Asks the kind which workloads of the Job's type and namespace must run before its own primitive opens. Returns their
 /// names.

@@ -179,6 +179,7 @@ std::vector<PlanEvent> warnings_about(const Job& job, const Needs& needs) {
                         fmt::format("{} has no effect, because none of the kinds that the {} names reads it",
                                     joined(needs.idle), job.type->noun())});
   }
+  if (!needs.not_taken.empty()) warnings.push_back({true, "NothingTaken", needs.not_taken});
   if (auto warning = pod_group_event(job, needs.all)) warnings.push_back(std::move(*warning));
   for (const auto& need : needs.all) {
     if (!need.is_current()) continue;

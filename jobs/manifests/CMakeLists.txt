@@ -7,10 +7,12 @@ konductor_library(jobs_manifests
     job_hints.cpp
     job_manifests.cpp
     job_roles.cpp
+    key_table.cpp
     pod_hints.cpp
     pod_manifests.cpp
     pod_policy.cpp
     restore_rules.cpp
+    spelling_hints.cpp
     template_hints.cpp
     workload_cel.cpp
   HEADERS
@@ -21,10 +23,12 @@ konductor_library(jobs_manifests
     job_hints.hpp
     job_manifests.hpp
     job_roles.hpp
+    key_table.hpp
     pod_hints.hpp
     pod_manifests.hpp
     pod_policy.hpp
     restore_rules.hpp
+    spelling_hints.hpp
     template_hints.hpp
     workload_cel.hpp
   LINK konductor::jobs_claims konductor::core_manifests

@@ -2,15 +2,16 @@
 
 #include "core/manifests/admission.hpp"
 #include "core/manifests/role_rules.hpp"
-#include "jobs/claims/claim_fields.hpp"
-#include "jobs/manifests/job_guards.hpp"
+#include "jobs/claims/own_primitive.hpp"
 #include "jobs/manifests/job_roles.hpp"
-#include "jobs/workloads/keys.hpp"
+#include "jobs/manifests/key_table.hpp"
+#include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/typed_text.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
 #include <fmt/format.h>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -24,25 +25,32 @@ using Keys = std::set<std::string>;
 constexpr const char* declared_labels = "job-labels";
 constexpr const char* declared_notes = "job-annotations";
 constexpr const char* declared_outputs = "job-outputs";
+constexpr const char* declared_kinds = "job-kinds";
+constexpr const char* declared_taken_kinds = "job-taken-kinds";
 
-Keys annotation_keys(std::span<const core::KindDeclaration> kinds) {
-  Keys keys(written_by_people.begin(), written_by_people.end());
-  for (const auto& kind : kinds)
-    for (const auto& word : {kind.units_field, kind.wait.round_field, kind.for_job.word})
-      if (!word.empty()) keys.insert(prefix + word);
-  for (const auto& kind : kinds) {
-    const auto of_fields = field_annotations(kind);
-    keys.insert(of_fields.begin(), of_fields.end());
+/// Returns by the resource in job_keys_role() what the warnings must know.
+std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> kinds) {
+  std::map<std::string, Keys> all;
+  for (const KeyRow& row : key_table(kinds)) {
+    if (row.form == KeyRow::Form::output) {
+      all[declared_outputs].insert(row.keys.begin(), row.keys.end());
+    } else if (row.on != KeyRow::On::pod) {
+      all[row.form == KeyRow::Form::label ? declared_labels : declared_notes].insert(row.keys.begin(), row.keys.end());
+    }
   }
-  return keys;
+  for (const auto& kind : kinds) {
+    const std::string names = joined(names_in_lists(kind), ",");
+    all[declared_kinds].insert(names);
+    if (limits_work(kind)) all[declared_taken_kinds].insert(names);
+  }
+  return all;
 }
 
-/// Returns the keys that `konductor jobs` writes.
-Keys output_keys(std::span<const core::KindDeclaration> kinds) {
-  Keys keys(written_by_program.begin(), written_by_program.end());
-  for (const auto& kind : kinds)
-    if (!kind.given_word.empty()) keys.insert(prefix + kind.given_word);
-  return keys;
+std::string annotations_only_on(KeyRow::On on) {
+  Keys keys;
+  for (const KeyRow& row : key_table({}))
+    if (row.form == KeyRow::Form::annotation && row.on == on) keys.insert(row.keys.begin(), row.keys.end());
+  return core::cel_list(keys);
 }
 
 /// CEL: these keys, and those that any job_keys_role() has for this resource.
@@ -58,26 +66,30 @@ std::string with_declared(const Keys& keys, const char* resource) {
 json job_keys_role(std::span<const core::KindDeclaration> kinds) {
   json rules = json::array();
   // Each key has its own rule, because the CEL of Kubernetes 1.31 cannot flatten a list.
-  const auto declare = [&](const char* resource, const auto& keys_of) {
-    const auto of_all_kinds = keys_of({});
-    for (const auto& key : keys_of(kinds))
-      if (std::ranges::count(of_all_kinds, key) == 0)
-        core::allow_named(rules, core::api_group, resource, json::array({key}), json::array({"declare"}));
-  };
-  declare(declared_labels, label_keys);
-  declare(declared_notes, annotation_keys);
-  declare(declared_outputs, output_keys);
+  auto of_host = declared_by({});
+  for (const auto& [resource, keys] : declared_by(kinds))
+    for (const auto& key : keys)
+      if (!of_host[resource].contains(key))
+        core::allow_named(rules, core::api_group, resource.c_str(), json::array({key}), json::array({"declare"}));
   return core::adding_to({jobs_installed_name}, core::cluster_role("konductor-job-keys", std::move(rules)));
 }
 
 json with_key_variables(std::span<const core::KindDeclaration> kinds, const json& more) {
-  const auto labels = label_keys(kinds);
+  auto own = declared_by(kinds);
+  const auto known = [&own](const char* resource) { return with_declared(own[resource], resource); };
+  const auto names = [&known](const char* resource) {
+    return fmt::format("({}).map(n, n.split(','))", known(resource));
+  };
   json variables =
       json::array({core::named("rules", "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"),
                    core::named("declared", "variables.rules.filter(r, r.verbs[0] == 'declare')"),
-                   core::named("labelKeys", with_declared(Keys(labels.begin(), labels.end()), declared_labels)),
-                   core::named("noteKeys", with_declared(annotation_keys(kinds), declared_notes)),
-                   core::named("outputKeys", with_declared(output_keys(kinds), declared_outputs))});
+                   core::named("labelKeys", known(declared_labels)), core::named("noteKeys", known(declared_notes)),
+                   core::named("onlyOnJobs", annotations_only_on(KeyRow::On::job)),
+                   core::named("onlyOnPods", annotations_only_on(KeyRow::On::pod)),
+                   core::named("outputKeys", known(declared_outputs)),
+                   // The role of a plugin from before release 0.5.0 names its kinds only by their labels.
+                   core::named("kindNames", names(declared_kinds) + " + variables.labelKeys.map(k, [k.split('/')[1]])"),
+                   core::named("takenKinds", names(declared_taken_kinds))});
   for (const json& one : more) variables.push_back(one);
   return variables;
 }
@@ -88,9 +100,7 @@ std::string may_start(const char* group, const char* plural) {
 }
 
 std::string has_key_like_ours() {
-  return "(object.kind == 'CronJob' ? "
-         "[dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : "
-         "dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)])"
+  return std::string(object_and_templates) +
          ".exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || "
          "o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))";
 }

@@ -1,11 +1,9 @@
 #pragma once
 
 #include "core/model/kind.hpp"
-#include "jobs/workloads/pod.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <array>
 #include <span>
 #include <string>
 #include <vector>
@@ -13,14 +11,20 @@
 /// The parts that the warnings for Jobs and for Pods share. Their parameter is the jobs_installed_role().
 namespace konductor::jobs {
 
-/// People write these annotations on Pods, and never on Jobs.
-inline constexpr std::array only_on_pods = {until_annotation, ready_timeout_annotation};
+/// CEL: a list of the object, which is of one of Kubernetes' own kinds, and of its Job and Pod templates.
+inline constexpr const char* object_and_templates =
+    "(object.kind == 'CronJob' ? "
+    "[dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : "
+    "dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)])";
 
 /// Returns a ClusterRole that allows nothing. It tells the warnings the labels and annotations of more kinds.
 nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
 
-/// Returns the variables labelKeys, noteKeys and outputKeys, and then `more`. They have the keys of these kinds and of
-/// each job_keys_role().
+/// Returns variables about these kinds and those of each job_keys_role(), and then `more`:
+///   labelKeys, noteKeys     the labels and annotations that people write on Jobs
+///   onlyOnJobs, onlyOnPods  the host's annotations that only one of both can have
+///   outputKeys              the keys that Konductor writes
+///   kindNames, takenKinds   a list of names_in_lists() for each kind, and for each one that limits_work()
 nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, const nlohmann::json& more);
 
 /// CEL: a role lets `konductor jobs` or `konductor pods` start objects of this type. So the program is installed, and

@@ -4,6 +4,7 @@
 #include "jobs/claims/needs.hpp"
 #include "jobs/manifests/hint_parts.hpp"
 #include "jobs/manifests/job_guards.hpp"
+#include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/workload_table.hpp"
 
@@ -22,21 +23,12 @@ using Keys = std::set<std::string>;
 
 constexpr const char* hints_policy = "konductor-job-hints";
 
-/// CEL: the keys that are missing on the Job, but stand on the CronJob itself or on the Pod template.
-std::string astray(const char* field, const char* keys, const char* of_job) {
-  return fmt::format(
-      "variables.{1}.filter(k, !(k in variables.{2}) && (k in object.metadata.?{0}.orValue({{}}) || "
-      "k in variables.job.?spec.?template.?metadata.?{0}.orValue({{}})))",
-      field, keys, of_job);
+/// CEL: the keys that are missing on the Job, but stand in its other map, on its CronJob or on its Pod template.
+std::string astray(const char* keys, const char* of_job) {
+  return fmt::format("variables.{}.filter(k, !(k in variables.{}) && variables.near.exists(m, k in m))", keys, of_job);
 }
 
 json hint_variables() {
-  // Another prefix counts as a mistake only with one of our words. pod_hints() says where a Pod's annotations belong.
-  const std::string unknown = fmt::format(
-      "(variables.labels.map(k, k) + variables.notes.filter(k, request.resource.group != 'batch' || !(k in {0})))"
-      ".filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + variables.outputKeys) && "
-      "(k.startsWith('{1}') || '{1}' + k.split('/')[1] in variables.keys))",
-      core::cel_list(only_on_pods), prefix);
   return json::array(
       {core::named("job", "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"),
        core::named("place", "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"),
@@ -44,28 +36,22 @@ json hint_variables() {
        core::named("hasGate", fmt::format("request.resource.group == 'batch' && {}.exists(g, {})",
                                           cel_gates("variables.job.?spec.?template"), cel_is_our_gate("g"))),
        core::named("notes", "variables.job.?metadata.?annotations.orValue({})"),
-       core::named("keys", "variables.labelKeys + variables.noteKeys"),
-       core::named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
-       core::named("strayLabels",
-                   astray("labels", "labelKeys", "labels") +
-                       " + variables.labelKeys.filter(k, k in variables.notes && !(k in variables.labels))"),
+       // In the templates of a framework the keys can be meant for its Jobs or Pods.
        core::named(
-           "strayNotes",
-           astray("annotations", "noteKeys", "notes") +
-               ".filter(k, !variables.hasGate || variables.hasLabel && k in object.metadata.?annotations.orValue({}))"
-               " + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"),
+           "near",
+           "request.resource.group == 'batch' ? variables.maps : [dyn(variables.labels), dyn(variables.notes)]"),
+       core::named("hasLabel", "variables.labelKeys.exists(k, k in variables.labels)"),
+       core::named("strayLabels", astray("labelKeys", "labels")),
+       core::named("strayNotes", astray("noteKeys", "notes") +
+                                     ".filter(k, !variables.hasGate || k in variables.labels || variables.hasLabel && "
+                                     "k in object.metadata.?annotations.orValue({}))"),
+       // pod_hints() says where they belong on a Job.
+       core::named(
+           "forPods",
+           "variables.onlyOnPods.filter(k, request.resource.group != 'batch' && variables.near.exists(m, k in m))"),
        core::named("idle",
                    fmt::format("variables.noteKeys.filter(k, k in variables.notes && k != '{}')", stop_annotation)),
-       core::named("installed", may_start("'batch'", "'jobs'")), core::named("unknown", unknown),
-       core::named("word", "variables.unknown[0].split('/')[1].lowerAscii()"),
-       // Keys with the same word come first, then those with the same beginning, then those with the same end.
-       core::named("same", "variables.keys.filter(k, k.endsWith('/' + variables.word))"),
-       core::named("begun", "variables.keys.filter(k, k.contains('/' + variables.word.substring(0, 3)))"),
-       core::named(
-           "similar",
-           "size(variables.same) > 0 || size(variables.word) < 3 ? variables.same : size(variables.begun) > 0 ? "
-           "variables.begun : variables.keys.filter(k, k.endsWith(variables.word.substring(size(variables.word) - "
-           "3)))")});
+       core::named("installed", may_start("'batch'", "'jobs'"))});
 }
 
 json hints() {
@@ -92,10 +78,12 @@ json hints() {
             fmt::format("'the annotation ' + variables.idle[0] + ' has no effect without a label of Konductor, such as "
                         "{}: \"true\", in ' + variables.place + '.labels'",
                         wait_label)),
-       hint(
-           "size(variables.unknown) == 0",
-           "'Konductor does not know the key ' + variables.unknown[0] + (size(variables.similar) > 0 ? "
-           "': did you mean ' + variables.similar.join(' or ') + '?' : '. Its keys are ' + variables.keys.join(', '))"),
+       hint("size(variables.forPods) == 0",
+            "variables.forPods[0] + ' has no effect on a ' + request.kind.kind + ': it is an annotation of Pods with a "
+            "scheduling gate'"),
+       hint("!variables.hasLabel || object.kind != 'CronJob' || dyn(object).spec.concurrencyPolicy != 'Replace'",
+            core::cel_text("concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one "
+                           "waits at the end of the line. So none may ever run. Write Forbid")),
        hint("!variables.hasLabel || variables.installed",
             core::cel_text(
                 "this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never "
@@ -121,15 +109,23 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
       of_children.insert(fmt::format("!(object.kind == {} && {}.exists(l, l in object.metadata.?labels.orValue({{}})))",
                                      core::cel_text(type.kind), core::cel_list(type.skip_if_label)));
     }
+  std::vector<std::string> workloads;
+  for (const auto& type : built_in_types()) workloads.push_back(type.kind);
+  const std::string of_framework = framework_metadata(workloads);
+  const auto by_group = [](const std::string& native, const std::string& other) {
+    return fmt::format("(request.resource.group == 'batch' ? {} : {})", native, other);
+  };
   // The API server evaluates all match conditions of a policy, but stops early within one.
   const json may_be_wrong = core::named(
       "is-new-and-names-konductor-and-is-no-child",
-      fmt::format("({}) && ({} || {}) && {}", is_new, has_key_like_ours(),
+      fmt::format("({}) && ({} || {}) && {}", is_new, by_group(has_key_like_ours(), has_key_like_ours_in(of_framework)),
                   cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})"), fmt::join(of_children, " && ")));
-  return hint_policy(hints_policy, {{"matchConstraints", workload_rules(built_in_types())},
-                                    {"matchConditions", json::array({may_be_wrong})},
-                                    {"variables", with_key_variables(kinds, hint_variables())},
-                                    {"validations", hints()}});
+  const json spec = {{"matchConstraints", workload_rules(built_in_types())},
+                     {"matchConditions", json::array({may_be_wrong})},
+                     {"variables", hint_variables()},
+                     {"validations", hints()}};
+  return hint_policy(hints_policy,
+                     with_spelling_hints(kinds, by_group(native_metadata(), of_framework), WaitsBy::label, spec));
 }
 
 }  // namespace konductor::jobs

@@ -2,6 +2,7 @@
 
 #include "core/manifests/admission.hpp"
 #include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -37,15 +38,22 @@ json types_with_pods() {
 
 /// The API server evaluates nothing else for an ordinary Pod. A Pod with an owner is made from a template.
 json may_mean_to_wait() {
-  return core::named("has-a-gate-or-our-annotation",
+  return core::named("has-a-gate-or-our-key",
                      fmt::format("!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && "
-                                 "(has({0}.spec.schedulingGates) || [dyn(object), {1}, {0}].exists(o, "
-                                 "o.?metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{2}'))))",
-                                 requested_pod, requested_owner, prefix));
+                                 "(has({0}.spec.schedulingGates) || (request.resource.group != 'batch' ? {3} : "
+                                 "[dyn(object), {1}, {0}].exists(o, "
+                                 "o.?metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{2}')))))",
+                                 requested_pod, requested_owner, prefix, has_key_like_ours()));
+}
+
+/// CEL: for each label that makes a Job wait, the scheduling gate that makes a Pod wait for the same.
+std::string gates_for_labels(const char* labels) {
+  return fmt::format(
+      "variables.labelKeys.filter(k, k in {0}).map(k, k == '{1}' ? '{2}' : k.split('/')[1] + '.{3}' + string({0}[k]))",
+      labels, wait_label, wait_gate, prefix);
 }
 
 json pod_hint_variables() {
-  const auto pod_keys = core::cel_list(only_on_pods);
   const std::string is_ours = cel_is_our_gate("g");
   return json::array({
       core::named("owner", requested_owner),
@@ -71,21 +79,25 @@ json pod_hint_variables() {
                                          prefix)),
       core::named("isGated", "size(variables.ours) + size(variables.misspelled) > 0"),
       // The warnings for Jobs judge the annotations that may be meant for the Job.
-      core::named("keys", fmt::format("variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? {0} : "
-                                      "{0} + variables.noteKeys",
-                                      pod_keys)),
+      core::named("keys",
+                  "variables.onlyOnPods + (variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? [] : "
+                  "variables.noteKeys.filter(k, !(k in variables.onlyOnJobs)))"),
+      core::named("forJobs",
+                  "variables.onlyOnJobs.filter(k, variables.isJob ? size(variables.ours) > 0 && (k in variables.notes "
+                  "|| !variables.jobAsks && k in variables.ownerNotes) : variables.maps.exists(m, k in m))"),
       core::named("idle", "variables.keys.filter(k, k in variables.notes)"),
-      core::named("stray",
-                  "variables.keys.filter(k, !(k in variables.notes) && (k in variables.ownerNotes || "
-                  "k in dyn(object).metadata.?annotations.orValue({})))"),
-      core::named("unknownNotes",
-                  fmt::format("variables.notes.filter(k, k.startsWith('{}') && k != '{}' && "
-                              "!(k in {} + variables.noteKeys + variables.outputKeys)).map(k, string(k))",
-                              prefix, opened_annotation, pod_keys)),
-      core::named("twice", fmt::format("variables.ours.filter(g, g != '{}' && (g in {} || "
-                                       "variables.ownerNotes[?'{}'].orValue('').split(',').exists(i, "
-                                       "i.trim().split('=')[0].replace('/', '.{}') == g)))",
-                                       wait_gate, cel_gates_for_labels("variables.jobLabels"), for_annotation, prefix)),
+      core::named("stray", fmt::format("variables.keys.filter(k, !(k in variables.notes) && {}.exists(m, k in "
+                                       "m.?annotations.orValue({{}}) || k in m.?labels.orValue({{}})))",
+                                       native_metadata())),
+      core::named("lacking",
+                  fmt::format("variables.maps.map(m, {}.filter(g, !(g in variables.gateNames))).filter(l, size(l) > 0)",
+                              gates_for_labels("m"))),
+      core::named("jobItems",
+                  cel_items(fmt::format("string(variables.ownerNotes[?'{}'].orValue(''))", for_annotation))),
+      core::named("twice", fmt::format("variables.ours.filter(g, g != '{}' && (g in {} || variables.jobItems.exists(i, "
+                                       "variables.kindNames.exists(n, i.split('/')[0] in n && g == n[0] + '.{}' + "
+                                       "i.replace('/' + request.namespace + '/', '/').find('/[^=:]*').substring(1)))))",
+                                       wait_gate, gates_for_labels("variables.jobLabels"), prefix)),
   });
 }
 
@@ -115,8 +127,13 @@ json pod_hint_checks() {
            fmt::format("variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + "
                        "'metadata.annotations' + (variables.isGated ? '' : ', and add {})",
                        add_gate)),
-      hint("!variables.isGated || size(variables.unknownNotes) == 0",
-           "'Konductor does not know the annotation ' + variables.unknownNotes[0] + ' of a Pod: see docs/pods.md'"),
+      hint("size(variables.forJobs) == 0",
+           "variables.forJobs[0] + ' is only for Jobs that wait by a label. Remove it: `kondctl explain pod` lists the "
+           "annotations of Pods'"),
+      hint("size(variables.lacking) == 0",
+           "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. "
+           "Write ' + variables.place + 'spec.schedulingGates: [{name: ' + variables.lacking[0][0] + '}] instead: see "
+           "docs/pods.md'"),
       hint("!variables.jobAsks || size(variables.twice) == 0",
            "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they "
            "may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"),
@@ -126,11 +143,14 @@ json pod_hint_checks() {
 }  // namespace
 
 std::vector<json> pod_hints(std::span<const core::KindDeclaration> kinds) {
-  auto objects = hint_policy("konductor-pod-hints", {{"matchConstraints", types_with_pods()},
-                                                     {"matchConditions", json::array({may_mean_to_wait()})},
-                                                     {"variables", with_key_variables(kinds, pod_hint_variables())},
-                                                     {"validations", pod_hint_checks()}});
-  return without_pods_of_templates(std::move(objects));
+  const json spec = {{"matchConstraints", types_with_pods()},
+                     {"matchConditions", json::array({may_mean_to_wait()})},
+                     {"variables", pod_hint_variables()},
+                     {"validations", pod_hint_checks()}};
+  // job_hints() checks the spelling on a Job and on its templates.
+  const std::string metadata = "request.resource.group == 'batch' ? [] : " + native_metadata();
+  return without_pods_of_templates(
+      hint_policy("konductor-pod-hints", with_spelling_hints(kinds, metadata, WaitsBy::scheduling_gate, spec)));
 }
 
 }  // namespace konductor::jobs

@@ -2,6 +2,7 @@
 
 #include "core/manifests/admission.hpp"
 #include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/spelling_hints.hpp"
 #include "jobs/manifests/workload_cel.hpp"
 #include "jobs/workloads/keys.hpp"
 
@@ -25,8 +26,7 @@ struct Mistake {
   std::vector<kube::Resource> types;
   std::string is_made;  // CEL
   std::string warning;
-  bool only_new = false;           // a controller changes the object all the time, and nobody would read its warnings
-  std::string exact_warning = {};  // CEL; not empty: it replaces the warning
+  bool only_new = false;  // a controller changes the object all the time, and nobody would read its warnings
 };
 
 /// CEL: one of these maps has a label that makes a Job wait.
@@ -107,55 +107,29 @@ std::vector<Mistake> argo_mistakes() {
 std::vector<Mistake> other_mistakes() {
   const kube::Resource spark{"sparkoperator.k8s.io", "v1beta2", "scheduledsparkapplications"};
   const std::string own_label = label_in({"metadata.labels"});
-  return {
-      {{{"batch", "v1", "cronjobs"}},
-       label_in({"spec.jobTemplate.metadata.labels"}) + " && " +
-           field_is("spec.concurrencyPolicy", std::string("Replace")),
-       "concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of "
-       "the line. So none may ever run. Write Forbid"},
-      {{spark},
-       own_label + " && !" + field_is("spec.template.suspend", true),
-       "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"},
-      {{spark},
-       "!" + own_label + " && " + label_in({"spec.template.driver.labels", "spec.template.executor.labels"}),
-       "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set "
-       "spec.template.suspend: true"},
-      {{spark},
-       fmt::format("dyn(object).metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{}'))", prefix),
-       "the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no "
-       "effect. Remove them, or create the applications with a CronJob"},
-      {{{"keda.sh", "v1alpha1", "scaledjobs"}},
-       "!" + own_label + " && " + label_in({"spec.jobTargetRef.template.metadata.labels"}),
-       "a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob"}};
-}
-
-std::vector<Mistake> pod_mistakes() {
-  const auto lacks_gate = [](std::vector<kube::Resource> types, const std::string& place, const std::string& applies) {
-    const auto wanted = [](const std::string& at) {
-      return cel_gates_for_labels(fmt::format("dyn(object){}.?metadata.?labels.orValue({{}})", at));
-    };
-    const auto missing =
-        fmt::format("({}).filter(w, !(w in {}))", place.empty() ? wanted("") : wanted("") + " + " + wanted(place),
-                    cel_gates("dyn(object)" + place));
-    const std::string warning =
-        "a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit";
-    return Mistake{std::move(types), fmt::format("{}size({}) > 0", applies, missing), warning, place.empty(),
-                   fmt::format("'{}. Write {}: [{{name: ' + {}[0] + '}}] instead: see docs/pods.md'", warning,
-                               (place + ".spec.schedulingGates").substr(1), missing)};
-  };
-  return {lacks_gate({{"apps", "v1", "deployments"}, {"apps", "v1", "statefulsets"}, {"apps", "v1", "daemonsets"}},
-                     ".spec.template", ""),
-          // A Pod with an owner has the label from that owner.
-          lacks_gate({kube::Resource{"", "v1", "pods"}}, "", "!dyn(object).metadata.?ownerReferences.hasValue() && ")};
+  return {{{spark},
+           own_label + " && !" + field_is("spec.template.suspend", true),
+           "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"},
+          {{spark},
+           "!" + own_label + " && " + label_in({"spec.template.driver.labels", "spec.template.executor.labels"}),
+           "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set "
+           "spec.template.suspend: true"},
+          {{spark},
+           fmt::format("dyn(object).metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{}'))", prefix),
+           "the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no "
+           "effect. Remove them, or create the applications with a CronJob"},
+          {{{"keda.sh", "v1alpha1", "scaledjobs"}},
+           "!" + own_label + " && " + label_in({"spec.jobTargetRef.template.metadata.labels"}),
+           "a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob"}};
 }
 
 }  // namespace
 
-std::vector<json> template_hints() {
+std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
   json rules = json::array();
   json checks = json::array();
   std::set<std::string> matched;
-  for (const auto& mistakes : {tekton_mistakes(), argo_mistakes(), other_mistakes(), pod_mistakes()}) {
+  for (const auto& mistakes : {tekton_mistakes(), argo_mistakes(), other_mistakes()}) {
     for (const auto& mistake : mistakes) {
       std::vector<std::string> plurals;
       for (const auto& type : mistake.types) {
@@ -167,19 +141,19 @@ std::vector<json> template_hints() {
       const auto all_is_well =
           fmt::format("!(request.resource.resource in {}) || !({})", core::cel_list(plurals), mistake.is_made);
       checks.push_back({{"expression", all_is_well}, {"message", mistake.warning}});
-      if (!mistake.exact_warning.empty()) checks.back()["messageExpression"] = mistake.exact_warning;
     }
   }
-  // The types of frameworks have labels in many more places.
-  const json may_be_wrong = core::named("is-of-a-framework-or-names-konductor",
-                                        "!(request.resource.group in ['', 'apps', 'batch']) || " + has_key_like_ours());
-  auto objects = core::with_binding(templates_policy,
-                                    {{"failurePolicy", "Ignore"},
-                                     {"matchConstraints", {{"resourceRules", std::move(rules)}}},
-                                     {"matchConditions", json::array({may_be_wrong})},
-                                     {"validations", std::move(checks)}},
-                                    "Warn");
-  return without_pods_of_templates(std::move(objects));
+  std::vector<std::string> templates = {"Pipeline",     "WorkflowTemplate",          "ClusterWorkflowTemplate",
+                                        "CronWorkflow", "ScheduledSparkApplication", "ScaledJob"};
+  // job_hints() checks the spelling on these.
+  const std::vector<std::string> runs = {"PipelineRun", "Workflow"};
+  const auto metadata = fmt::format("object.kind in {} ? [] : {}", core::cel_list(runs), framework_metadata(templates));
+  templates.insert(templates.end(), runs.begin(), runs.end());
+  const json may_be_wrong = core::named("names-konductor", has_key_like_ours_in(framework_metadata(templates)));
+  const json spec = {{"matchConstraints", {{"resourceRules", std::move(rules)}}},
+                     {"matchConditions", json::array({may_be_wrong})},
+                     {"validations", std::move(checks)}};
+  return hint_policy(templates_policy, with_spelling_hints(kinds, metadata, WaitsBy::label, spec));
 }
 
 }  // namespace konductor::jobs

@@ -73,12 +73,16 @@ std::string cel_asks(const std::string& labels) {
 }
 
 std::string cel_asks_at(const std::string& object, const std::string& path) {
-  const auto in_map = [](const std::string& field) { return cel_asks(cel_or(field, "{}")); };
+  return fmt::format("{}.exists(m, {})", cel_maps_at(object, path), cel_asks("m"));
+}
+
+std::string cel_maps_at(const std::string& object, const std::string& path) {
   constexpr std::string_view each = "[].";
   const auto list = path.find(each);
-  if (list == std::string::npos) return in_map(cel_field(object, path));
-  return fmt::format("{}.exists(e, {})", cel_or(cel_field(object, path.substr(0, list)), "[]"),
-                     in_map(cel_field("e", path.substr(list + each.size()))));
+  if (list == std::string::npos) return fmt::format("[{}]", cel_or(cel_field(object, path), "{}"));
+  // A type without a schema keeps a null.
+  return fmt::format("({0} == null ? [] : {0}.map(e, {1}))", cel_or(cel_field(object, path.substr(0, list)), "null"),
+                     cel_or(cel_field("e", path.substr(list + each.size())), "{}"));
 }
 
 std::string cel_shows_any(const std::string& object, std::span<const Sign> signs) {
@@ -118,11 +122,6 @@ std::string cel_gates(const std::string& object) {
 
 std::string cel_is_our_gate(const std::string& name) {
   return fmt::format("('.' + {}).contains('.{}')", name, prefix);
-}
-
-std::string cel_gates_for_labels(const std::string& labels) {
-  return fmt::format("{0}.filter(k, {1}).map(k, k == '{2}' ? '{3}' : k.split('/')[1] + '.{4}' + string({0}[k]))",
-                     labels, cel_key_asks(), wait_label, wait_gate, prefix);
 }
 
 }  // namespace konductor::jobs

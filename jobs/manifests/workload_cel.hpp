@@ -23,6 +23,9 @@ std::string cel_asks(const std::string& labels);
 /// elements counts.
 std::string cel_asks_at(const std::string& object, const std::string& path);
 
+/// CEL: a list of the maps at a path as in cel_asks_at(). An absent map is empty.
+std::string cel_maps_at(const std::string& object, const std::string& path);
+
 /// CEL: the object shows at least one of the signs.
 std::string cel_shows_any(const std::string& object, std::span<const Sign> signs);
 
@@ -40,8 +43,5 @@ std::string cel_gates(const std::string& object);
 
 /// CEL: parse_gate_name() accepts the name that this expression has.
 std::string cel_is_our_gate(const std::string& name);
-
-/// CEL: for each label that makes a Job wait, the scheduling gate that makes a Pod wait for the same.
-std::string cel_gates_for_labels(const std::string& labels);
 
 }  // namespace konductor::jobs

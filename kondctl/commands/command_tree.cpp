@@ -193,9 +193,11 @@ void CommandTree::Impl::add_helping_commands() {
   CLI::App* completion = add_command(app_, "completion", "Print the shell script that completes commands and names");
   completion->add_option("SHELL", raw_.topic, "bash, zsh or fish")->required()->type_name("");
   leaves_.push_back({completion, Invocation::Purpose::completion});
-  CLI::App* explain =
-      add_command(app_, "explain", "Describe a kind, or a field such as KIND.spec.FIELD; needs no cluster");
-  explain->add_option("KIND", raw_.topic, "A kind, or the path of a field: KIND.spec.FIELD")->required()->type_name("");
+  CLI::App* explain = add_command(
+      app_, "explain", "Describe a kind, a field, or the labels and annotations of a `job` or `pod`; needs no cluster");
+  explain->add_option("KIND", raw_.topic, "A kind, the path of a field (KIND.spec.FIELD), job or pod")
+      ->required()
+      ->type_name("");
   leaves_.push_back({explain, Invocation::Purpose::explain});
   CLI::App* man = add_command(app_, "man", "Print a manual page, for man -l -");
   man->add_option("KIND", raw_.topic, "The kind (default: the page of kondctl itself)")->type_name("");

@@ -141,6 +141,10 @@ Result<Found> find_kind(std::span<const KindDeclaration> kinds, const std::strin
 
 }  // namespace
 
+std::string wrapped_description(const std::string& text) {
+  return wrapped(text, 4);
+}
+
 Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::string& path) {
   std::istringstream steps(path);
   std::string word;

@@ -12,4 +12,7 @@ namespace konductor::kondctl {
 /// plugin has the schema. The error is Errc::bad_config if there is no such kind or field.
 [[nodiscard]] Result<std::string> explain(std::span<const core::KindDeclaration> kinds, const std::string& path);
 
+/// Breaks a description into indented lines.
+[[nodiscard]] std::string wrapped_description(const std::string& text);
+
 }  // namespace konductor::kondctl

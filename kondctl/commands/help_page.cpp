@@ -50,7 +50,10 @@ std::string HelpPage::make_subcommand(const CLI::App* command) const {
 std::string HelpPage::make_footer(const CLI::App* app) const {
   const CLI::App* root = app;
   while (root->get_parent() != nullptr) root = root->get_parent();
-  if (root == app) return ended_line(app->get_footer());
+  if (root == app) {
+    return "Jobs and Pods can also wait without kondctl, by a label or a scheduling gate: see `" + root->get_name() +
+           " explain job` and `explain pod`.\n\n" + ended_line(app->get_footer());
+  }
   const auto flags = root->get_options([root](const CLI::Option* option) { return option != root->get_help_ptr(); });
   std::string text = make_group("Flags of every command", false, flags).substr(1) + "\n";
   if (const std::string line = example_(*app); !line.empty()) text += "Example:\n  " + line + "\n\n";

@@ -50,7 +50,7 @@ std::string manifests(std::span<const core::KindDeclaration> kinds) {
   core::append_objects(objects, core::standing_guards());
   core::append_objects(objects, jobs::job_hints(kinds));
   core::append_objects(objects, jobs::pod_hints(kinds));
-  core::append_objects(objects, jobs::template_hints());
+  core::append_objects(objects, jobs::template_hints(kinds));
   return core::to_yaml_documents(objects);
 }
 

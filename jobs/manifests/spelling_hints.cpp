@@ -1,0 +1,163 @@
+#include "jobs/manifests/spelling_hints.hpp"
+
+#include "core/manifests/admission.hpp"
+#include "jobs/claims/own_primitive.hpp"
+#include "jobs/manifests/hint_parts.hpp"
+#include "jobs/manifests/workload_cel.hpp"
+#include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/typed_text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <map>
+
+namespace konductor::jobs {
+namespace {
+
+using nlohmann::json;
+
+/// Returns by kind the paths of the metadata in an object's templates.
+std::map<std::string, std::vector<std::string>> template_paths() {
+  using Paths = std::vector<std::string>;
+  const auto argo = [](const std::string& spec) {
+    return Paths{spec + ".workflowMetadata", spec + ".podMetadata", spec + ".templates[].metadata"};
+  };
+  const auto tekton = [](const std::string& spec) {
+    return Paths{spec + ".tasks[].taskSpec.metadata", spec + ".finally[].taskSpec.metadata"};
+  };
+  const auto spark = [](const std::string& spec) { return Paths{spec + ".driver", spec + ".executor"}; };
+  const auto replicas = [](const std::string& specs, const char* first) {
+    return Paths{specs + "." + first + ".template.metadata", specs + ".Worker.template.metadata"};
+  };
+  std::map<std::string, Paths> paths = {{"JobSet", Paths{"spec.replicatedJobs[].template.metadata",
+                                                         "spec.replicatedJobs[].template.spec.template.metadata"}},
+                                        {"Workflow", argo("spec")},
+                                        {"WorkflowTemplate", argo("spec")},
+                                        {"ClusterWorkflowTemplate", argo("spec")},
+                                        {"CronWorkflow", argo("spec.workflowSpec")},
+                                        {"Pipeline", tekton("spec")},
+                                        {"PipelineRun", tekton("spec.pipelineSpec")},
+                                        {"SparkApplication", spark("spec")},
+                                        {"ScheduledSparkApplication", spark("spec.template")},
+                                        {"PyTorchJob", replicas("spec.pytorchReplicaSpecs", "Master")},
+                                        {"MPIJob", replicas("spec.mpiReplicaSpecs", "Launcher")},
+                                        {"ScaledJob", Paths{"spec.jobTargetRef.template.metadata"}}};
+  paths["CronWorkflow"].emplace_back("spec.workflowMetadata");
+  paths["PipelineRun"].emplace_back("spec.taskRunSpecs[].metadata");
+  return paths;
+}
+
+/// CEL: the rest of the sentence about the unknown key `k`. CEL has no `let`, so a list of one element binds a name.
+std::string spelling_advice(WaitsBy waits_by) {
+  const std::string name = "(k.contains('/') ? k.split('/')[1] : 'NAME')";
+  const std::string right = waits_by == WaitsBy::label
+                                ? fmt::format("'the label ' + n + ': ' + {}", name)
+                                : fmt::format("'the scheduling gate ' + n.split('/')[1] + '.{}' + {}", prefix, name);
+  // The first guess that finds a key counts: an annotation with the same word; a kind in front of our domain; then
+  // any key with the same word, beginning or end.
+  const std::vector<std::string> guesses = {
+      "variables.noteKeys.filter(n, n.endsWith('/' + w))",
+      fmt::format("variables.labelKeys.filter(n, n != '{}' && !k.startsWith('sync.') && n.contains('/' + "
+                  "k.substring(0, 3))).map(n, {})",
+                  wait_label, right),
+      "variables.inputKeys.filter(n, n.endsWith('/' + w))",
+      "variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))",
+      "variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3)))"};
+  return fmt::format(
+      "[k.find('[^/.]*$').lowerAscii()].map(w, ([dyn({})].filter(s, size(s) > 0)"
+      ".map(s, ': did you mean ' + s.join(' or ') + '?') + ['.'])[0])[0]",
+      fmt::join(guesses, "), dyn("));
+}
+
+void add_key_hint(WaitsBy waits_by, json& spec) {
+  json& variables = spec["variables"];
+  variables.push_back(core::named("inputKeys", "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"));
+  // Another domain counts as a mistake only with one of our words. The CEL of Kubernetes 1.31 cannot flatten a list.
+  variables.push_back(core::named(
+      "unknownKeys",
+      fmt::format("variables.maps.map(m, m.filter(k, k.contains('konductor') && !(k in variables.inputKeys) && "
+                  "!(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || "
+                  "'{}' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')",
+                  prefix)));
+  // The API server drops a message of more than 5 KiB.
+  spec["validations"].push_back(hint(
+      "size(variables.unknownKeys) == 0",
+      fmt::format("[0, 1, 2, 3, 4, 5, 6, 7].filter(i, i < size({0}) && {0}.indexOf({0}[i]) == i).map(i, {0}[i])"
+                  ".map(k, 'Konductor does not know the key ' + k + {1}).join(' ') + "
+                  "' `kondctl explain {2}` lists all keys'",
+                  "variables.unknownKeys", spelling_advice(waits_by), waits_by == WaitsBy::label ? "job" : "pod")));
+}
+
+/// `awaited` has the keys of the annotations whose items a workload waits for, and does not take.
+void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
+  const auto items = [](const std::vector<std::string>& keys) {
+    return cel_items(fmt::format("{}.map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',')",
+                                 core::cel_list(keys)));
+  };
+  spec["variables"].push_back(core::named(
+      "notTaken",
+      items(awaited) + ".filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"));
+  spec["variables"].push_back(core::named(
+      "noPrimitives", items({for_annotation}) + ".filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"));
+  spec["validations"].push_back(
+      hint("size(variables.notTaken) == 0",
+           "variables.notTaken[0] + " + core::cel_text(takes_nothing("", joined(awaited, " or ")))));
+  spec["validations"].push_back(
+      hint("size(variables.noPrimitives) == 0",
+           fmt::format("variables.noPrimitives[0] + ' in {} names no installed kind of Konductor. To wait for another "
+                       "object, move it to {}'",
+                       for_annotation, fmt::join(awaited, " or "))));
+}
+
+}  // namespace
+
+std::string framework_metadata(const std::vector<std::string>& kinds) {
+  std::string choice;
+  for (const auto& [kind, paths] : template_paths()) {
+    if (std::ranges::count(kinds, kind) == 0) continue;
+    std::vector<std::string> lists;
+    lists.reserve(paths.size());
+    for (const auto& path : paths) lists.push_back(cel_maps_at("dyn(object)", path));
+    choice += fmt::format("object.kind == '{}' ? {} : ", kind, fmt::join(lists, " + "));
+  }
+  return fmt::format("([dyn(object).metadata] + ({}[]))", choice);
+}
+
+std::string native_metadata() {
+  return fmt::format("{}.map(o, dyn(o.?metadata.orValue({{}})))", object_and_templates);
+}
+
+std::string has_key_like_ours_in(const std::string& metadata) {
+  return metadata +
+         ".exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, "
+         "m[?f].orValue({}).exists(k, k.contains('konductor'))))";
+}
+
+std::string cel_items(const std::string& list) {
+  return fmt::format(
+      "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+')"
+      ".filter(i, i.matches('^[a-z][a-z0-9.-]*/'))",
+      list, prefix);
+}
+
+json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std::string& metadata, WaitsBy waits_by,
+                         json spec) {
+  std::vector<std::string> maps;
+  for (const char* field : {"labels", "annotations", "labelsFrom"})
+    maps.push_back(fmt::format("variables.metadata.map(m, dyn(m.?{}.orValue(null)))", field));
+  json variables = json::array({core::named("metadata", metadata),
+                                core::named("maps", fmt::format("({}).filter(m, m != null)", fmt::join(maps, " + ")))});
+  for (const json& own : spec["variables"]) variables.push_back(own);
+  spec["variables"] = with_key_variables(kinds, variables);
+  add_key_hint(waits_by, spec);
+  std::vector<std::string> awaited;
+  for (const auto& kind : kinds)
+    if (!kind.for_job.word.empty()) awaited.push_back(prefix + kind.for_job.word);
+  if (!awaited.empty()) add_list_hints(awaited, spec);
+  return spec;
+}
+
+}  // namespace konductor::jobs
