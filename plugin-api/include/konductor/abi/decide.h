@@ -51,6 +51,10 @@ enum {
 #define KONDUCTOR_ORDER_UNKNOWN "OrderUnknown"
 #define KONDUCTOR_KEY_UNEXPECTED "KeyUnexpected"
 
+/* Since minor 5 the operator knows the reason "Surplus" of KONDUCTOR_WAIT for a claim that is only counted: the
+ * primitive has opened for others. The claim passes, and its owner gets the message as a warning. An older host ignores
+ * the reason, so it needs no minor. */
+
 /* GROWS. */
 typedef struct konductor_verdict {
   uint32_t struct_size;
