@@ -157,6 +157,14 @@ def test_every_kind_with_grants_can_be_held(world, operator, ns):
     kondctl(world, ns, "once", "hold", "q", expect=2)
 
 
+def test_a_call_with_two_rates_gets_the_time_of_the_one_that_refuses(world, operator, ns):
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("q"))
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("used", limit=1, per="1h", burst=1))
+    kondctl(world, ns, "ratelimit", "take", "used")
+    with holding(world, ns, "ratelimit", "--with=ratelimit/used") as hold:
+        assert 3400 < event(hold, "ended")["retryAfter"] <= 3600
+
+
 def test_flags_that_cannot_work_are_refused(world, ns):
     for flags, words in ((["--parent-pid=7"], "need --stdio"),
                          (["--stdio", "--keep"], "for sidecars"),

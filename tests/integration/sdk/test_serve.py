@@ -161,6 +161,8 @@ def test_notes_have_a_level_and_a_refusal_says_when_to_try_again(world, operator
         served.begin(4, "ratelimit", "hold", "r")
         assert note(4) == ("error", None)
         assert 480 < served.until("ended", 4)["retryAfter"] < 720
+        served.begin(5, "ratelimit", "charge", "absent", "--count=0")  # sends nothing
+        assert served.until("ended", 5)["exitCode"] == 0
 
 
 @pytest.mark.long
