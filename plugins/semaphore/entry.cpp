@@ -143,6 +143,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
     const std::string_view reason = claim.reason();
     const std::string_view key = claim.string(key_field).value_or(std::string_view());
     const WorkAge work{claim.work_created(), claim.work_sequence()};
+    const bool may_be_old = claim.waits() && (work.is_workload() || work.created < claim.created());
     keyed.push_back(
         {.key = key,
          .is_known = claim.is_known(),
@@ -150,7 +151,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
          .was_accepted = reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
                          reason == key_paused || reason == announced || reason == order_unknown,
          .is_announced = claim.is_announced(),
-         .is_overtaken = claim.is_overtaken() || (claim.waits() && newest.overtake(claim.namespace_name(), key, work)),
+         .is_overtaken = claim.is_overtaken() || (may_be_old && newest.overtake(claim.namespace_name(), key, work)),
          .is_irrevocable = claim.is_irrevocable(),
          .work = work});
   }
@@ -174,12 +175,17 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
 }
 
 /// Gives all of a decision to the sink, but for its grants.
-void report(const Decision& decision, const Sink& sink) {
+void report(const Decision& decision, const Input& input, const Sink& sink) {
   for (const Wait& wait : decision.waits)
     (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
-  for (const std::size_t claim : decision.replaced)
-    sink.revoke(claim, superseded, "a newer claim for its key replaces it", replace_grace);
+  for (const std::size_t claim : decision.replaced) {
+    const Claim holder = input[claim];
+    std::string message = "a newer claim for its key replaces it";
+    if (holder.work_sequence() == 0 && holder.work_created() == holder.created())
+      message += " (a retry would count as newer still, unless all work says its age with --work-created)";
+    sink.revoke(claim, superseded, message, replace_grace);
+  }
   if (decision.look_again_at) sink.look_again_at(*decision.look_again_at);
   sink.status(to_json(decision.status));
   sink.condition("Ready", KONDUCTOR_TRUE, decision.ready_reason, decision.ready_message);
@@ -218,7 +224,7 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
     served.write(next);
     sink.state(next.text());
   }
-  report(decision, sink);
+  report(decision, input, sink);
   return Answer::decided;
 }
 
@@ -285,4 +291,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.5.0", 4, &konductor::semaphore::semaphore);
+KONDUCTOR_PLUGIN("semaphore", "0.6.0", 4, &konductor::semaphore::semaphore);

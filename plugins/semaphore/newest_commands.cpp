@@ -51,7 +51,6 @@ bool NewestCommands::note(std::string_view ns, std::string_view key, WorkAge wor
 }
 
 bool NewestCommands::overtake(std::string_view ns, std::string_view key, WorkAge work) const {
-  if (!work.is_workload()) return false;
   const auto known = std::ranges::find(commands_, digest_of(ns, key), &Command::digest);
   return known != commands_.end() && known->created > work.second();
 }

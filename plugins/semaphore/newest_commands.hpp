@@ -13,7 +13,7 @@
 namespace konductor::semaphore {
 
 /// The state of a Semaphore whose new work displaces older work: when the newest granted command of each key was
-/// created. A command that has ended leaves no object behind, and an older workload may ask only after that end.
+/// created. A command that has ended leaves no object behind, and older work may ask only after that end.
 class NewestCommands {
  public:
   /// Each grant writes the whole state. Beyond this number, the key with the oldest grant is forgotten.
@@ -25,7 +25,7 @@ class NewestCommands {
 
   /// Notes a grant. Returns whether the state has changed: it never does for a workload.
   bool note(std::string_view ns, std::string_view key, WorkAge work);
-  /// Returns whether `work` is a workload, and a command of a later second was granted its key.
+  /// Returns whether a command of a later second than `work` was granted its key.
   [[nodiscard]] bool overtake(std::string_view ns, std::string_view key, WorkAge work) const;
 
  private:
