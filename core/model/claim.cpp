@@ -139,6 +139,7 @@ void read_participant(const json& object, const KindDeclaration& kind, Claim& cl
 void read_counted(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (!kind.wait.round_field.empty())
     claim.spec.round = kube::integer_at(object, "spec." + kind.wait.round_field).value_or(0);
+  claim.spec.is_late = kube::annotation_at(object, late_annotation) == "true";
   if (const json* served = kube::condition_of(object, served_condition))
     claim.status.served = kube::text_at(*served, "status");
   const json* all = kube::find_path(object, "status.conditions");

@@ -66,6 +66,7 @@ struct Claim {
     Intent intent = Intent::acquire;
     bool is_overtaken = false;
     bool is_irrevocable = false;
+    bool is_late = false;
     WorkAge work;
   };
   struct Status {

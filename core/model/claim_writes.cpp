@@ -96,7 +96,13 @@ kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, c
   const bool served = verdict.kind == WaitVerdict::Kind::served;
   auto own = condition(served_condition, served ? "True" : "False",
                        served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.words, server_now);
-  return status_patch(kind, claim, {{"conditions", conditions_with(claim, std::move(own))}});
+  json all = conditions_with(claim, std::move(own));
+  if (!verdict.warning.empty()) {
+    std::erase_if(all.get_ref<json::array_t&>(),
+                  [](const json& one) { return kube::text_at(one, "type") == participant_condition; });
+    all.push_back(condition(participant_condition, "False", surplus, verdict.warning, server_now));
+  }
+  return status_patch(kind, claim, {{"conditions", std::move(all)}});
 }
 
 kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revocation& revocation,

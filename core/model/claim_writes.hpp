@@ -31,7 +31,7 @@ kube::Request bind_to_none(const KindDeclaration& kind, const Claim& claim);
 /// Records on a claim that is only counted the UID of its primitive in another namespace.
 kube::Request record_primitive(const KindDeclaration& kind, const Claim& claim, const std::string& primitive_uid);
 
-/// Says on a claim that is only counted how its primitive of another namespace has decided. That is served or failed.
+/// Says on a claim that is only counted how its primitive has decided. That is served or failed.
 kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, const WaitVerdict& verdict,
                               kube::WallTime server_now);
 

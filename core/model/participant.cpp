@@ -132,6 +132,15 @@ std::string identity_shown(const std::string& job_name, const NamedPod& pod, con
   return participant != pod.uid && is_called_with({}) ? participant : std::string{};
 }
 
+std::string participant_warning(const Claim& claim) {
+  if (claim.status.participant_reason.empty()) return {};
+  for (const json& one : json::parse(claim.status.conditions, nullptr, false)) {
+    if (kube::text_at(one, "type") == participant_condition && kube::text_at(one, "status") == "False")
+      return kube::text_at(one, "message");
+  }
+  return {};
+}
+
 std::string by_pod_message(const KindDeclaration& kind, const std::string& why) {
   return fmt::format(
       "{}: this claim counts by its Pod, so a retry in another Pod would count again. To prevent that, name the "

@@ -63,6 +63,10 @@ Participant participant_of(const NamedPod& pod, const OwningJob& job, const JobI
 /// called `job_name`. Otherwise returns an empty text.
 std::string identity_shown(const std::string& job_name, const NamedPod& pod, const std::string& participant);
 
+/// Returns the message of the claim's condition Participant if that is False: the claim counts, but perhaps not as its
+/// owner means it. Otherwise returns an empty text.
+std::string participant_warning(const Claim& claim);
+
 /// The message about a retry that would count again, and how to prevent that by naming the participant.
 std::string by_pod_message(const KindDeclaration& kind, const std::string& why);
 

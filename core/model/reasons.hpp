@@ -31,6 +31,11 @@ inline constexpr const char* queued = "Queued";
 inline constexpr const char* not_available = "NotAvailable";
 /// A claim's condition that says how certain its participant is. It is absent if the participant is certain.
 inline constexpr const char* participant_condition = "Participant";
+/// Reason of that condition, and of a verdict on a claim that is only counted: the primitive has opened for others.
+inline constexpr const char* surplus = "Surplus";
+/// Marks a claim that is made for an open primitive. Its owner waits for the condition below, which comes with a
+/// warning if there is one.
+inline constexpr const char* late_annotation = "sync.konductor.io/late";
 /// A claim's condition that says how its primitive of another namespace has decided: True if it has opened, False if it
 /// has failed. The claim's owner needs no right there to read this. It is absent before.
 inline constexpr const char* served_condition = "Served";

@@ -20,7 +20,8 @@ struct WaitVerdict {
     served,
     failed  // this wait can never succeed
   } kind = Kind::waiting;
-  std::string words;  // message of the condition that explains the status
+  std::string words;         // message of the condition that explains the status
+  std::string warning = {};  // for one claim with the reason `surplus`; only the operator knows it
 };
 [[nodiscard]] WaitVerdict wait_verdict(const nlohmann::json& primitive, const WaitDeclaration& wait, Round round);
 

@@ -1,5 +1,6 @@
 #include "jobs/controller/job_machine.hpp"
 
+#include "core/model/participant.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/job_calls.hpp"
 #include "kube/values/json_fields.hpp"
@@ -169,6 +170,12 @@ core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, co
   const Job& job = *known.job;
   if (const auto deadline = deadline_of(job, needs); deadline && now.server < *deadline)
     due_.add(job.key(), now.mono + (*deadline - now.server));
+  for (const KeptClaim& kept : known.claims) {
+    if (kept.claim.status.participant_reason != core::surplus) continue;
+    const auto warning = fmt::format("{} {}: {}", kept.kind->word(), kept.claim.spec.primitive.name,
+                                     core::participant_warning(kept.claim));
+    reporter_.publish(job.key(), {true, core::surplus, warning}, now);
+  }
   auto explanation = explain(job, known.claims, needs, situation);
   const auto refusal = starts_.refusal(job.key());
   const bool is_late = explanation.event.reason == wait_timed_out;

@@ -57,6 +57,7 @@ WaitWish wish_to_join(const Session& session, ClaimPlace place) {
   place_joining(session, place);
   WaitWish wish = wish_to_wait(session);
   wish.wait = session.invocation.claim.wait;
+  wish.awaits_warning = !session.invocation.global.quiet;
   ClaimWish claim;
   claim.kind = wish.kind;
   claim.primitive = wish.primitive;

@@ -44,6 +44,7 @@ JoinedClaim::Next JoinedClaim::on_look(const Result<nlohmann::json>& answer, con
   }
   if (core::is_terminal(view->claim.status.phase)) return End{ExitCode::refused, why_refused(wish, *view)};
   if (!wish.wait && is_certain(*view, wish, served)) return End{};
+  if (!view->claim.participant.empty()) return {};
   std::string why = why_unresolved(*answer);
   if (!wish.wait && !why.empty()) {
     return End{ExitCode::refused, subject_of(wish) + " does not count this Pod: " + why};

@@ -106,6 +106,11 @@ void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& un
   }
   // The operator writes the UID of the primitive before that counts the claim.
   const bool counts = !view.claim.status.bound_uid.empty();
+  if (std::string warning = warning_about(wish_, view.claim);
+      !warning.empty() && warning != warned_ && !outcome_.joined->adopted) {
+    warned_ = warning;
+    state_.note(std::move(warning), Topic::setup);
+  }
   if (counts && is_certain(view, wish_, false)) return wish_.wait ? await(view) : finish(ExitCode::done, {});
   if (counts && !unresolved.empty()) {
     return finish(ExitCode::refused, subject_of(wish_) + " does not count this Pod: " + unresolved);

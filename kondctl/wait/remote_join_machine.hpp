@@ -48,6 +48,7 @@ class RemoteJoinMachine {
   std::string version_;  // resourceVersion of the claim from which a watch can begin; empty: look first
   bool counts_ = false;  // the machine waits for the primitive's decision
   std::string problem_;  // why the last request failed; empty if it succeeded
+  std::string warned_;   // the last warning about the claim
   WaitOutcome outcome_;
   bool finished_ = false;
 };

@@ -17,11 +17,19 @@
 
 #include <nlohmann/json.hpp>
 
+#include <chrono>
 #include <utility>
 
 namespace konductor::kondctl {
 
 using nlohmann::json;
+
+namespace {
+
+constexpr Duration warning_patience = std::chrono::seconds{2};
+constexpr Duration warning_pause = std::chrono::milliseconds{100};
+
+}  // namespace
 
 class WaitMachine::Impl {
  public:
@@ -38,7 +46,7 @@ class WaitMachine::Impl {
   WaitStep resume(const DialogueEvent& event, Now now);
 
  private:
-  enum class Due { absence_over, timeout, patience_over, outage, silence, check };
+  enum class Due { absence_over, timeout, patience_over, outage, silence, check, no_warning };
   /// Since when no operator has written a status, and whether the user was told.
   struct Silence {
     std::optional<MonoTime> since;
@@ -54,6 +62,7 @@ class WaitMachine::Impl {
   void on_object(std::shared_ptr<const json> object);
   void on_absence(Absence::Kind kind);
   void judge();
+  void hear_warning(const ClaimSnapshot& view);
   void join();
   void finish_join(const ClaimSnapshot& view, bool adopted);
 
@@ -62,6 +71,7 @@ class WaitMachine::Impl {
   void send_due();
   kube::Request compose_request(Ask ask);
 
+  void succeed();
   void fail(const Error& error);
   void finish(ExitCode code, std::string message);
   [[nodiscard]] std::string why_not_yet() const;
@@ -77,6 +87,8 @@ class WaitMachine::Impl {
   Establishing establishing_;
   JoinedClaim joined_;
   bool claim_gone_ = false;
+  bool may_be_warned_ = false;             // the operator has yet to have its say about the claim
+  std::optional<MonoTime> warning_until_;  // set if all has gone well, and the machine waits only for that
   Outage outage_;
   Silence silence_;
   Progress progress_;
@@ -112,6 +124,7 @@ WaitStep WaitMachine::Impl::resume(const DialogueEvent& event, Now now) {
 void WaitMachine::Impl::on_event(const DialogueEvent& event) {
   if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
   if (const auto news = state_.follow(watch_.turn(), event)) {
+    if (warning_until_) return;
     if (!news->object) return on_absence(Absence::Kind::missing);
     state_.delay.reset();
     return on_object(news->object);
@@ -200,7 +213,7 @@ void WaitMachine::Impl::judge() {
   if (primitive_.is_served()) {
     outcome_.served = true;
     for (std::string& doubt : doubts_about(wish_, primitive_.object())) state_.note(std::move(doubt), Topic::setup);
-    return finish(ExitCode::done, {});
+    return succeed();
   }
   if (primitive_.has_failed()) {
     return finish(wish_.failure, why_failed(wish_, primitive_.verdict()));
@@ -264,12 +277,28 @@ void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
 void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
   if (core::is_terminal(view.claim.status.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
-  if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return finish(ExitCode::done, {});
+  may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || wish_.wait;
+  hear_warning(view);
+  if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return succeed();
   joined_.begin(state_.now.mono);
   if (wish_.wait) judge();
 }
 
+/// The operator warns when it has identified the participant, or with its answer to a late claim.
+void WaitMachine::Impl::hear_warning(const ClaimSnapshot& view) {
+  const bool is_answered = view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain(view, wish_, false);
+  if (!is_answered || !std::exchange(may_be_warned_, false)) return;
+  if (std::string warning = warning_about(wish_, view.claim); !warning.empty())
+    state_.note(std::move(warning), Topic::setup);
+}
+
 void WaitMachine::Impl::on_joined(const Result<json>& answer) {
+  const Result<ClaimSnapshot> view = answer ? view_of_claim(*answer, *wish_.kind) : answer.error();
+  if (view) hear_warning(*view);
+  if (warning_until_) {
+    if (!view || !may_be_warned_) return finish(ExitCode::done, {});
+    return slot_.plan(Ask::refresh, state_.now.mono + warning_pause);
+  }
   JoinedClaim::Next next = joined_.on_look(answer, wish_, primitive_.is_served(), state_.now.mono);
   if (auto* end = std::get_if<JoinedClaim::End>(&next)) return finish(end->code, std::move(end->message));
   if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
@@ -285,6 +314,8 @@ void WaitMachine::Impl::on_joined(const Result<json>& answer) {
 Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
   Deadlines<Due> all;
   if (finished_) return all;
+  all.add(warning_until_, Due::no_warning);
+  if (warning_until_) return all;
   const DialogueSettings& settings = state_.settings;
   if (!wish_.wait) all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
@@ -310,6 +341,7 @@ void WaitMachine::Impl::on_due(Due due) {
       silence_.said = true;
       return state_.note("no operator has answered yet: is `konductor` running? Still waiting for " +
                          subject_of(wish_));
+    case Due::no_warning: return finish(ExitCode::done, {});
     case Due::check: return slot_.plan(Ask::refresh, state_.now.mono);
   }
 }
@@ -338,8 +370,11 @@ kube::Request WaitMachine::Impl::compose_request(Ask ask) {
   if (ask == Ask::create) {
     primitive_.bind();
     const kube::WallTime requested_at = establishing_.stamp(state_.now.server);
-    return kube::strict(
-        kube::create(claims, claim.claim.ns, compose_joining(claim, primitive_.meta().uid, requested_at)));
+    json object = compose_joining(claim, primitive_.meta().uid, requested_at);
+    // Passing a round that was served is what a restarted participant is meant to do.
+    if (wish_.awaits_warning && primitive_.is_served() && !wish_.round)
+      object["metadata"]["annotations"][core::late_annotation] = "true";
+    return kube::strict(kube::create(claims, claim.claim.ns, object));
   }
   return establishing_.request_for(ask, claim);
 }
@@ -363,6 +398,14 @@ std::string WaitMachine::Impl::why_not_yet() const {
 std::string WaitMachine::Impl::what_stays_now() const {
   return what_stays(wish_, outcome_.joined.has_value(),
                     establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Ask::create)));
+}
+
+/// Ends the machine well, at the latest after warning_patience.
+void WaitMachine::Impl::succeed() {
+  if (!wish_.awaits_warning || !may_be_warned_ || claim_gone_) return finish(ExitCode::done, {});
+  warning_until_ = earlier(state_.now.mono + warning_patience, state_.settings.deadline);
+  slot_.clear();
+  slot_.plan(Ask::refresh, state_.now.mono);
 }
 
 void WaitMachine::Impl::fail(const Error& error) {

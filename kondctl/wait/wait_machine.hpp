@@ -21,6 +21,7 @@ struct WaitWish {
   bool wait = true;                      // false: only create the claim
   ExitCode failure = ExitCode::refused;  // exit code if the primitive has failed
   std::string advice;                    // what the user may have meant if there is no such primitive
+  bool awaits_warning = false;           // at the end, give the operator a moment to warn about a new claim
 };
 
 /// Names the primitive for people, such as "widget team/q".

@@ -1,5 +1,6 @@
 #include "kondctl/wait/wait_words.hpp"
 
+#include "core/model/participant.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -54,6 +55,13 @@ std::vector<std::string> doubts_about(const WaitWish& wish, const nlohmann::json
       doubts.push_back(fmt::format("warning: {}: {}", subject_of(wish), kube::text_at(*condition, "message")));
   }
   return doubts;
+}
+
+std::string warning_about(const WaitWish& wish, const core::Claim& claim) {
+  // Once the primitive is open, it does not matter whether a retry would count again.
+  if (claim.spec.is_late && claim.status.participant_reason != core::surplus) return {};
+  const std::string warning = core::participant_warning(claim);
+  return warning.empty() ? warning : fmt::format("warning: {}: {}", subject_of(wish), warning);
 }
 
 std::string why_refused(const WaitWish& wish, const ClaimSnapshot& view) {

@@ -26,6 +26,8 @@ struct WhyWaiting {
 [[nodiscard]] std::string why_failed(const WaitWish& wish, const core::WaitVerdict& verdict);
 /// Returns a warning for each condition which says that the primitive may have opened too early.
 [[nodiscard]] std::vector<std::string> doubts_about(const WaitWish& wish, const nlohmann::json& primitive);
+/// Returns the operator's warning about a claim that has joined, or an empty text.
+[[nodiscard]] std::string warning_about(const WaitWish& wish, const core::Claim& claim);
 /// Returns the message for a claim that was denied.
 [[nodiscard]] std::string why_refused(const WaitWish& wish, const ClaimSnapshot& view);
 /// Returns the end of a message, which says what has become of the claim. `perhaps`: the claim may have been created.

@@ -193,18 +193,24 @@ void CountedPolicy::answer(Entry& entry, const core::Decision& decision, bool st
     if (discarded)
       use_.statistics.forget_claim(known->claim.metadata.uid, now.server);  // a discarded claim no longer waits
     if (std::exchange(known->notes.discarded, discarded) != discarded) entry.due.add(*known, now.mono);
-    if (known->claim.crosses_namespaces() && known->claim.status.served.empty()) publish_verdict_on(entry, *known, now);
+    if (known->claim.status.served.empty()) publish_verdict_on(entry, *known, verdict, now);
   }
 }
 
 /// Only the stored status counts: another operator could still decide in another way.
-void CountedPolicy::publish_verdict_on(Entry& entry, core::KnownClaim& known, kube::Now now) {
+void CountedPolicy::publish_verdict_on(Entry& entry, core::KnownClaim& known, const core::Verdict* decided,
+                                       kube::Now now) {
+  const bool is_surplus =
+      decided != nullptr && decided->kind == core::VerdictKind::wait && decided->reason == core::surplus;
+  // The owners of all other claims read the primitive, so that one write serves them all.
+  if (!is_surplus && !known.claim.spec.is_late && !known.claim.crosses_namespaces()) return;
   const auto& wait = use_.kind.wait;
   if (wait.open_phase.empty()) return;
   const auto& primitive = *entry.primitive->object;
   const auto round = core::has_rounds(primitive, wait) ? core::Round(known.claim.spec.round) : core::Round();
-  const auto verdict = core::wait_verdict(primitive, wait, round);
+  auto verdict = core::wait_verdict(primitive, wait, round);
   if (verdict.kind == core::WaitVerdict::Kind::waiting) return;
+  if (is_surplus) verdict.warning = decided->message;
   const auto write = [&]() -> Outbox::ClaimWrite {
     return {core::publish_verdict(use_.kind, known.claim, verdict, now.server)};
   };

@@ -54,7 +54,7 @@ class CountedPolicy final : public ServingPolicy {
   /// Returns the condition for a claim of another namespace that does not count, because it cannot be written.
   [[nodiscard]] std::optional<core::PlanCondition> why_not_recorded(const Entry& entry) const;
   void deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void publish_verdict_on(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void publish_verdict_on(Entry& entry, core::KnownClaim& known, const core::Verdict* decided, kube::Now now);
   void discard(Entry& entry, core::KnownClaim& known, kube::Now now);
 
   Uses use_;

@@ -89,7 +89,11 @@ std::optional<State> parse_state(std::string_view json) {
   return state;
 }
 
-std::string to_json(const State& state) {
+Roster parse_roster(std::string_view json) {
+  return JsonObject::parse(json).value_or(JsonObject()).integers("roster").value_or(Roster());
+}
+
+std::string to_json(const State& state, const Roster& roster) {
   JsonWriter writer;
   writer.integer("round", state.round).integer("opened", state.opened);
   if (state.first) writer.integer("first", *state.first);
@@ -100,6 +104,10 @@ std::string to_json(const State& state) {
   writer.integer("arrived", state.verdict->arrived).integer("expected", state.verdict->expected);
   writer.string("reason", state.verdict->reason).string("message", state.verdict->message);
   if (!state.verdict->missing.empty()) writer.string("missing", state.verdict->missing);
+  std::vector<std::string> digests;
+  digests.reserve(roster.size());
+  for (const std::int64_t digest : roster) digests.push_back(std::to_string(digest));
+  if (!digests.empty()) writer.json("roster", JsonWriter::list(digests));
   return writer.text();
 }
 

@@ -15,7 +15,10 @@ std::optional<Spec> parse_spec(std::string_view json);
 /// Returns nothing if to_json() could not have written this JSON.
 std::optional<State> parse_state(std::string_view json);
 
-std::string to_json(const State& state);
+/// Takes the JSON of the state. The roster is empty if none is stored.
+Roster parse_roster(std::string_view json);
+
+std::string to_json(const State& state, const Roster& roster = {});
 /// Returns the status that people see.
 std::string status_json(const State& state, const Standing& stands, std::optional<std::int64_t> deadline);
 

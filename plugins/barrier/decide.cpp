@@ -2,7 +2,10 @@
 
 #include "barrier/words.hpp"
 
+#include <konductor/digest.hpp>
+
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace konductor::barrier {
@@ -162,6 +165,23 @@ Decision decide(const Spec& spec, const State& before, std::span<const ArrivalIn
   if (state.first && !state.verdict) state.in_time = std::clamp(decision.deadline.value_or(latest), kept, latest);
   answer(spec, arrivals, decision);
   return decision;
+}
+
+Attendance attendance_of(const Spec& spec, const State& state, const Roster& stored,
+                         std::span<const ArrivalIn> arrivals) {
+  Attendance attendance;
+  if (spec.reusable || !state.verdict || state.phase() != Phase::open) return attendance;
+  const std::int64_t places = std::max({spec.expected, state.verdict->expected, state.verdict->arrived});
+  std::set<std::int64_t> known(stored.begin(), stored.end());
+  for (std::size_t i = 0; i < arrivals.size(); ++i) {
+    if (!is_for(spec, arrivals[i], state.round)) continue;
+    // 53 bits survive a backup by a tool whose numbers are doubles.
+    const auto digest = static_cast<std::int64_t>(plugin::digest(arrivals[i].participant) >> 11U);
+    if (std::ssize(known) < places) known.insert(digest);
+    if (!known.contains(digest)) attendance.surplus.push_back(i);
+  }
+  attendance.roster.assign(known.begin(), known.end());
+  return attendance;
 }
 
 }  // namespace konductor::barrier

@@ -37,4 +37,18 @@ struct Decision {
 /// was in time before. After a failed round there is no other.
 Decision decide(const Spec& spec, const State& state, std::span<const ArrivalIn> arrivals, std::int64_t now);
 
+/// Everybody who waits gets the whole state, so no longer roster is stored.
+inline constexpr std::size_t longest_roster = 250;
+
+struct Attendance {
+  Roster roster;
+  std::vector<std::size_t> surplus;  // arrivals of participants that found the roster full
+};
+
+/// Tells a second run at an open Barrier without rounds from retries and a quorum's latecomers. The oldest arrivals
+/// fill the `stored` roster up to the expected number. It outlasts them, because the arrival of a Job goes with the
+/// Job.
+Attendance attendance_of(const Spec& spec, const State& state, const Roster& stored,
+                         std::span<const ArrivalIn> arrivals);
+
 }  // namespace konductor::barrier

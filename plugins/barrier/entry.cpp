@@ -116,6 +116,11 @@ constexpr konductor_rule rules[] = {
 constexpr konductor_field claim_fields[] = {field("spec.round", KONDUCTOR_INTEGER)};
 constexpr std::size_t round_field = 0;
 
+constexpr std::string_view surplus_message =
+    "all expected participants had arrived before, so one more passes without waiting for anybody. For another run, "
+    "use a new Barrier, or one with rounds (reusable: true). If this is a retry, name the participants with "
+    "--participant, or use an Indexed Job";
+
 void show(const Decision& decision, const Sink& sink) {
   const std::string& reason = decision.stands.reason;
   const std::string& message = decision.stands.message;
@@ -147,7 +152,14 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t arrival : decision.discards) sink.discard(arrival);
   if (decision.deadline) sink.look_again_at(*decision.deadline);
-  if (decision.state != *state) sink.state(to_json(decision.state));
+  const Roster stored = parse_roster(input.state());
+  const Attendance attendance = attendance_of(*spec, decision.state, stored, arrivals);
+  for (const std::size_t arrival : attendance.surplus) sink.wait(arrival, "Surplus", surplus_message);
+  if (!attendance.surplus.empty()) sink.event(KONDUCTOR_EVENT_WARNING, "Surplus", surplus_message);
+  // A roster that began after the opening could list a later run in place of the first.
+  const bool keeps_roster = (!decision.opened.empty() || !stored.empty()) && attendance.roster.size() <= longest_roster;
+  const Roster& roster = keeps_roster ? attendance.roster : stored;
+  if (decision.state != *state || roster != stored) sink.state(to_json(decision.state, roster));
   show(decision, sink);
   return Answer::decided;
 }
@@ -195,4 +207,4 @@ constexpr konductor_kind barrier =
 }  // namespace
 }  // namespace konductor::barrier
 
-KONDUCTOR_PLUGIN("barrier", "0.4.1", 4, &konductor::barrier::barrier);
+KONDUCTOR_PLUGIN("barrier", "0.5.0", 4, &konductor::barrier::barrier);

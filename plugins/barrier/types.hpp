@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 /// Times are microseconds since the Unix epoch by the API server's clock. Durations are microseconds.
 namespace konductor::barrier {
@@ -48,6 +49,9 @@ enum class Phase {
   open,   // until somebody arrives for the next round, if there is one
   failed  // final
 };
+
+/// Digests of the participants that a Barrier without rounds has opened for. It is stored beside the State.
+using Roster = std::vector<std::int64_t>;
 
 /// The state that the host stores, in the same write as the status.
 struct State {
