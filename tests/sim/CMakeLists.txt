@@ -31,8 +31,8 @@ endforeach()
 add_library(konductor_sim_world STATIC
   attendance.cpp control_plane.cpp crew.cpp disturbances.cpp gathering.cpp liveness.cpp namespaces.cpp key_promises.cpp once_promises.cpp
   oracle.cpp oracle_order.cpp oracle_users.cpp rate_promises.cpp round_oracle.cpp
-  rounds.cpp scenario.cpp shrink.cpp sim_client.cpp sim_command.cpp sim_dialogue.cpp sim_elector.cpp sim_operator.cpp sim_watch.cpp simulation.cpp workers.cpp
-  world.cpp)
+  rounds.cpp scenario.cpp shrink.cpp sim_client.cpp sim_command.cpp sim_dialogue.cpp sim_elector.cpp sim_operator.cpp sim_watch.cpp simulation.cpp
+  uncounted_work.cpp workers.cpp world.cpp)
 target_link_libraries(konductor_sim_world PUBLIC konductor_sim_model konductor::kondctl_claim konductor::operator_engine
   konductor::kube_http konductor::core_manifests PRIVATE konductor_warnings)
 

@@ -84,6 +84,7 @@ kondctl::ClaimWish SimClient::wish() const {
   wish.holder = actor_;
   if (plan_.ttl != Duration{0}) wish.ttl = plan_.ttl;
   if (plan_.priority != 0) wish.priority = plan_.priority;
+  if (plan_.runs && kind_.declaration.offers_lifetime()) wish.lifetime = core::ClaimLifetime::ttl;
   if (plan_.with_pod) wish.lifetime = core::ClaimLifetime::pod;
   wish.wait = plan_.wait;
   const Json fields = kind_.claim_spec(plan_.units, choice_);

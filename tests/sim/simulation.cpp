@@ -76,6 +76,7 @@ void Simulation::see(const Commit& commit) {
   if (commit.resource == kind_.declaration.primitive_resource()) promises_->on_primitive(commit);
   if (commit.resource == kind_.declaration.claim_resource()) {
     promises_->on_claim(commit);
+    uncounted_.on_claim(commit);
     asked_back(commit);
     reported(commit);
     if (commit.after && phase_of(*commit.after) == "Denied" && reason_of(*commit.after) == kind_.denies_as)
@@ -243,6 +244,7 @@ void Simulation::quieten() {
 
 void Simulation::look() {
   liveness_.look(primitive_name, seconds{scenario_.turbulent_s + 40});
+  uncounted_.look(primitive_name);
   check_leaders();
   world_.after(seconds{1}, [this] { look(); });
 }

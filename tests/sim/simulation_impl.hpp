@@ -8,6 +8,7 @@
 #include "tests/sim/sim_client.hpp"
 #include "tests/sim/sim_operator.hpp"
 #include "tests/sim/simulation.hpp"
+#include "tests/sim/uncounted_work.hpp"
 #include "tests/sim/world.hpp"
 
 #include <cstdint>
@@ -30,6 +31,7 @@ class Simulation {
         world_(seed),
         oracle_(world_.api(), kind),
         liveness_(world_, oracle_, kind),
+        uncounted_(world_, oracle_, kind.declaration),
         promises_(kind.promises ? kind.promises(world_, oracle_) : std::make_unique<Promises>()),
         chaos_(world_.rng().fork()),
         deafness_(seed),
@@ -89,6 +91,7 @@ class Simulation {
   World world_;
   Oracle oracle_;
   Liveness liveness_;
+  UncountedWork uncounted_;
   std::unique_ptr<Promises> promises_;
   Rng chaos_;
   Rng deafness_;  // of its own, for kinds that ask back or whose holders report: it shifts no other world

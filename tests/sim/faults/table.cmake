@@ -60,6 +60,8 @@ konductor_fault(NAME cold_start_expires SOURCE operator/engine/kind_machine.cpp 
 konductor_fault(NAME silent_pod_holder_freed SOURCE operator/engine/claim_keeper.cpp WORLD lasting BOUND 10
   FINDS "after the last sign|holder believes"
   MEANS "a Pod that works for longer than a TTL loses the place that it was given until its end")
+konductor_fault(NAME expired_holder_forgotten SOURCE operator/engine/claim_keeper.cpp BOUND 20 FINDS "the object is silent"
+  MEANS "after the clean-up of its expired claim, a Pod works beyond the limit and nothing says so")
 konductor_fault(NAME release_on_event_only SOURCE operator/claims/pod_tracker.cpp WORLD lasting BOUND 150
   FINDS "Pod is gone, and it holds still|at rest"
   MEANS "the place of a Pod that died while no operator watched is never given back, or late")

@@ -70,6 +70,7 @@ konductor_test(NAME unit_kondctl_views
   SOURCES
     why/cures_test.cpp
     why/deadlock_test.cpp
+    why/expired_holders_test.cpp
     why/gated_pods_test.cpp
     why/graph_world.cpp
     why/live_views_test.cpp

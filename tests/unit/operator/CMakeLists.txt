@@ -7,6 +7,7 @@ konductor_test(NAME unit_engine
     engine/claim_lifetime_test.cpp
     engine/counted_namespaces_test.cpp
     engine/deleted_namespaces_test.cpp
+    engine/expired_holders_test.cpp
     engine/holder_reach_test.cpp
     engine/kind_machine_binding_test.cpp
     engine/kind_machine_counted_test.cpp
