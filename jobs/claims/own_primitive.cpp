@@ -1,6 +1,7 @@
 #include "jobs/claims/own_primitive.hpp"
 
 #include "core/decision/description.hpp"
+#include "core/model/claim_list.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 #include "kube/values/time.hpp"
@@ -52,16 +53,6 @@ kube::Request write_own_primitive(const Job& job, const Need& need) {
   return kube::strict(kube::create(kind.primitive_resource(), job.name.ns, object));
 }
 
-std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
-  std::vector<std::string> names;
-  for (const auto& name : {kind.names.singular, kind.names.plural, kind.names.short_name}) {
-    if (name.empty()) continue;
-    if (!kind.yields_name) names.push_back(name);
-    if (kind.yields_name || kind.group != core::api_group) names.push_back(name + "." + kind.group);
-  }
-  return names;
-}
-
 bool limits_work(const core::KindDeclaration& kind) {
   return kind.mode == core::Mode::granted && !kind.holders_report;
 }
@@ -77,11 +68,8 @@ std::string why_nothing_is_taken(const std::vector<Need>& needs, std::span<const
   for (const Need& need : needs) {
     for (const std::string& item : need.items) {
       if (item.find_first_of("=:") != std::string::npos) continue;
-      std::string type = kube::in_lower_case(item.substr(0, item.find('/')));
-      if (type.ends_with(std::string(".") + core::api_group)) type.resize(type.find('.'));
-      for (const auto& kind : kinds)
-        if (limits_work(kind) && std::ranges::count(names_in_lists(kind), type) > 0)
-          return takes_nothing(item, prefix + need.kind->for_job.word);
+      const auto* kind = core::kind_named(kinds, kube::in_lower_case(item.substr(0, item.find('/'))));
+      if (kind != nullptr && limits_work(*kind)) return takes_nothing(item, prefix + need.kind->for_job.word);
     }
   }
   return {};

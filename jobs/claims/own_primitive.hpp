@@ -19,9 +19,6 @@ namespace konductor::jobs {
 /// Creates the primitive. If it exists, gives it the Job's present list.
 [[nodiscard]] kube::Request write_own_primitive(const Job& job, const Need& need);
 
-/// Returns the names by which an item of a list can mean this kind, in lower case. The first is its word().
-[[nodiscard]] std::vector<std::string> names_in_lists(const core::KindDeclaration& kind);
-
 /// Returns whether the kind limits only the work that takes a grant. People rarely mean to just wait for such a kind.
 [[nodiscard]] bool limits_work(const core::KindDeclaration& kind);
 

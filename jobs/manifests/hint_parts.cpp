@@ -28,6 +28,17 @@ constexpr const char* declared_outputs = "job-outputs";
 constexpr const char* declared_kinds = "job-kinds";
 constexpr const char* declared_taken_kinds = "job-taken-kinds";
 
+/// Returns the names that core::kind_named() accepts, without Konductor's API group. The first is the kind's word().
+std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
+  std::vector<std::string> names;
+  for (const auto& name : {kind.names.singular, kind.names.plural, kind.names.short_name}) {
+    if (name.empty()) continue;
+    if (!kind.yields_name) names.push_back(name);
+    if (kind.yields_name || kind.group != core::api_group) names.push_back(name + "." + kind.group);
+  }
+  return names;
+}
+
 /// Returns by the resource in job_keys_role() what the warnings must know.
 std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> kinds) {
   std::map<std::string, Keys> all;

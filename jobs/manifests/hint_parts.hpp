@@ -24,7 +24,7 @@ nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
 ///   labelKeys, noteKeys     the labels and annotations that people write on Jobs
 ///   onlyOnJobs, onlyOnPods  the host's annotations that only one of both can have
 ///   outputKeys              the keys that Konductor writes
-///   kindNames, takenKinds   a list of names_in_lists() for each kind, and for each one that limits_work()
+///   kindNames, takenKinds   a list of its names for each kind, and for each one that limits_work()
 nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, const nlohmann::json& more);
 
 /// CEL: a role lets `konductor jobs` or `konductor pods` start objects of this type. So the program is installed, and

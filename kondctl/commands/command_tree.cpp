@@ -341,7 +341,8 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   description.takes_any_object = leaf.purpose == Invocation::Purpose::why;
   if (leaf.purpose == Invocation::Purpose::completion) description.values = {"bash", "zsh", "fish"};
   if (leaf.purpose == Invocation::Purpose::explain || leaf.purpose == Invocation::Purpose::manual) {
-    description.values.reserve(groups_.size());
+    if (leaf.purpose == Invocation::Purpose::explain) description.values = {"job", "pod"};
+    description.values.reserve(description.values.size() + groups_.size());
     for (const auto& [app, kind] : groups_) description.values.push_back(kind->word());
     std::ranges::sort(description.values);
   }

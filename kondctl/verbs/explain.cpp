@@ -1,8 +1,8 @@
 #include "kondctl/verbs/explain.hpp"
 
+#include "core/model/claim_list.hpp"
 #include "jobs/manifests/key_table.hpp"
 #include "jobs/workloads/workload_table.hpp"
-#include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/explanation.hpp"
 #include "kube/values/text.hpp"
 
@@ -61,7 +61,7 @@ Result<std::string> explain_topic(std::span<const core::KindDeclaration> kinds, 
   auto of_kind = explain(kinds, topic);
   const std::string word = kube::in_lower_case(kube::trimmed(topic.substr(0, topic.find('.'))));
   const auto on = workload_called(word);
-  if (of_kind || !on || kinds.empty() || kind_named(kinds, word) != nullptr) return of_kind;
+  if (of_kind || !on || kinds.empty() || core::kind_named(kinds, word) != nullptr) return of_kind;
   return "DESCRIPTION:\n" + wrapped_description(*on == KeyRow::On::job ? how_jobs_wait : how_pods_wait) +
          key_sections(jobs::key_table(kinds), *on);
 }

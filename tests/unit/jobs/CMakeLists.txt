@@ -23,5 +23,6 @@ konductor_test(NAME unit_jobs_program
   SOURCES
     confinement_test.cpp
     job_manifests_test.cpp
+    key_table_test.cpp
     watch_advice_test.cpp
   LINK konductor::jobs_program konductor::jobs_manifests konductor::core_loader yaml-cpp::yaml-cpp)

@@ -103,6 +103,17 @@ TEST(JobGrants, name_annotations_that_are_for_another_kind) {
               testing::ElementsAre("sync.konductor.io/tag"));
 }
 
+TEST(JobGrants, name_a_label_that_is_spelled_like_a_scheduling_gate) {
+  const std::vector kinds = {widgets()};
+  JobObject job{.labels = {{"widget.sync.konductor.io/db", "true"}}};
+  EXPECT_THAT(jobs::needs_of(*jobs::parse_job(job.object()), kinds).event.message,
+              testing::HasSubstr("write sync.konductor.io/widget: db"));
+  job.labels.emplace_back("sync.konductor.io/widget", "w");
+  const auto needs = jobs::needs_of(*jobs::parse_job(job.object()), kinds);
+  EXPECT_EQ(needs.all.size(), 1U);
+  EXPECT_THAT(needs.idle, testing::ElementsAre("widget.sync.konductor.io/db"));
+}
+
 TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
   std::vector kinds = {widgets()};
   kinds.front().given_word = "seat";

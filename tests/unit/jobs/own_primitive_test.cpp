@@ -60,6 +60,20 @@ json own_widget(const std::string& phase, const std::string& condition = {}, con
   return made;
 }
 
+TEST(AwaitedItem, has_a_warning_if_it_looks_like_a_limit) {
+  std::vector kinds = {made_widgets(), widgets(), widgets()};
+  kinds[1].names = {"Seat", "seats", "seat", "st"};
+  kinds[2].names = {"Chore", "chores", "chore", ""};
+  kinds[2].holders_report = true;
+  const auto warning = [&kinds](const char* list) {
+    return jobs::needs_of(*jobs::parse_job(follower(list).object()), kinds).not_taken;
+  };
+  for (const char* list : {"seat/a", "job/a, Seats/team/a", "st.sync.konductor.io/a"})
+    EXPECT_THAT(warning(list), HasSubstr("move it to sync.konductor.io/for")) << list;
+  for (const char* list : {"seat/a=1", "seat/a:Ready", "seat.example.com/a", "job/seat", "chore/a", "widget/a"})
+    EXPECT_EQ(warning(list), "") << list;
+}
+
 struct OwnPrimitive : testing::Test {
   void start(const std::vector<json>& jobs, const std::vector<json>& widgets = {}) {
     for (const auto& widget : widgets) bench.widget(widget);

@@ -112,7 +112,7 @@ TEST(Completion, offers_values_where_there_are_few) {
   EXPECT_THAT(offered({"widget", "make", "--finish", "G"}), ElementsAre("Glossy"));
   EXPECT_THAT(offered({"widget", "make", "--of", "Iron", "--of", ""}), ElementsAre("Iron", "Wood"));
   EXPECT_THAT(offered({"completion", ""}), ElementsAre("bash", "zsh", "fish"));
-  EXPECT_THAT(offered({"explain", "p"}), ElementsAre("party"));
+  EXPECT_THAT(offered({"explain", "p"}), ElementsAre("party", "pod"));
 }
 
 TEST(Completion, asks_for_namespaces_claims_and_files_by_the_flag) {
