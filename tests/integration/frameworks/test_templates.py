@@ -10,7 +10,7 @@ from harness.world import World, wait_for
 OURS, GATE = {LABEL: "q"}, "semaphore.sync.konductor.io/q"
 VERSIONS = {"tekton.dev/v1": ("Task", "Pipeline", "PipelineRun"), "keda.sh/v1alpha1": ("ScaledJob",),
             "argoproj.io/v1alpha1": ("Workflow", "WorkflowTemplate", "ClusterWorkflowTemplate", "CronWorkflow"),
-            "sparkoperator.k8s.io/v1beta2": ("ScheduledSparkApplication",)}
+            "sparkoperator.k8s.io/v1beta2": ("ScheduledSparkApplication", "SparkApplication")}
 CUSTOM = {kind: type(kind, (Workload,), {"api_version": version}) for version, kinds in VERSIONS.items() for kind in kinds}
 POD = {"containers": [{"name": "c", "image": "none"}]}
 APP = {"apiVersion": "apps/v1", "spec": {"selector": {"matchLabels": {"a": "a"}}, "template": {"metadata": {"labels": {"a": "a"}}, "spec": POD}}}
@@ -25,6 +25,13 @@ REPLACE = {"spec.concurrencyPolicy": "Replace"}
 # A kind, its fields by their paths, and words of the warning. Without words there is none.
 CASES: list[tuple[str, Object, str]] = [
     *((kind, {"metadata.labels": {"app": "konductor"}}, "") for kind in (*CUSTOM, *BUILT_IN)),
+    ("Task", {"metadata.labels": {GATE: ""}}, f"did you mean the label {LABEL}: q?"),
+    ("Pipeline", {"spec.finally": None, "spec.tasks": [{"taskSpec": {"metadata": {"labels": {GATE: ""}, "annotations": None}}}]}, "did you mean"),
+    ("Workflow", {"spec.templates": [{"name": "a", "metadata": None}, {"metadata": {"labels": {GATE: ""}}}]}, "did you mean"),
+    ("CronWorkflow", {"spec.workflowMetadata.annotations": {"sync.konductor.io/after": "lease/a"}}, "takes nothing"),
+    ("ScaledJob", {"metadata.labels": {"sync.konductor.io/semafore": "q"}}, f"did you mean {LABEL}"),
+    ("SparkApplication", {"spec.driver.labels": {GATE: ""}}, "did you mean"),
+    ("SparkApplication", {"metadata.annotations": {"sync.konductor.io/until": "Ready"}}, "an annotation of Pods"),
     ("Task", OWN, "TaskRunPending on each TaskRun"),
     ("Pipeline", OWN, "PipelineRunPending on each PipelineRun"),
     ("Pipeline", {"spec.finally": TASKS}, "a single task cannot wait"),
@@ -69,7 +76,7 @@ def test_kubectl_warns_of_a_label_that_would_not_limit_the_work(world: World, ns
     def warnings(*cases: tuple[str, Object]) -> list[str]:
         bodies = "\n".join(json.dumps(manifest(kind, fields, f"case-{i}")) for i, (kind, fields) in enumerate(cases))
         said = world.kubectl("-n", ns, "create", "--dry-run=server", "--validate=false", "-f", "-", input=bodies).stderr
-        return [line for line in said.splitlines() if "konductor-template-hints" in line]
+        return [line for line in said.splitlines() if "-hints" in line and "is not installed" not in line and "is not turned on" not in line]
 
     try:
         install(world, *CUSTOM.values())

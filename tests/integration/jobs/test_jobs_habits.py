@@ -132,7 +132,16 @@ HINTS = [
     (job("a", {}, {PREFIX + "after": "job/load"}), "has no effect without a label"),
     (job("a", annotations={PREFIX + "permit": "2"}), f"did you mean {PREFIX}permits?"),
     (job("a", {"konductor.io/semaphore": "q"}), f"did you mean {LABEL}?"),
-    (job("a", {PREFIX + "x": "q"}), f"Its keys are {PREFIX}barrier"),
+    (job("a", {PREFIX + "x": "q"}), f"{PREFIX}x. `kondctl explain job` lists all keys"),
+    (job("a", {f"semaphore.{PREFIX}db": "true"}, suspend=False), f"did you mean the label {LABEL}: db?"),
+    (job("a", {"semaphore.konductor.io": "db"}), f"did you mean the label {LABEL}: NAME?"),
+    (cron(job("a", {}), labels={f"leases.{PREFIX}db": ""}), f"did you mean the label {PREFIX}lease: db?"),
+    (job("a", {LABEL: "q", PREFIX + "x": ""}, {f"semaphore.{PREFIX}permits": "2", PREFIX + "x": ""}), f"did you mean {PREFIX}permits? `kondctl"),
+    (job("a", annotations={f"{PREFIX}rea{number}": "" for number in range(200)}), "does not know the key"),
+    (job("a", WAIT, {PREFIX + "after": "job/a\nSem/team/db"}), f"sem/team/db in {PREFIX}after takes nothing, so it limits nothing. To take it, move it to {PREFIX}for"),
+    (job("a", WAIT, {PREFIX + "after": "semaphore/db=1, lease/a=Available, pool/a:Ready, once/a, gate/a, lease.coordination.k8s.io/a, job/lease"}), ""),
+    (job("a", WAIT, {PREFIX + "for": "lease/a job/x"}), f"move it to {PREFIX}after"),
+    (job("a", WAIT, {PREFIX + "for": f"RWLocks/a,read sem.{PREFIX}team/b=2,key=job/x\nklease/c"}), ""),
 ]
 
 

@@ -27,6 +27,17 @@ def test_reference_is_what_the_plugins_declare():
     subprocess.run([sys.executable, ROOT / "packaging/reference", "--check"], env={**os.environ, "KONDUCTOR_BUILD": str(BUILD)}, check=True)
 
 
+def test_help_leads_to_the_keys_of_jobs_and_pods():
+    def kondctl(*arguments):
+        return subprocess.check_output([BUILD / "bin/kondctl", *arguments], text=True)
+
+    assert "kondctl explain job" in kondctl("--help")
+    job, pod = kondctl("explain", "job"), kondctl("explain", "pod")
+    assert "sync.konductor.io/semaphore: NAME" in job and "/until" not in job
+    assert "semaphore.sync.konductor.io/NAME" in pod and "/timeout" not in pod and "once.sync" not in pod
+    assert (kondctl("explain", "CronJobs.batch"), kondctl("explain", "deploy")) == (job, pod)
+
+
 def test_links_and_anchors_exist():
     pages = source_files("*.md")
     assert "docs/README.md" in pages

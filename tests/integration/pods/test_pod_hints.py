@@ -13,6 +13,8 @@ from harness.world import World, wait_for
 GATE, WAIT = f"semaphore.{PREFIX}q", f"{PREFIX}wait"
 UNTIL, AFTER, FOR, PERMITS = ({PREFIX + word: value} for word, value in (
     ("until", "Ready"), ("after", "job/a"), ("for", "lease/a, semaphore/q=2"), ("permits", "2")))
+# All that any release writes. A copy of a started workload has it.
+WRITTEN = {PREFIX + word: "1" for word in ("started", "running", "waiting", "gave-back", "token", "item", "opened-at")}
 APPS, JOBS = ("Deployment", "StatefulSet", "DaemonSet"), ("Job", "CronJob")
 KINDS = ("Pod", *APPS, *JOBS)
 
@@ -31,6 +33,7 @@ def workload(kind: str, *gates: str, on_pod: Object | None = None, **metadata: O
 
 
 RIGHT = [
+    *(workload(kind, on_pod=WRITTEN, annotations=WRITTEN, labels={PREFIX + "run-uid": "1"}) for kind in KINDS),
     *(workload(kind) for kind in KINDS),
     *(workload(kind, "kueue.x-k8s.io/admission", "example.com/konductor") for kind in KINDS),
     *(workload(kind, GATE, on_pod={**UNTIL, **AFTER, **PERMITS, PREFIX + "ready-timeout": "1m"}) for kind in KINDS),
@@ -44,7 +47,16 @@ WRONG = [
     (workload("Pod", "semaphore.sync.conductor.io/q", on_pod=UNTIL), "write KIND.sync.konductor.io/NAME"),
     (workload("Pod", LABEL), "write KIND.sync.konductor.io/NAME"),
     (workload("Pod", f"semafore.{PREFIX}q"), "names no kind that is installed"),
-    (workload("Pod", GATE, on_pod={PREFIX + "untill": "Ready"}), f"does not know the annotation {PREFIX}untill"),
+    (workload("Pod", GATE, on_pod={PREFIX + "untill": "Ready"}), f"{PREFIX}untill: did you mean {PREFIX}until?"),
+    *((workload(kind, on_pod={GATE: ""}), f"did you mean the scheduling gate {GATE}?") for kind in ("Pod", "DaemonSet")),
+    (workload("Deployment", labels={GATE: ""}), f"did you mean the scheduling gate {GATE}?"),
+    (workload("Job", GATE, on_pod={PREFIX + "untill": "Ready"}), f"did you mean {PREFIX}until?"),
+    (workload("Pod", on_pod={LABEL: "q"}), f"[{{name: {GATE}}}]"),
+    (workload("Deployment", GATE, labels=PERMITS), "move it to spec.template.metadata.annotations"),
+    *((workload(kind, GATE, on_pod={PREFIX + "timeout": "1h"}), "timeout is only for Jobs") for kind in ("Pod", "Job")),
+    (workload("Deployment", WAIT, on_pod={PREFIX + "after": "lease/a"}), f"move it to {PREFIX}for"),
+    (workload("CronJob", WAIT, on_pod={PREFIX + "for": "job/a"}), f"move it to {PREFIX}after"),
+    (workload("Job", GATE, labels={WAIT: "true"}, annotations={PREFIX + "for": "rwlock/a,read Sem/q,permits=2"}), "the same object"),
     (workload("Pod", GATE, on_pod=FOR), f"add {WAIT} to spec.schedulingGates"),
     (workload("Pod", on_pod=FOR), "for has no effect on a Pod without a scheduling gate"),
     (workload("Deployment", on_pod=AFTER), "to spec.template.spec.schedulingGates"),
