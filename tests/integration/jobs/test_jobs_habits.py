@@ -166,3 +166,11 @@ def test_a_job_that_kueue_starts_has_a_warning(world: World) -> None:
         jobs = Jobs(world, ns)
         jobs.create(job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"}))
         jobs.until_event("a", "ManagedByKueue: ")
+
+
+def test_events_name_the_spellings_that_limit_nothing(world: World) -> None:
+    with starting_jobs(world) as jobs:
+        jobs.create(job("after", WAIT, {PREFIX + "after": "semaphore/q"}), job("like-a-gate", {f"semaphore.{PREFIX}q": "true"}))
+        jobs.until_event("after", "NothingTaken: ")
+        jobs.pod("after")
+        until_reason(jobs, "like-a-gate", "InvalidRequest: ", f"write {LABEL}: q")
