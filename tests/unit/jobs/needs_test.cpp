@@ -134,6 +134,12 @@ TEST(Needs, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_shared) {
   }
 }
 
+TEST(Needs, can_have_a_timeout_in_days) {
+  const std::vector kinds = {widgets()};
+  const JobObject job{.annotations = {{jobs::timeout_annotation, "2d"}}};
+  EXPECT_EQ(needs(job, kinds).terms.timeout, kube::Duration{std::chrono::hours{48}});
+}
+
 TEST(Needs, are_none_for_a_job_that_runs_no_pods) {
   const std::vector kinds = {widgets()};
   for (const char* field : {"parallelism", "completions"}) {

@@ -68,6 +68,7 @@ target_compile_definitions(unit_kondctl PRIVATE RETRY_AFTER_CASES="${PROJECT_SOU
 
 konductor_test(NAME unit_kondctl_views
   SOURCES
+    why/claim_list_test.cpp
     why/cures_test.cpp
     why/deadlock_test.cpp
     why/expired_holders_test.cpp

@@ -217,6 +217,18 @@ TEST(Identity, has_its_claims_in_the_namespace_of_its_pod) {
   }
 }
 
+TEST(Identity, warns_a_holder_only_in_a_pod_of_another_namespace_of_this_cluster) {
+  Surroundings found = outside();
+  EXPECT_EQ(warning_on_holder(found, "default", "db"), "");
+  found.pod_namespace = "ci";
+  EXPECT_NE(warning_on_holder(found, "default", "db").find("not ci/db"), std::string::npos);
+  EXPECT_EQ(warning_on_holder(found, "ci", "db"), "");
+  found.own_ca = "of another cluster";
+  EXPECT_EQ(warning_on_holder(found, "default", "db"), "");
+  found.token = bound_token;
+  EXPECT_NE(warning_on_holder(found, "default", "db").find("not team/db"), std::string::npos);
+}
+
 TEST(Identity, is_never_a_pods_by_its_holder_text) {
   Surroundings found = outside();
   found.token = bound_token;

@@ -51,6 +51,7 @@ TEST(GateRuns, are_judged_by_the_newest_job_of_a_cron_job) {
   for (const json& condition : {json("cronjob/load@2h"), json{{"cronJob", "load"}, {"within", "2h"}}})
     for (std::size_t i = 0; i < cases.size(); ++i)
       EXPECT_EQ(judged(condition, cases[i].first).phase(), cases[i].second) << condition << " case " << i;
+  EXPECT_THAT(judged("cj/load@1d", {}).message(), HasSubstr("since 2023-11-13T22:13:20Z"));
   EXPECT_EQ(judged("cj/load@2h", {}).message(), "there is no Job of CronJob load since 2023-11-14T20:13:20Z");
   EXPECT_EQ(judged("cronjob/load@2h=Finished", {whole(run_at("22:00", "Failed"))}).phase(), "Open");
 }

@@ -45,6 +45,7 @@ TEST(Options, take_the_times_of_the_election) {
   EXPECT_EQ(options->renew_deadline, 20500ms);
   EXPECT_EQ(options->retry_period, 2s);
   EXPECT_EQ(options->withhold_grants, 10min);
+  EXPECT_EQ(parse({"--withhold-grants=1d"}).value().withhold_grants, 24h);
 }
 
 TEST(Options, take_workload_types_after_jobs_and_manifests) {
