@@ -1,11 +1,12 @@
 """What kondctl says about gated Pods, and what it does inside of one. The tests type the cures that it prints."""
 import json
+import os
 
 import pytest
 from harness.browser import dashboard
 from harness.gated_pods import gated_pod
 from harness.jobs import job
-from harness.kinds import LEASE, barrier
+from harness.kinds import LEASE, RATE_LIMIT, barrier
 from harness.pipelines import PREFIX, plain
 from harness.scenes import elected, label, leading_programs, scene_in
 from harness.world import wait_for
@@ -111,6 +112,59 @@ def test_a_holder_that_never_gets_ready_leaves_after_the_cure(scene):
     scene.api.patch(scene.ns, "pods", "slow", {"metadata": {"annotations": {PREFIX + "opened-at": "2024-01-15T10:00:00Z"}}})
     scene.cure(scene.why("pod/next", "HolderNotReady"))
     until_open(scene, "next")
+
+
+def test_pods_of_a_throttled_key_give_their_permit_back_and_start_in_the_end(scene):
+    rate = scene.primitive("api", RATE_LIMIT, limit=36000, per="1h", burst=10, perKey={"limit": 1})
+    scene.kondctl("ratelimit", "take", "api", "--key", "a", "--wait")
+    for name in ("a1", "a2", "b1"):
+        create(scene, name, Q, "ratelimit.sync.konductor.io/api", **{"ratelimit-key": name[0]})
+    wait_for("only the other key runs", lambda: set(open_pods(scene)) == {"b1"}, 60, every=0.2)
+    scene.api.end_pod(scene.ns, "b1", "Succeeded")
+    wait_for("the permit is free", lambda: not scene.q.claims())
+    scene.why("pod/a2", "InProgress").says("ratelimit api")
+    rate.edit(perKey={"limit": 36000})
+    for name in ("a1", "a2"):
+        until_open(scene, name)
+        scene.api.end_pod(scene.ns, name, "Succeeded")
+
+
+def test_names_a_command_that_keeps_its_permit_while_its_rate_is_used_up(world, scene):
+    rate = scene.primitive("api", RATE_LIMIT, limit=1, per="1h")
+    scene.kondctl("ratelimit", "take", "api", "--wait")
+    with world.start_kondctl("-n", scene.ns, "semaphore", "run", "q", "--with", "ratelimit/api", "--wait", "--", "true") as run:
+        wait_for("the command waits for the rate", lambda: any(one["waitsFor"]["name"] == "api" for one in scene.waiting().values()))
+        scene.why("", None)
+        create(scene, "p", Q)
+        for target in ("pod/p", ""):
+            scene.why(target, "HolderThrottled").says("keeps semaphore q while it waits for ratelimit api", "its turn comes in")
+        rate.edit(per="1s")
+        assert run.wait(30) == 0
+
+
+@pytest.fixture
+def observed_deployments(world, scene):
+    world.kubectl("create", "clusterrole", scene.ns, "--verb=get,list,watch", "--resource=deployments")
+    world.kubectl("create", "clusterrolebinding", scene.ns, f"--clusterrole={scene.ns}", f"--user=views-{os.getpid()}")
+    yield
+    world.kubectl("delete", "clusterrole,clusterrolebinding", scene.ns)
+
+
+def test_advises_available_to_replicas_that_wait_for_a_rollout(scene, observed_deployments):
+    def deploy(name, gate, annotations):
+        template = {"metadata": {"labels": {"app": name}, "annotations": annotations}, "spec": gated_pod("", gate, restartPolicy="Always")["spec"]}
+        scene.api.create(scene.ns, "deployments", {"metadata": {"name": name}, "spec": {
+            "selector": {"matchLabels": {"app": name}}, "template": template, "strategy": {"rollingUpdate": {"maxUnavailable": 1}}}})
+
+    deploy("api", "example.com/never", {})  # it counts as available, and its rollout never ends
+    deploy("web", PREFIX + "wait", {PREFIX + "after": "deployment/api"})
+    create(scene, "single", PREFIX + "wait", after="deployment/api")
+    wait_for("why advises it", lambda: "write deployment/api:Available" in scene.kondctl("why", "deployment/web").stdout)
+    assert "WaitsForRollout" not in scene.why("pod/single", "PodNotRunning").reasons
+    answer = scene.why("deployment/web", "PodNotRunning")
+    assert not open_pods(scene)
+    scene.type_in_shell(answer, answer.cures[-1], "s|deployment/api|&:Available|")
+    wait_for("a Pod of web starts", lambda: [name[:3] for name in open_pods(scene)] == ["web"])
 
 
 def test_owners_lead_to_their_gated_pods(world, scene):

@@ -176,6 +176,8 @@ konductor_fault(NAME job_starts_with_a_waiting_claim SOURCE jobs/claims/claim_st
   FINDS "exceeds the limit|started without using" MEANS "a Job starts before it has all its grants")
 konductor_fault(NAME job_keeps_what_it_has SOURCE jobs/claims/claim_step.cpp WORLD needs BOUND 400
   FINDS "could run, and does not" MEANS "a Job keeps a grant out of order, and deadlocks with a command")
+konductor_fault(NAME throttled_job_keeps_permits SOURCE jobs/claims/claim_step.cpp WORLD needs BOUND 200
+  FINDS "while it waits long for" MEANS "the Pods of a customer whose rate is used up hold all permits, and nothing runs")
 konductor_fault(NAME pod_frees_before_ready SOURCE jobs/controller/running_pod.cpp WORLD needs BOUND 400
   FINDS "exceeds the limit" MEANS "more Pods start at a time than the Semaphore allows")
 konductor_fault(NAME refused_frees_unmarked SOURCE jobs/controller/start_check.cpp WORLD needs BOUND 200

@@ -183,6 +183,26 @@ Cast draw_cast(Rng& rng) {
   return cast;
 }
 
+Cast draw_tenants(Rng& rng) {
+  Cast cast;
+  cast.has_faults = rng.chance(500);
+  cast.objects = {{Sort::rate, "quota", rng.between(1, 3), rng.between(1, 12), 1, 5},
+                  {Sort::semaphore, "shared", rng.between(1, 2)}};
+  if (rng.chance(300)) cast.objects.push_back({Sort::semaphore, "second", 2});
+  if (rng.chance(300)) cast.objects.push_back({Sort::rate, "total", 2, rng.between(1, 15)});
+  for (int number = 0; number < 20; ++number) {
+    Work& work = cast.works.emplace_back(draw_work(rng, cast.objects, seconds{200}));
+    work.name = "w" + std::to_string(number);
+    work.is_job = rng.chance(800);
+    work.uses.clear();
+    if (rng.chance(800)) work.uses.push_back({0, 1, rng.chance(600) ? "k1" : draw_key(rng)});
+    for (std::size_t object = 1; object < cast.objects.size(); ++object) work.uses.push_back({object});
+  }
+  add_pods(rng.fork(), cast);
+  add_refusals(rng.fork(), cast);
+  return cast;
+}
+
 std::string story_of(const Cast& cast) {
   const auto at = [](const std::optional<WallTime>& time) {
     return time ? kube::to_rfc3339_micro(*time).substr(11, 12) : "-";

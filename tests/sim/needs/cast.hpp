@@ -113,6 +113,8 @@ struct Cast {
 };
 
 [[nodiscard]] Cast draw_cast(Rng& rng);
+/// Draws much work with the same needs: few permits, and a slow rate for each key.
+[[nodiscard]] Cast draw_tenants(Rng& rng);
 
 /// Returns a line for each object and each work, for people.
 [[nodiscard]] std::string story_of(const Cast& cast);

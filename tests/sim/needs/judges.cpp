@@ -12,6 +12,8 @@ using std::chrono::seconds;
 using Broken = std::vector<std::string>;
 
 constexpr Duration use_within = seconds{5} + clock_error;
+constexpr Duration long_wait = seconds{10};  // of docs/reference/order.md
+constexpr Duration longest_outage = std::chrono::minutes{4};
 
 struct User {
   const Work& work;
@@ -94,7 +96,6 @@ void judge_waste(const Cast& cast, const Object& object, const Users& users, Bro
 }
 
 void judge_refusal(const Object& object, const Work& work, Broken& broken) {
-  constexpr auto longest_outage = std::chrono::minutes{4};
   constexpr int leaders = 2;  // each learns of a refusal by itself
   int grants = 0;
   for (const auto& [uid, claim] : object.claims) {
@@ -110,6 +111,43 @@ void judge_refusal(const Object& object, const Work& work, Broken& broken) {
     if (work.uses.size() == 1 && !work.refusal->of_each_write && work.is_refused(latest) && claim.ended > latest)
       broken.push_back(fmt::format("{} keeps {} while its start is refused", work.name, object.name));
   }
+}
+
+/// Returns the claims of a Job or Pod on the objects whose grants are consumed, or on the others.
+std::vector<const ClaimLife*> claims_of(const Cast& cast, const Work& work, bool consumed) {
+  std::vector<const ClaimLife*> found;
+  for (const Object& object : cast.objects)
+    for (const auto& [uid, claim] : object.claims)
+      if (object.kind().consumes() == consumed && claim.name.ends_with("/" + work.name)) found.push_back(&claim);
+  return found;
+}
+
+bool anybody_waits_long(const Object& object) {
+  return object.kind().consumes() && std::ranges::any_of(object.claims, [](const auto& named) {
+           return std::min(named.second.granted, named.second.ended) - named.second.asked >= long_wait;
+         });
+}
+
+/// A Job or Pod gives its permits back during a long wait for a rate, until it insists. During a short one it does not.
+void judge_idle_permits(const Cast& cast, const Work& work, Broken& broken) {
+  if (!(work.is_job || work.is_pod) || !work.created || work.refusal) return;
+  const WallTime calm = *work.created + (cast.has_faults ? longest_outage : Duration{0});
+  const auto locks =
+      std::ranges::count_if(work.uses, [&cast](const Use& use) { return !cast.objects[use.object].kind().consumes(); });
+  auto permits = claims_of(cast, work, false);
+  std::erase_if(permits, [](const ClaimLife* one) { return one->token == 0; });
+  for (const ClaimLife* rate : claims_of(cast, work, true)) {
+    for (const ClaimLife* permit : permits) {
+      const WallTime from = std::max({calm, permit->granted, rate->asked});
+      const WallTime to = std::min({permit->ended, rate->reserved, rate->granted, rate->ended});
+      const auto given_back =
+          std::ranges::count_if(permits, [from](const ClaimLife* one) { return one->ended <= from; });
+      if (to - from > long_wait + seconds{2} && given_back < 3 * locks)
+        broken.push_back(work.name + " keeps a permit while it waits long for a rate");
+    }
+  }
+  if (!cast.has_faults && locks == 1 && permits.size() > 1 && std::ranges::none_of(cast.objects, anybody_waits_long))
+    broken.push_back(work.name + " gives a permit back during a short wait");
 }
 
 WallTime second_of(const Work& work) {
@@ -172,6 +210,7 @@ std::vector<std::string> broken_promises(const Cast& cast) {
   for (const Work& work : cast.works) judge_end(cast, work, broken);
   for (const Work& work : cast.works)
     for (const Use& use : work.uses) judge_refusal(cast.objects[use.object], work, broken);
+  for (const Work& work : cast.works) judge_idle_permits(cast, work, broken);
   return broken;
 }
 

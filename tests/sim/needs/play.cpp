@@ -84,7 +84,10 @@ void note_grants(const Commit& commit, Object& object) {
 /// The programs of one world. It plays the users, the Job controller and the kubelet itself.
 class Play {
  public:
-  Play(std::uint64_t seed, Typo typo) : world_(seed), cast_(draw_cast(world_.rng())), typo_(std::move(typo)) {
+  Play(std::uint64_t seed, Typo typo)
+      : world_(seed),
+        cast_(seed % 20 == 19 ? draw_tenants(world_.rng()) : draw_cast(world_.rng())),
+        typo_(std::move(typo)) {
     for (Object& object : cast_.objects) create(object);
     serve_workloads(job_type(), "Job");
     serve_workloads(jobs::pod_type().resource, "Pod");

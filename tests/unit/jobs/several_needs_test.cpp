@@ -49,6 +49,55 @@ TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
   for (const auto& [phases, situation, expected] : cases) EXPECT_EQ(step_with(phases, situation), expected) << phases;
 }
 
+/// The step of a Job that needs the widget a and the consumed meter b, in words. Each letter of `states` is about one
+/// of them: Granted, Pending, Deferred, Reserved or Confirmed.
+std::string step_at_meter(std::string_view states, const jobs::Situation& situation) {
+  using Kind = jobs::Step::Kind;
+  std::vector kinds = {widgets(), widgets()};
+  kinds[1].names = {"Meter", "meters", "meter", {}};
+  kinds[1].use_within = 5'000'000;
+  const auto job = *jobs::parse_job(
+      JobObject{.labels = {{"sync.konductor.io/widget", "a"}, {"sync.konductor.io/meter", "b"}}}.object());
+  std::vector<jobs::KeptClaim> claims;
+  for (std::size_t i = 0; i < states.size(); ++i) {
+    const char state = states[i];
+    const std::string name(1, "ab"[i]);
+    auto ticket = KeptTicket{.uid = name,
+                             .widget = name,
+                             .phase = state == 'G' ? "Granted" : "Pending",
+                             .reason = state == 'R' || state == 'C' ? "UnitsReserved" : "Queued"}
+                      .object();
+    if (state == 'D' || state == 'R') core::describe_work(ticket, core::Intent::reserve, {});
+    if (state != '-') claims.push_back(*jobs::parse_kept_claim(ticket, kinds[i]));
+  }
+  const auto needs = jobs::needs_of(job, kinds);
+  const auto step = jobs::next_step(&job, claims, needs, situation);
+  if (step.kind == Kind::ask)
+    return (step.intent == core::Intent::reserve ? "reserve " : "ask ") + step.need->primitive;
+  const std::map<Kind, std::string> verbs = {
+      {Kind::defer, "defer "}, {Kind::give_back, "give back "}, {Kind::confirm, "confirm "}, {Kind::remove, "remove "}};
+  return step.kind == Kind::rest ? "rest" : verbs.at(step.kind) + step.claim->claim.metadata.uid;
+}
+
+TEST(SeveralNeeds, are_given_back_only_while_the_turn_for_a_consumed_one_is_far) {
+  const jobs::Situation brief{.has_waited = true, .waited = std::chrono::seconds{9}};
+  const jobs::Situation far{.has_waited = true, .waited = std::chrono::seconds{10}, .is_throttled = true};
+  const jobs::Situation first{.is_throttled = true};
+  const jobs::Situation second{.is_first = false, .is_throttled = true, .follows_throttled = true};
+  const jobs::Situation newcomer{.has_waited = true, .follows_throttled = true};
+  jobs::Situation insists = far;
+  insists.insists_on_turn = true;
+  const std::vector<std::tuple<const char*, jobs::Situation, const char*>> cases = {
+      {"--", {}, "ask a"},         {"G-", {}, "ask b"},       {"GP", brief, "rest"},      {"GP", far, "defer b"},
+      {"GP", newcomer, "defer b"}, {"GP", insists, "rest"},   {"GD", first, "rest"},      {"GD", brief, "give back a"},
+      {"-D", far, "rest"},         {"-D", second, "rest"},    {"-P", first, "remove b"},  {"-R", first, "ask a"},
+      {"-R", second, "remove b"},  {"--", second, "rest"},    {"--", first, "reserve b"}, {"PR", first, "rest"},
+      {"PR", brief, "remove b"},   {"PD", first, "remove b"}, {"P-", far, "rest"},        {"GR", first, "confirm b"},
+      {"GC", far, "rest"},         {"-C", first, "remove b"}};
+  for (const auto& [states, situation, expected] : cases)
+    EXPECT_EQ(step_at_meter(states, situation), expected) << states;
+}
+
 TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
   auto door = widgets();
   door.names = {"Door", "doors", "door", {}};

@@ -249,6 +249,27 @@ TEST(GatedPod, learns_that_its_migration_gets_no_pod) {
   EXPECT_THAT(world.reasons("pod/p"), ElementsAre("InProgress"));
 }
 
+TEST(PriorityClass, is_named_unless_all_have_it_or_the_work_has_a_priority) {
+  GraphWorld world;
+  world.widget("db", 1);
+  gate_holder(world, "old");
+  json& pod = gate_waiter(world, "urgent");
+  pod["spec"]["priorityClassName"] = "high";
+  world.waits("job/load", "db");
+  json& of_job = world.job("load", "widget/db")["spec"]["template"]["spec"];
+  EXPECT_THAT(world.why("pod/urgent"),
+              AllOf(HasSubstr("PriorityClass high, which does not order the queue of widget db"),
+                    HasSubstr("the annotation sync.konductor.io/priority")));
+  EXPECT_THAT(world.why(""), HasSubstr("sees no trouble"));
+  EXPECT_THAT(world.reasons("job/load"), ElementsAre("InUse"));
+  of_job["priorityClassName"] = "high";
+  EXPECT_THAT(world.reasons("pod/urgent"), ElementsAre("InUse"));
+  of_job["priorityClassName"] = "low";
+  EXPECT_THAT(world.reasons("job/load"), ElementsAre("InUse", "PriorityClassIgnored"));
+  annotate(pod, {{"priority", "5"}});
+  EXPECT_THAT(world.reasons("pod/urgent"), ElementsAre("InUse"));
+}
+
 TEST(Rollout, is_in_a_deadlock_only_if_no_old_pod_ends_and_no_new_one_starts) {
   struct Case {
     int replicas, holders, limit;
