@@ -203,10 +203,13 @@ spec:
         description: 'kondctl status --waiting -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-job-does-not-start
     - alert: KonductorHolderNotRenewed
-      expr: max by (cluster, kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
+      expr: |-
+        max by (cluster, kind, namespace, name) (increase(konductor_object_unrenewed_total[15m])) > 0
+        or max by (cluster, kind, namespace, name) (max_over_time(konductor_object_holder_expired[1m]))
       labels: {severity: warning}
       annotations:
-        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event.'
+        summary: 'A claim on {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} expired although its Pod was running. The Pod has an Event. If it uses `acquire`, set `lifetime: Pod`.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running
 
     # Long waits. These alerts do not begin while another one explains the wait. If they fire already, they go on until

@@ -10,14 +10,16 @@ const MOST_NAMED = 3;
 const MOST_OBJECTS = 8; // of one alert
 
 /**
- * The picture's alerts with their `nodes`. A deadlock is about its objects. Each other alert is about a program or a right, so
- * it concerns every object. The `key` stays while the cause does, although the words may change.
+ * The picture's alerts with their `nodes`. A deadlock or an expired holder is about its objects. Each other alert is about a
+ * program or a right, so it concerns every object. The `key` stays while the cause does, although the words may change.
  */
 export function bannersOf({alerts, hidden, nodes}) {
   const banners = alerts.map(alert => {
     const objects = alert.objects.map(({id}) => nodeOf(nodes, id));
-    const isLocal = objects.some(node => node.deadlocked);
-    const key = isLocal ? `${alert.reason} ${objects.map(node => node.id).sort()[0]}` : alert.reason;
+    const isExpiry = alert.reason === "HolderExpired"; // its first object is the primitive
+    const isLocal = isExpiry || objects.some(node => node.deadlocked);
+    const ids = objects.map(node => node.id);
+    const key = isLocal ? `${alert.reason} ${(isExpiry ? ids : ids.sort())[0]}` : alert.reason;
     return {...alert, nodes: objects, isLocal, tone: "bad", key};
   });
   const gaps = {reason: "Hidden", message: "some data is missing", lines: hidden, nodes: [], tone: "attention", key: hidden.join(" ")};

@@ -65,6 +65,21 @@ tests:
     exp_samples: [{labels: '{name="q"}', value: 1}]
   - {expr: 'count by (name) (ALERTS{alertname="KonductorHolderNotRenewed", alertstate="firing"})', eval_time: 40m, exp_samples: []}
 
+- name: a Pod runs for an hour after its claim has expired, and another operator takes over meanwhile
+  interval: 1m
+  input_series:
+  - {series: 'konductor_object_unrenewed_total{pod="a", kind="S", namespace="n", name="q"}', values: '0 1+0x28 stale'}
+  - {series: 'konductor_object_holder_expired{pod="a", kind="S", namespace="n", name="q"}', values: '_ 1+0x28 stale'}
+  - {series: 'konductor_object_holder_expired{pod="b", kind="S", namespace="n", name="q"}', values: '_x30 1+0x30 stale'}
+  promql_expr_test:
+  - expr: count by (name) (ALERTS{alertname="KonductorHolderNotRenewed", alertstate="firing"})
+    eval_time: 30m
+    exp_samples: [{labels: '{name="q"}', value: 1}]
+  - expr: count by (name) (ALERTS{alertname="KonductorHolderNotRenewed", alertstate="firing"})
+    eval_time: 60m
+    exp_samples: [{labels: '{name="q"}', value: 1}]
+  - {expr: 'count by (name) (ALERTS{alertname="KonductorHolderNotRenewed", alertstate="firing"})', eval_time: 63m, exp_samples: []}
+
 - name: one replica of `konductor pods` takes three minutes to start, and later stops being ready
   interval: 1m
   input_series:
