@@ -1,10 +1,11 @@
-"""Deleting a primitive that others wait for: kondctl and kubectl warn, and what they say comes true."""
+"""Deleting a primitive that others wait for, or a claim that a Pod holds: kondctl and kubectl warn, and what they say comes true."""
 import shlex
 
 import pytest
 from harness import kinds
-from harness.credentials import allow, user
+from harness.credentials import Kubeconfig, allow, user
 from harness.gates import gate
+from harness.pods import permit_of, pod, pod_exists
 from harness.primitive import Primitive
 from harness.teams import ALL
 from harness.world import Operator, World, wait_for
@@ -77,3 +78,37 @@ def test_both_clients_warn_until_a_kind_that_opens_is_open(world: World, operato
         assert f"{word} {ns}/q is not Open yet. " in warning_of_kubectl(world, ns, plural)
         said, = world.kondctl(word, "delete", "q", "-n", ns, check=True).stderr.splitlines()
         assert f"{word} {ns}/q was not Open yet. " in said and f"exits with {waiter.wait(timeout=30)}." in said, said
+
+
+def test_kubectl_warns_of_the_held_claim_of_a_pod_or_workload(world: World, operator: Operator, ns: str) -> None:
+    pod_exists(world, ns)
+    worker = permit_of("held", world.api.create(ns, "pods", pod("worker")))["spec"]["pod"]
+    for kind in GRANTING:
+        subject = Primitive(world, ns, kind).create()
+        subject.ask("held", pod=worker)
+        subject.until("held", "Granted")
+        said = warning_of_kubectl(world, ns, kind.claim_plural, "held")
+        assert said == "" if kind is kinds.RATE_LIMIT else f"{ns}/held does not stop pod/worker. " in said, said
+    subject = Primitive(world, ns, kinds.SEMAPHORE, "other").create(permits=2)
+    for name, spec, wanted in (("kept", {"lifetime": "UntilReleased", "holder": "job/load"}, "Granted"), ("plain", {}, "Granted"),
+                               ("waits", {"pod": worker}, "Pending")):
+        subject.ask(name, **spec)
+        subject.until(name, wanted)
+        said = warning_of_kubectl(world, ns, "permits", name)
+        assert "does not stop job/load. " in said if name == "kept" else said == "", said
+
+
+def test_only_others_than_the_pod_are_warned(world: World, operator: Operator, ns: str) -> None:
+    pod_exists(world, ns)
+    worker = permit_of("held", world.api.create(ns, "pods", pod("worker")))["spec"]["pod"]
+    subject = Primitive(world, ns, kinds.SEMAPHORE).create(permits=3)
+    for name in "abc":
+        subject.ask(name, pod=worker)
+        subject.until(name, "Granted")
+    said, = subject.kondctl("release", "--claim", "a").stderr.splitlines()
+    assert said.startswith("Warning: kondctl does not stop pod/worker. "), said
+    env = {"POD_NAME": "worker", "POD_NAMESPACE": ns, "POD_UID": worker["uid"]}
+    assert world.kondctl("semaphore", "release", "q", "--claim", "b", "-n", ns, env=env, check=True).stderr == ""
+    allow(world, ns, f"system:serviceaccount:{ns}:default", {"verb": "delete", "resource": "permits.sync.konductor.io"})
+    token = world.kubectl("create", "token", "default", "-n", ns, "--bound-object-kind=Pod", "--bound-object-name=worker").stdout.strip()
+    assert world.kubectl("delete", "permit", "c", "-n", ns, "--wait=false", f"--kubeconfig={Kubeconfig(world).with_token(token)}").stderr == ""
