@@ -113,7 +113,7 @@ Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claim
   const auto held = std::ranges::find_if(claims, is_held_grant);
   if (held == claims.end() || awaited.claim.status.is_reserved || situation.insists_on_turn) return {};
   const bool is_deferred = only_reserves(awaited) && consumed_of(needs).size() == 1;
-  if (situation.waited < long_wait && !situation.follows_throttled && !is_deferred) return {};
+  if (!situation.is_turn_far && !is_deferred) return {};
   // The brief wait begins again after `defer`. So a grant that the operator has just recorded still starts the Job.
   return only_reserves(awaited) ? Step{Step::Kind::give_back, nullptr, &*held}
                                 : Step{Step::Kind::defer, nullptr, &awaited};
@@ -309,10 +309,14 @@ bool competes_for_held(const std::vector<KeptClaim>& claims) {
   return std::ranges::any_of(claims, is_held_grant) || std::ranges::any_of(claims, awaits_held);
 }
 
-bool shows_throttling(const std::vector<KeptClaim>& claims, const Needs& needs, kube::Duration waited) {
-  if (lacks_held(claims, needs)) return std::ranges::any_of(claims, only_reserves);
+bool awaits_turn(const std::vector<KeptClaim>& claims) {
   const auto* awaited = awaited_claim(claims);
-  return awaited != nullptr && has_prospects(awaited->claim) && waited >= long_wait;
+  return awaited != nullptr && awaited->kind->consumes() && has_prospects(awaited->claim) &&
+         !awaited->claim.status.is_reserved;
+}
+
+bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
+  return lacks_held(claims, needs) && std::ranges::any_of(claims, only_reserves);
 }
 
 std::string throttled_queue_of(const Job& job, const Needs& needs) {

@@ -52,8 +52,9 @@ struct Situation {
   kube::Duration waited{0};        // for the awaited_claim(), since the operator's answer
   int yields = 0;                  // the Job's steps `yield`
   bool may_announce = true;        // false: the operator has granted a claim that was only announced
-  bool is_throttled = false;       // shows_throttling() was true at some time of this wait
-  bool follows_throttled = false;  // a throttled Job with the same needs goes before this one
+  bool is_turn_far = false;        // it, or a Job with the same needs, awaits_turn() for longer than long_wait
+  bool is_throttled = false;       // its turn was far at some time of this wait
+  bool follows_throttled = false;  // it is throttled, and another such Job with the same needs goes first
   bool insists_on_turn = false;    // WaitQueues::insists(), among the throttled Jobs
 };
 
@@ -90,8 +91,10 @@ enum class NeedStage {
 
 /// Returns whether the Job has a grant that it would keep while it runs, or asks for one.
 [[nodiscard]] bool competes_for_held(const std::vector<KeptClaim>& claims);
-/// Returns whether the Job's turn for a consumed grant is far away, or was when the Job gave its other grants back.
-[[nodiscard]] bool shows_throttling(const std::vector<KeptClaim>& claims, const Needs& needs, kube::Duration waited);
+/// Returns whether the awaited_claim() is for a consumed grant, and its turn has yet to come.
+[[nodiscard]] bool awaits_turn(const std::vector<KeptClaim>& claims);
+/// Returns whether the Job reserves a consumed grant while it lacks a held one. It is throttled then.
+[[nodiscard]] bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs);
 /// Like queue_of(), but the consumed grants must be the same too.
 [[nodiscard]] std::string throttled_queue_of(const Job& job, const Needs& needs);
 /// Returns nothing unless the Job needs both held and consumed grants, and waits for nothing else.

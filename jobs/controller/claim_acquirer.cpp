@@ -54,8 +54,9 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
     situation.waited = now.mono - since;
     situation.has_waited = situation.waited >= use_.settings.give_back_after;
     if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
-    // This repeats, because a Job insists only until an older one does.
-    if (situation.has_waited && awaited->kind->consumes() && competes_for_held(known.claims))
+    // This repeats for a holder, because it insists only until an older one does.
+    const bool is_timed = competes_for_held(known.claims) || (situation.waited < long_wait && needs.all.size() > 1);
+    if (situation.has_waited && awaited->kind->consumes() && is_timed)
       use_.due.add(key, now.mono + long_wait - situation.waited % long_wait);
   }
   join_queues(key, known, needs, situation);
@@ -66,22 +67,26 @@ void ClaimAcquirer::join_queues(const std::string& key, const KnownJob& known, c
                                 Situation& situation) {
   const Job* job = known.job ? &*known.job : nullptr;
   const auto demand = throttled_demand_of(job, known.claims, needs);
+  const bool waits_long =
+      demand && awaits_turn(known.claims) && (situation.waited >= long_wait || far_turns_.has_job(key));
+  far_turns_.put(key, waits_long ? demand : std::nullopt);
+  situation.is_turn_far = demand && far_turns_.has_queue(demand->queue);
   situation.is_throttled =
-      demand && (throttled_.has_job(key) || shows_throttling(known.claims, needs, situation.waited));
+      demand && (waits_long || throttled_.has_job(key) || reserves_without_held(known.claims, needs));
   set_demand(throttled_, key, situation.is_throttled ? demand : std::nullopt);
-  situation.follows_throttled =
-      situation.is_throttled ? !throttled_.is_first(key) : demand && throttled_.has_queue(demand->queue);
+  situation.follows_throttled = !throttled_.is_first(key);
   situation.insists_on_turn = throttled_.insists(key);
   // Jobs with the same held needs, and another key for their consumed ones, must not wait behind this one.
   const bool stands_aside = situation.is_throttled && !competes_for_held(known.claims);
   set_demand(queues_, key, stands_aside ? std::nullopt : demand_of(job, known.claims, needs));
-  situation.is_first = queues_.is_first(key) && throttled_.is_first(key);
+  situation.is_first = queues_.is_first(key) && !situation.follows_throttled;
   situation.insists = queues_.insists(key);
 }
 
 void ClaimAcquirer::stand_aside(const std::string& key) {
   set_demand(queues_, key, std::nullopt);
   set_demand(throttled_, key, std::nullopt);
+  far_turns_.put(key, std::nullopt);
 }
 
 void ClaimAcquirer::leave_queue(const std::string& key, const KnownJob& known) {

@@ -61,6 +61,7 @@ class ClaimAcquirer {
   std::map<std::string, PerJob> jobs_;  // by their keys
   WaitQueues queues_;
   WaitQueues throttled_;             // a Job stays here until it starts
+  WaitQueues far_turns_;             // those of them that have waited long, and still lack their turn
   std::set<std::string> leaving_;    // keys of Jobs that may be over, and still have a claim that is counted
   kube::WallTime last_requested_{};  // spec.requestedAt of the last claim
 };

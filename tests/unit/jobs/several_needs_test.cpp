@@ -80,11 +80,11 @@ std::string step_at_meter(std::string_view states, const jobs::Situation& situat
 }
 
 TEST(SeveralNeeds, are_given_back_only_while_the_turn_for_a_consumed_one_is_far) {
-  const jobs::Situation brief{.has_waited = true, .waited = std::chrono::seconds{9}};
-  const jobs::Situation far{.has_waited = true, .waited = std::chrono::seconds{10}, .is_throttled = true};
+  const jobs::Situation brief{.has_waited = true};
+  const jobs::Situation far{.has_waited = true, .is_turn_far = true, .is_throttled = true};
   const jobs::Situation first{.is_throttled = true};
   const jobs::Situation second{.is_first = false, .is_throttled = true, .follows_throttled = true};
-  const jobs::Situation newcomer{.has_waited = true, .follows_throttled = true};
+  const jobs::Situation newcomer{.has_waited = true, .is_turn_far = true};
   jobs::Situation insists = far;
   insists.insists_on_turn = true;
   const std::vector<std::tuple<const char*, jobs::Situation, const char*>> cases = {
