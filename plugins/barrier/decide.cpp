@@ -171,7 +171,7 @@ Attendance attendance_of(const Spec& spec, const State& state, const Roster& sto
                          std::span<const ArrivalIn> arrivals) {
   Attendance attendance;
   if (spec.reusable || !state.verdict || state.phase() != Phase::open) return attendance;
-  const std::int64_t places = std::max({spec.expected, state.verdict->expected, state.verdict->arrived});
+  const std::int64_t places = std::max(state.verdict->expected, state.verdict->arrived);
   std::set<std::int64_t> known(stored.begin(), stored.end());
   for (std::size_t i = 0; i < arrivals.size(); ++i) {
     if (!is_for(spec, arrivals[i], state.round)) continue;

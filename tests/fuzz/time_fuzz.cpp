@@ -1,6 +1,7 @@
 #include "fuzz/fuzz.hpp"
 #include "fuzz/sentence.hpp"
 #include "kondctl/commands/retry_after.hpp"
+#include "kondctl/commands/work_created.hpp"
 #include "kondctl/tables/table.hpp"
 #include "kube/values/time.hpp"
 
@@ -40,13 +41,22 @@ void check_retry_after(std::string_view text) {
   expect(later && *later >= 0s && *later <= *delay && *later >= *delay - 1s, "a delay shrinks only as time passes");
 }
 
+void check_work_time(std::string_view text) {
+  const auto created = kondctl::parse_work_created(text);
+  if (const auto time = kube::parse_rfc3339(text); time && *time > kube::WallTime{})
+    expect(created && *created == *time, "--work-created takes each time of RFC 3339");
+  if (!created) return fuzz::expect_sentence(created.error());
+  expect(*created > kube::WallTime{}, "a time of work is never the 0 that means none");
+}
+
 }  // namespace
 
-/// A time of RFC 3339, or of an HTTP header.
+/// A time of RFC 3339, of an HTTP header, or of --work-created.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text = fuzz::text_of(data, size);
   check_rfc3339(text);
   check_retry_after(text);
+  check_work_time(text);
   const auto date = kube::parse_http_date(text);
   expect(!date || date->time_since_epoch() % 1s == 0s, "an HTTP date has whole seconds");
   expect(!date || text.size() == 29, "an HTTP date has one length");

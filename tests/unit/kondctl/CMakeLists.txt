@@ -60,6 +60,7 @@ konductor_test(NAME unit_kondctl
     status_lists_test.cpp
     table_test.cpp
     typed_rate_test.cpp
+    work_created_test.cpp
     value_reset_test.cpp
     verify_test.cpp
     version_test.cpp

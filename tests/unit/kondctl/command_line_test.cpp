@@ -412,5 +412,19 @@ TEST(CommandLine, takes_the_letter_of_a_declared_flag_as_kubectl_does) {
   }
 }
 
+TEST(CommandAfterWait, is_all_that_follows_the_dashes) {
+  EXPECT_EQ(must_parse("party attend p -- app").words, words("app"));
+  EXPECT_EQ(must_parse("party come p --wait -- app --help -n x -- y").words, words("app --help -n x -- y"));
+}
+
+TEST(CommandAfterWait, is_neither_the_name_nor_a_global_flag) {
+  for (const char* line : {"party attend -n x -- p", "party come -n x --seat 7 -- p", "party attend p -n x --",
+                           "party attend p -- -n x"}) {
+    const Invocation got = must_parse(line);
+    EXPECT_EQ(got.global.ns + "/" + got.name, "x/p") << line;
+    EXPECT_TRUE(got.words.empty()) << line;
+  }
+}
+
 }  // namespace
 }  // namespace konductor::kondctl::test

@@ -299,15 +299,49 @@ TEST(Join, reports_that_it_is_denied) {
   EXPECT_FALSE(world.guest.is_null()) << "it goes when the same joins again";
 }
 
-TEST(Join, says_that_its_participant_is_not_known_for_certain) {
-  WaitWorld world(Do::join_and_wait);
-  world.on_created = [](WaitWorld& w) {
-    const json condition = {{"type", "Participant"}, {"status", "False"}, {"message", "a retry would count twice"}};
-    w.guest["status"]["conditions"] = json::array({condition});
-  };
-  world.at(seconds{20}, [](WaitWorld& w) { w.set_phase("Begun", "3 of 3"); });
-  EXPECT_EQ(world.run().code, ExitCode::done);
-  EXPECT_THAT(world.notes, testing::Contains("a retry would count twice").Times(1));
+json answer_with_warning(const char* reason) {
+  const json served = {{"type", "Served"}, {"status", "True"}};
+  const json warning = {{"type", "Participant"}, {"status", "False"}, {"reason", reason}, {"message", "take care"}};
+  return {{"participant", "u-pod"}, {"conditions", json::array({served, warning})}};
+}
+
+TEST(Join, warns_once_that_a_retry_would_count_again_however_soon_it_ends) {
+  for (const auto& [what, opens_after] :
+       {std::pair(Do::join, 20'000), {Do::join_and_wait, 20'000}, {Do::join_and_wait, 200}}) {
+    WaitWorld world(what);
+    world.wish.awaits_warning = true;
+    world.wish.join->fields.clear();
+    world.at(milliseconds{150}, [](WaitWorld& w) { w.guest["status"] = answer_with_warning("PodIsParticipant"); });
+    world.at(milliseconds{opens_after}, [](WaitWorld& w) { w.set_phase("Begun", "3 of 3"); });
+    EXPECT_EQ(world.run().code, ExitCode::done);
+    EXPECT_THAT(world.notes, Contains(HasSubstr("take care")).Times(1)) << opens_after;
+  }
+}
+
+TEST(Join, at_an_open_primitive_is_warned_only_if_it_is_surplus) {
+  for (const Do what : {Do::join, Do::join_and_wait}) {
+    for (const bool is_surplus : {false, true}) {
+      WaitWorld world(what);
+      world.wish.awaits_warning = true;
+      world.set_phase("Begun", "3 of 3");
+      const json answer = answer_with_warning(is_surplus ? "Surplus" : "PodIsParticipant");
+      world.at(milliseconds{300}, [&answer](WaitWorld& w) { w.guest["status"] = answer; });
+      EXPECT_EQ(world.run().code, ExitCode::done);
+      EXPECT_LT(world.elapsed(), seconds{1});
+      EXPECT_THAT(world.notes, Contains("warning: party team/p: take care").Times(is_surplus ? 1U : 0U));
+    }
+  }
+}
+
+TEST(Join, passes_an_open_primitive_within_its_timeout_although_no_operator_answers) {
+  for (const auto& [timeout, takes] : {std::pair(1, 1), {60, 2}}) {
+    WaitWorld world(Do::join_and_wait);
+    world.wish.awaits_warning = true;
+    world.settings.deadline = world.start + seconds{timeout};
+    world.set_phase("Begun", "3 of 3");
+    EXPECT_EQ(world.run().code, ExitCode::done);
+    EXPECT_EQ(world.elapsed() / seconds{1}, takes);
+  }
 }
 
 TEST(Join, says_that_somebody_deleted_its_claim) {

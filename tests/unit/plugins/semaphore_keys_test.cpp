@@ -97,7 +97,7 @@ TEST_F(SemaphoreKeys, overtaken_work_is_denied_unless_it_queues) {
   EXPECT_EQ(world_.decide().of("old").reason, "Superseded");
 }
 
-TEST_F(SemaphoreKeys, a_command_that_has_ended_overtakes_older_workloads_of_the_last_250_keys) {
+TEST_F(SemaphoreKeys, a_command_that_has_ended_overtakes_older_work_of_the_last_250_keys) {
   world_.spec = keys_spec(10, 1, "KeepNewest");
   for (int key = 0; key <= 250; ++key) {
     ask("command", std::to_string(key)).work_created = world_.now;
@@ -109,8 +109,9 @@ TEST_F(SemaphoreKeys, a_command_that_has_ended_overtakes_older_workloads_of_the_
     std::int64_t seconds_later, sequence;
     bool is_granted;
   };
-  for (const Case& one : {Case{"1", -1, 7, false}, Case{"250", -1, -1, false}, Case{"1", 0, 7, true},
-                          Case{"1", -1, 0, true}, Case{"other", -1, 7, true}, Case{"0", -1, 7, true}}) {
+  for (const Case& one :
+       {Case{"1", -1, 7, false}, Case{"250", -1, -1, false}, Case{"1", 0, 7, true}, Case{"1", -1, 0, false},
+        Case{"1", 0, 0, true}, Case{"other", -1, 7, true}, Case{"0", -1, 7, true}}) {
     TestClaim& late = ask("late", one.key);
     late.work_created = world_.now + one.seconds_later * 1'000'000;
     late.work_sequence = one.sequence;
@@ -118,6 +119,15 @@ TEST_F(SemaphoreKeys, a_command_that_has_ended_overtakes_older_workloads_of_the_
         << one.key << " " << one.seconds_later << " " << one.sequence;
     world_.release("late");
   }
+}
+
+TEST_F(SemaphoreKeys, a_command_that_says_no_age_is_never_overtaken_by_one_that_has_ended) {
+  world_.spec = keys_spec(10, 1, "KeepNewest");
+  ask("first", "a");
+  world_.step();
+  world_.release("first");
+  ask("second", "a").created = world_.now - 60'000'000;  // the clock was set back
+  EXPECT_EQ(world_.step().granted(), Names{"second"});
 }
 
 TEST_F(SemaphoreKeys, nobody_overtakes_a_claim_of_its_key_that_waits_and_can_be_granted) {
