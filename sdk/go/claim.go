@@ -70,6 +70,13 @@ func timestamp(t time.Time) string { return t.UTC().Format(metav1.RFC3339Micro) 
 // create creates the claim once, however many answers are lost. Kubernetes deletes it with its owners.
 func (c *claim) create(ctx context.Context, fields map[string]any, owners []metav1.OwnerReference) (*state, error) {
 	defer c.api.client.lanes.creates.enter(ctx)()
+	if fields["charge"] != nil {
+		// The operator deletes a granted claim after twice UseWithin. A create that is repeated then would count again.
+		limit := 2*c.target.kind.UseWithin - time.Second/2
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w within %v", ErrNoAnswer, limit))
+		defer cancel()
+	}
 	c.sent = clock.Now()
 	manifest := c.target.manifest(c.name, fields, time.Now())
 	manifest.SetOwnerReferences(owners)

@@ -80,6 +80,8 @@ func (r *request) turn() turn {
 		purpose = "wait"
 	} else if r.fields["pause"] != nil {
 		purpose = "pause"
+	} else if r.fields["charge"] != nil {
+		purpose = "charge"
 	}
 	key, _ := r.fields["key"].(string)
 	return turn{purpose, r.kind.singular() + " " + r.name, key}

@@ -2,6 +2,7 @@ package konductor
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"time"
@@ -74,6 +75,36 @@ func (l RateLimit) take(ctx context.Context, n int, wait bool) error {
 	ctx, cancel := l.request(wait).limit(ctx)
 	defer cancel()
 	return line.take(ctx, n, wait)
+}
+
+const largestCharge = 1_000_000_000
+
+// Charge counts n units that the work has already spent, such as the tokens of an answer. It does not wait for the
+// rate, but may put it into debt, which later callers wait for. Units that clients have drawn stay valid.
+// remainder is the part of n that was beyond spec.maxDebt, and was not counted. If n is 0, Charge does nothing.
+//
+// Charge returns [ErrRefused] if n is negative, or if the RateLimit has no spec.maxDebt. It waits ten seconds for the
+// operator's answer, or longer by [WithWaitTimeout]. If that time or ctx ends, the units were counted once or not at all.
+func (l RateLimit) Charge(ctx context.Context, n int) (remainder int, err error) {
+	r := l.withField("charge", int64(n)).request(false)
+	if n < 0 || n > largestCharge {
+		r.refuse(because(ErrRefused, "n is %d, and a charge must be from 0 to %d", n, largestCharge))
+	}
+	if n == 0 && r.invalid == nil {
+		return 0, nil
+	}
+	if r.waitTimeout < patience { // a short wait for units must not lose charges
+		r.waitTimeout = 0
+	}
+	err = r.ask(ctx, func(_ context.Context, g grant) error {
+		g.stopWatching()
+		remainder = g.state.Status.Remainder
+		return nil
+	})
+	if errors.Is(err, errDeleted) {
+		err = l.named(because(ErrNoAnswer, "the claim was gone before its answer was seen; the units may have been counted"))
+	}
+	return remainder, err
 }
 
 // Pause makes the RateLimit grant nothing for so long, as after a 429 with Retry-After. With [RateLimit.Key] it pauses

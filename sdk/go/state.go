@@ -52,6 +52,7 @@ type status struct {
 	GrantedAt          metav1.Time     `json:"grantedAt"`
 	Grace              metav1.Duration `json:"grace"`
 	RetryAfterSeconds  int64           `json:"retryAfterSeconds"`
+	Remainder          int             `json:"remainder"`
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`
 	OpenedRound        int64           `json:"openedRound"`

@@ -3,7 +3,7 @@ package konductor
 import "context"
 
 // A turn is the purpose of a call, its object and its key. Requests take turns by these, in this order.
-// So neither another object, nor a call that does not wait, nor a pause is behind all calls that wait for one object.
+// So neither another object, nor a call that does not wait, nor a pause or a charge is behind all calls that wait for one object.
 type turn [3]string
 
 type turnKey struct{}

@@ -82,8 +82,8 @@ class Stage:
     def once(self, name):
         return self.queue(kinds.ONCE, name)
 
-    def rate_limit(self, name, **spec):
-        return self.queue(kinds.RATE_LIMIT, name, **spec)
+    def rate_limit(self, name, per_key=None, max_pause=None, max_debt=None, **spec):
+        return self.queue(kinds.RATE_LIMIT, name, perKey=per_key and {"limit": per_key}, maxPause=max_pause, maxDebt=max_debt, **spec)
 
     def barrier(self, name, expected, reusable=False):
         self.api.create(self.ns, "barriers", kinds.barrier(name, expected, reusable=reusable))

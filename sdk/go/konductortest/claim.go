@@ -12,16 +12,17 @@ import (
 // A claim is an object that asks a primitive.
 type claim struct {
 	*object
-	asks  claimSpec
-	items []string // once it is granted
+	asks      claimSpec
+	items     []string // once it is granted
+	remainder int      // of a granted charge
 }
 
 // A claimSpec has the fields that never change, of all kinds.
 type claimSpec struct {
-	Permits, Count, Priority, Round int
-	Key, Mode, Participant          string
-	Pause                           metav1.Duration
-	Wait                            bool
+	Permits, Count, Charge, Priority, Round int
+	Key, Mode, Participant                  string
+	Pause                                   metav1.Duration
+	Wait                                    bool
 }
 
 func newClaim(o *object) *claim {
@@ -31,6 +32,8 @@ func newClaim(o *object) *claim {
 }
 
 func (c *claim) units() int { return cmp.Or(c.asks.Permits, c.asks.Count, 1) }
+
+func (c *claim) skipsLine() bool { return c.asks.Pause.Duration > 0 || c.asks.Charge > 0 }
 
 // A verdict is the reason and the message of the condition Granted. The zero value is none.
 type verdict struct{ reason, message string }
@@ -53,7 +56,7 @@ func (c *claim) keepWaiting(o *obstacle) {
 }
 
 func (c *claim) grant(token int64, given string, now time.Time) {
-	c.setStatus(fields{"phase": "Granted", "token": token, "given": given, "ttl": "8760h", "grantedAt": now.UTC().Format(time.RFC3339Nano)})
+	c.setStatus(fields{"phase": "Granted", "token": token, "given": given, "remainder": c.remainder, "ttl": "8760h", "grantedAt": now.UTC().Format(time.RFC3339Nano)})
 }
 
 func (c *claim) isHeld() bool { return !c.isDeleted && c.status["phase"] == "Granted" }

@@ -102,11 +102,12 @@ type RateLimitSpec struct {
 	PerKey      int           // the limit of each key; 0: no keys
 	PerKeyBurst int           // the default is 1
 	MaxPause    time.Duration // 0: no pause is allowed
+	MaxDebt     int           // 0: no charge is allowed
 }
 
 // RateLimit creates a RateLimit. It runs on the real clock.
 func (f *Fake) RateLimit(name string, spec RateLimitSpec) *Queue {
-	require(min(spec.Limit, spec.Burst, spec.PerKey, spec.PerKeyBurst) >= 0 && spec.Per >= 0, "RateLimit %s has a negative value", name)
+	require(min(spec.Limit, spec.Burst, spec.PerKey, spec.PerKeyBurst, spec.MaxDebt) >= 0 && spec.Per >= 0, "RateLimit %s has a negative value", name)
 	spec.Per, spec.Burst, spec.PerKeyBurst = cmp.Or(spec.Per, time.Second), max(spec.Burst, 1), max(spec.PerKeyBurst, 1)
 	return f.queue("RateLimit", name, rateRules{spec: spec, total: newBucket(spec.Limit, spec.Per, spec.Burst), keys: map[string]*bucket{}})
 }

@@ -91,7 +91,7 @@ func (q *Queue) serve(now time.Time) (after time.Duration) {
 			continue
 		}
 		o := q.rules.obstacle(c, q.holders, now)
-		if o == nil && c.asks.Pause.Duration == 0 && (isBlocked || blockedKeys[c.asks.Key]) {
+		if o == nil && !c.skipsLine() && (isBlocked || blockedKeys[c.asks.Key]) {
 			o = &obstacle{verdict: verdict{"Waiting", "other claims come first"}, isOfKey: !isBlocked}
 		}
 		if o == nil {

@@ -345,6 +345,35 @@ def rate_limit_grants_its_burst_and_then_is_busy(stage):
 
 
 @case
+def charge_fills_the_debt_of_its_key_and_of_the_total(stage):
+    stage.rate_limit("r", limit=1, per="1h", burst=20, per_key=1, max_pause="5h", max_debt=10)
+    a, b, c = (kondctl.rate_limit("r", key=key) for key in "abc")
+    with pytest.raises(kondctl.Refused, match="needs a key"):
+        kondctl.rate_limit("r").charge(1)
+    a.pause("5h")
+    assert (a.charge(7), asyncio.run(a.charge_async(7, timeout=PATIENCE))) == (0, 3)
+    b.take(blocking=False)
+    assert c.charge(8) == 0
+    for rate, hours in ((a, 11), (b, 4)):
+        with pytest.raises(kondctl.Busy) as busy:
+            rate.take(blocking=False)
+        assert round(busy.value.retry_after / 3600) == hours
+
+
+@case
+def charge_needs_max_debt_and_is_no_refund(stage):
+    stage.rate_limit("r", limit=1, per="1h")
+    rate = kondctl.rate_limit("r")
+    with pytest.raises(kondctl.Refused, match="no claim may charge"):
+        rate.charge(1)
+    for wrong in (-1, 1.5, None, "1", 2**63):
+        with pytest.raises(kondctl.UsageError, match="count must be"):
+            rate.charge(wrong)
+    assert rate.charge(0) == asyncio.run(rate.charge_async(0)) == 0
+    rate.take(blocking=False)
+
+
+@case
 def rate_limit_refuses_more_than_its_burst_while_others_wait(stage):
     stage.rate_limit("r", limit=1, per="1h", burst=3)
     rate = kondctl.rate_limit("r", timeout=60)

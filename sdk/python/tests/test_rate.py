@@ -205,6 +205,20 @@ def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
             rate.pause(wrong)
 
 
+def test_a_charge_leaves_the_units_that_the_process_has_drawn(fake, monkeypatch):
+    stopped = kondctl._child.now()
+    for module in ("_rate", "_rate_line"):  # so that no batch expires
+        monkeypatch.setattr(f"kondctl.{module}.now", lambda: stopped)
+    fake.rate_limit("llm", limit=1, per="24h", burst=1000, max_debt=1)
+    rate = kondctl.rate_limit("llm")
+    for _ in range(20):
+        rate.take()
+    drawn = rate.charge(1001)
+    assert drawn > 20
+    rate.take(drawn - 20, blocking=False)
+    assert_used_up()
+
+
 def test_a_pause_takes_the_header_as_it_comes(fake):
     fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="2h")
     for key, header in enumerate(("3600.0", b"3600", int(time.time()) + 3600, email.utils.formatdate(time.time() + 3600, usegmt=True))):

@@ -49,6 +49,34 @@ func TestLostAnswersMakeNoSecondClaimAndNoLoss(t *testing.T) {
 	w.wantClaims("permits", 0)
 }
 
+// chargeWithLostAnswer checks that a charge counts once, if its create fails after meanwhile. It returns Charge's error.
+func (w *world) chargeWithLostAnswer(meanwhile func()) error {
+	w.create(home, "RateLimit", `"limit": 1, "per": "1h", "maxDebt": 10`)
+	var isAgain atomic.Bool
+	rate := w.client(userToken, home, func(r *http.Request, server http.RoundTripper) (*http.Response, error) {
+		if verbOf(r) != "POST ratelimitclaims" || isAgain.Swap(true) {
+			return server.RoundTrip(r)
+		}
+		defer meanwhile()
+		return loseAnswer(r, server)
+	}).RateLimit(w.name, konductor.WithWaitTimeout(time.Minute))
+	_, err := rate.Charge(w.ctx, 3)
+	w.wantRetryAfter(rate.TryN(w.ctx, 1), 3*time.Hour)
+	return err
+}
+
+func TestChargeCountsOnceAfterALostAnswer(t *testing.T) {
+	w := newWorld(t)
+	w.must(w.chargeWithLostAnswer(func() { w.untilPhase("ratelimitclaims", "Granted") }))
+}
+
+func TestLongOutageRepeatsNoCharge(t *testing.T) {
+	w := newWorld(t)
+	w.wantError(w.chargeWithLostAnswer(func() {
+		w.until("the operator has deleted the claim", func() bool { return len(w.claims("ratelimitclaims")) == 0 })
+	}), konductor.ErrNoAnswer)
+}
+
 func TestClaimWithoutAnAnswerIsWithdrawn(t *testing.T) {
 	w := newWorld(t)
 	w.create(home, "Semaphore", `"permits": 1`)

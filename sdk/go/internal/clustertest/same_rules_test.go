@@ -46,7 +46,7 @@ func (w twin) rateLimit(spec konductortest.RateLimitSpec) {
 		return
 	}
 	w.create(home, "RateLimit", fmt.Sprintf(`"limit": %d, "per": "%v", "burst": %d`, spec.Limit, spec.Per, spec.Burst)+
-		ifSet(spec.PerKey, `, "perKey": {"limit": %d}`)+ifSet(spec.MaxPause, `, "maxPause": "%v"`))
+		ifSet(spec.PerKey, `, "perKey": {"limit": %d}`)+ifSet(spec.MaxPause, `, "maxPause": "%v"`)+ifSet(spec.MaxDebt, `, "maxDebt": %d`))
 }
 
 // simple creates a primitive whose spec does not matter.
@@ -244,6 +244,57 @@ func TestPauseDropsTheUnitsThatWereDrawn(t *testing.T) {
 		}
 		w.must(rate.Pause(w.ctx, time.Hour))
 		w.wantRetryAfter(rate.TryN(w.ctx, 1), time.Hour)
+	})
+}
+
+func (w *world) wantRemainder(rate konductor.RateLimit, charge, want int) {
+	w.Helper()
+	if got, err := rate.Charge(w.ctx, charge); err != nil || got != want {
+		w.Fatalf("a charge of %d leaves %d, want %d: %v", charge, got, want, err)
+	}
+}
+
+func TestChargeFillsTheDebtOfItsKeyAndOfTheTotal(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Limit: 1, Per: time.Hour, Burst: 20, PerKey: 1, MaxPause: 5 * time.Hour, MaxDebt: 10})
+		rate := client.RateLimit(w.name)
+		_, err := rate.Charge(w.ctx, 1)
+		w.wantError(err, konductor.ErrRefused, "name one with Key")
+		w.must(rate.Key("a").Pause(w.ctx, 5*time.Hour))
+		w.wantRemainder(rate.Key("a"), 7, 0)
+		w.wantRemainder(rate.Key("a"), 7, 3)
+		w.wantRetryAfter(rate.Key("a").TryN(w.ctx, 1), 11*time.Hour)
+		w.must(rate.Key("b").TryN(w.ctx, 1))
+		w.wantRemainder(rate.Key("c"), 8, 0)
+		w.wantRetryAfter(rate.Key("b").TryN(w.ctx, 1), 4*time.Hour)
+	})
+}
+
+func TestChargePassesACallerThatWaits(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Per: time.Hour, Burst: 1, MaxDebt: 1})
+		rate := client.RateLimit(w.name)
+		ctx, cancel := context.WithCancel(w.ctx)
+		defer cancel()
+		waited := make(chan error, 1)
+		go func() { waited <- rate.Wait(ctx) }()
+		w.untilWaiting(rate, 1)
+		w.wantRemainder(rate, 3, 1)
+		cancel()
+		w.wantError(<-waited, context.Canceled)
+	})
+}
+
+func TestChargeNeedsMaxDebtAndIsNoRefund(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Limit: 1, Per: time.Hour, Burst: 1})
+		rate := client.RateLimit(w.name)
+		for n, words := range map[int]string{1: "ChargeNotAllowed", -1: "must be from 0"} {
+			_, err := rate.Charge(w.ctx, n)
+			w.wantError(err, konductor.ErrRefused, words)
+		}
+		w.wantRemainder(rate, 0, 0)
+		w.must(rate.TryN(w.ctx, 1))
 	})
 }
 

@@ -38,6 +38,7 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 _LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
+_LARGEST_CHARGE = 1_000_000_000
 
 
 @dataclass(frozen=True)
@@ -83,6 +84,19 @@ class RateLimit:
                 woken.clear()
                 if taking.is_done():
                     return
+
+    def charge(self, count: int, *, timeout: Duration | None = None) -> int:
+        """Counts units that the work has already spent. Returns how many were beyond `maxDebt`, and were not counted.
+
+        It does not wait for the rate, but may put it into debt. Units that were drawn stay valid. 0 does nothing.
+        `timeout` is for the operator's answer, by default 10 s. If none comes, the units count at most once.
+        """
+        command = self._charging(count, timeout)
+        return int(run(command).get("remainder", 0)) if count else 0
+
+    async def charge_async(self, count: int, *, timeout: Duration | None = None) -> int:
+        command = self._charging(count, timeout)
+        return int((await run_async(command)).get("remainder", 0)) if count else 0
 
     def pause(self, seconds: Duration | bytes) -> None:
         """Makes the RateLimit grant nothing for so long, or nothing to this object's key. It needs `maxPause`.
@@ -149,6 +163,12 @@ class RateLimit:
         """A claim for the units of one call, without a batch."""
         flags = {"count": self._count, "wait": self._blocking or None, "timeout": self._timeout}
         return replace(self._command, flags={**self._command.flags, **flags})
+
+    def _charging(self, count: int, timeout: Duration | None) -> Command:
+        if (units := _units(count, least=0)) > _LARGEST_CHARGE:
+            raise UsageError(f"count must be at most {_LARGEST_CHARGE}, not {units}")
+        flags = {"count": units, "timeout": duration("timeout", timeout)}
+        return replace(self._command, verb="charge", flags={**self._command.flags, **flags})
 
     def _pausing(self, given: Duration | bytes) -> Command | None:
         """None: there is nothing to do. The command has `--for`, because kondctl 0.4.0 has no `--retry-after`."""
@@ -238,9 +258,9 @@ class _Taking:
         return min(self._deadline - now(), _LONGEST_SLEEP)
 
 
-def _units(count: int) -> int:
-    if isinstance(count, bool) or not hasattr(count, "__index__") or operator.index(count) < 1:
-        raise UsageError(f"count must be a whole number of at least 1, not {count!r}")
+def _units(count: int, least: int = 1) -> int:
+    if isinstance(count, bool) or not hasattr(count, "__index__") or operator.index(count) < least:
+        raise UsageError(f"count must be a whole number of at least {least}, not {count!r}")
     return operator.index(count)
 
 

@@ -60,8 +60,8 @@ class Remarks:
         said = str(self)
         if re.search(r"no flag .--stdio|(once|ratelimit) has no command .hold", said):
             return ended(NotInstalled.exit_code, f"{program} is too old for --stdio: {HOW_TO_INSTALL}")
-        if re.search(r"ratelimit has no command .pause", said):
-            return ended(NotInstalled.exit_code, f"{program} is too old for a pause: {HOW_TO_INSTALL}")
+        if lacking := re.search(r"ratelimit has no command .(pause|charge)", said):
+            return ended(NotInstalled.exit_code, f"{program} is too old for a {lacking[1]}: {HOW_TO_INSTALL}")
         if re.search(r"error while loading shared libraries|not found \(required by", said):
             return ended(NotInstalled.exit_code, f"{said}; {WHAT_IT_NEEDS}")
         if exit_code < 0:

@@ -75,6 +75,7 @@ class Fake:
         per_key: int | None = None,
         per_key_burst: int = 1,
         max_pause: Duration | None = None,
+        max_debt: int | None = None,
     ) -> FakeQueue:
         period, longest = duration("per", per), duration("max_pause", max_pause)
         assert period
@@ -82,6 +83,7 @@ class Fake:
             Bucket(limit / period.total_seconds(), burst),
             Bucket(per_key / period.total_seconds(), per_key_burst) if per_key else None,
             longest.total_seconds() if longest else 0,
+            max_debt,
         )
         return self._create("ratelimit", name, FakeRate(rules, self._lock))
 

@@ -154,12 +154,16 @@ class FakeRate(FakeQueue):
             player.fail(Busy, "other claims come first")
 
     def _ask(self, player: Player) -> None:
-        if player.command.verb != "pause":
+        if player.command.verb not in ("pause", "charge"):
             return super()._ask(player)
         flags = player.command.flags
         key = None if flags["key"] is None else identity("a key", flags["key"])
         self._rules.advance(now())
-        if refusal := self._rules.pause(key, flags["for"][0].total_seconds()):
+        if player.command.verb == "charge":
+            if isinstance(answer := self._rules.charge(key, flags["count"]), str):
+                return player.fail(Refused, answer)
+            player.say("granted", usedUp=True, remainder=answer)
+        elif refusal := self._rules.pause(key, flags["for"][0].total_seconds()):
             return player.fail(Refused, refusal)
         return player.end()
 

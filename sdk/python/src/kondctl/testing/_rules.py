@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
@@ -98,13 +99,25 @@ class Bucket:
     rate: float  # units a second
     burst: int
     used: float = 0.0
+    paused: float = 0.0  # seconds that are left
+
+    def advance(self, seconds: float) -> None:
+        if 0 < self.paused <= seconds:
+            self.used = self.burst + self.lacking(0)
+        self.used, self.paused = max(self.used - seconds * self.rate, 0), max(self.paused - seconds, 0)
 
     def lacking(self, units: int) -> float:
-        return self.used + units - self.burst
+        """A pause leaves one unit for its end."""
+        return units + max(self.used - self.burst, self.paused * self.rate - 1 if self.paused else -math.inf)
 
     def pause(self, seconds: float) -> None:
-        """Leaves one unit for the end of the pause."""
-        self.used = max(self.used, self.burst - 1 + seconds * self.rate)
+        self.paused = max(self.paused, seconds)
+
+    def charge(self, units: int, max_debt: int) -> int:
+        """Returns the remainder."""
+        counted = min(units, int(self.burst + max_debt - self.used))
+        self.used += counted
+        return units - counted
 
 
 @dataclass
@@ -112,12 +125,13 @@ class RateRules(Rules):
     total: Bucket
     per_key: Bucket | None = None  # that of a new key
     max_pause: float = 0.0
+    max_debt: int | None = None
     keys: dict[str, Bucket] = field(default_factory=dict)
     time: float = 0.0  # at which the buckets were right
 
     def advance(self, now: float) -> None:
         for bucket in (self.total, *self.keys.values()):
-            bucket.used = max(bucket.used - (now - self.time) * bucket.rate, 0)
+            bucket.advance(now - self.time)
         self.time = now
 
     def seconds_until(self, request: Request) -> float:
@@ -127,6 +141,12 @@ class RateRules(Rules):
         if self.per_key and request.key is None:
             return "the rate limit has perKey, so each claim needs a key"
         return self._unexpected(request.key) or _exceeds(request, min(one.burst for one in self._buckets(request.key)))
+
+    def charge(self, key: str | None, units: int) -> int | str:
+        """Returns the remainder, or why the charge is refused."""
+        if self.max_debt is None:
+            return "no claim may charge the rate limit; to allow that, set max_debt"
+        return self.refusal(Request(key=key)) or max(bucket.charge(units, self.max_debt) for bucket in self._buckets(key))
 
     def pause(self, key: str | None, seconds: float) -> str | None:
         """Returns why the pause is refused."""
