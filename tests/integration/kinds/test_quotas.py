@@ -82,10 +82,11 @@ def test_the_quota_of_the_manual_works_as_typed_by_a_workload(world: World, ns: 
         environment = {"KUBECONFIG": str(config), "KONDUCTOR_PLUGIN_DIR": str(world.plugins)}
         return world.run("bash", "-c", f"cd {world.dir} && {command}", env=environment).stdout
 
-    call, pause, *others = commands_of(page)
+    call, charge, pause, *others = commands_of(page)
     assert types(call) == "asked\n"
     requests, tokens, daily = (Primitive(world, ns, RATE_LIMIT, name) for name in ("llm", "llm-tokens", "llm-daily"))
     assert [one.get()["status"]["state"]["used"] for one in (requests, tokens, daily)] == [1, 2000, 1]
+    assert types(charge) == f"accepted by ratelimit {ns}/llm-tokens: charge 700\n"
     types(pause)
     requests.shows(phase="Paused")
     requests.kondctl("take", expect=3)

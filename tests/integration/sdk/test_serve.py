@@ -83,10 +83,10 @@ def test_few_requests_are_in_flight_and_no_renewal_waits_for_them(world, operato
         assert not served.seen["lost", 1]
 
 
-def test_a_free_lease_a_refusal_and_a_pause_pass_400_calls_for_a_semaphore(world, operator, ns):
+def test_a_free_lease_a_refusal_a_pause_and_a_charge_pass_400_calls_for_a_semaphore(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 0))
     world.api.create(ns, "leases", LEASE.primitive("free"))
-    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("r", maxPause="1h"))
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("r", maxPause="1h", maxDebt=1))
     with http_proxy(world, world.kubeconfig) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
         proxy.delays["POST"] = 1  # of Permits
         for number in range(1, 401):
@@ -95,10 +95,22 @@ def test_a_free_lease_a_refusal_and_a_pause_pass_400_calls_for_a_semaphore(world
         served.begin(402, "semaphore", "hold", "q", "--timeout=1m")
         for number, header in enumerate(("2.0", "0", "soon"), 403):
             served.begin(number, "ratelimit", "pause", "r", f"--retry-after={header}", "--timeout=1m")
+        served.begin(406, "ratelimit", "charge", "r", "--count=1000", "--timeout=1m")
+        assert served.until("granted", 406)["remainder"] > 0
         served.until("granted", 401)
         assert [served.until("ended", number)["exitCode"] for number in range(402, 406)] == [3, 0, 0, 2]
         assert served.seen["granted", 403] and not served.seen["granted", 404]
         assert proxy.asked["POST"] < 350
+
+
+def test_a_charge_counts_once_if_its_answer_is_lost(world, operator, ns):
+    world.api.create(ns, "ratelimits", RATE_LIMIT.primitive("r", limit=1, per="744h", burst=10, maxDebt=100))
+    with http_proxy(world, world.kubeconfig) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
+        proxy.about, proxy.loses_answer = "/ratelimitclaims", {"POST"}
+        proxy.delays["GET"] = 1  # kondctl finds its claim granted
+        served.begin(1, "ratelimit", "charge", "r", "--count=117", "--timeout=1m")
+        assert served.until("granted", 1)["remainder"] == 7
+        assert proxy.forwarded["POST"] == 2
 
 
 def test_grants_come_after_the_watch_was_cut(world, operator, ns):

@@ -1,0 +1,80 @@
+"""Charges of a RateLimit: each counts once, up to maxDebt."""
+import json
+
+import pytest
+from harness.checks import refused
+from harness.crashes import KILLS, at_every_write
+from harness.kinds import RATE_LIMIT, phase
+from harness.primitive import Primitive
+from harness.releases import V0_4_0, Release, crds_as_before, needs_release
+from harness.world import wait_for
+
+SPEC = {"limit": 1, "per": "744h", "burst": 10, "maxDebt": 100}  # no unit comes back during a test
+
+
+def used(rate):
+    state = rate.get()["status"]["state"]
+    return state["used"] + (state["part"] > 0)
+
+
+def test_charges_pass_a_waiting_claim_whose_debt_is_explained(world, ns, operator):
+    rate = Primitive(world, ns, RATE_LIMIT)
+    rate.kondctl("create", "--limit=1", "--per=1h", "--burst=10")
+    assert "--max-debt" in rate.kondctl("charge", "--count=1", expect=5).stderr
+    assert "stops all callers for 360000s" in rate.kondctl("set", "--max-debt=100").stderr
+    rate.kondctl("take", "--count=10")
+    rate.ask("waits")
+    rate.until("waits", "Pending", "Throttled")
+    for _ in range(2):
+        assert rate.kondctl("charge", "--holder=me", "--count=30").stdout == f"accepted by ratelimit {ns}/q: charge 30\n"
+    for shown in (rate.kondctl("status"), world.kondctl("why", "ratelimitclaim/waits", "-n", ns)):
+        assert "60 in debt" in shown.stdout
+    assert json.loads(rate.kondctl("charge", "--count=47", "-ojson").stdout)["remainder"] == 7
+    rate.edit(maxDebt=None)
+    wait_for("the debt is dropped", lambda: used(rate) == 10)
+
+
+def test_a_bad_charge_names_its_cause(world, ns, operator):
+    rate = Primitive(world, ns, RATE_LIMIT).create(**SPEC, perKey={"limit": 1})
+    for count in ("-1", "1.5", "9" * 20):
+        assert "--count" in rate.kondctl("charge", "--key=a", "--count", count, expect=2).stderr
+    rate.kondctl("charge", "--key=a", "--count=0")
+    assert not rate.claims()
+    assert "--key" in rate.kondctl("charge", "--count=1", expect=5).stderr
+    rate.ask("both", key="a", charge=1, count=2)
+    rate.until("both", "Denied", "InvalidCharge")
+    for value in (-1, 10**9):
+        refused(rate.try_to_create(maxDebt=value), "maxDebt")
+
+
+@pytest.mark.long
+def test_charges_count_once_if_the_operator_is_killed_at_any_write(world):
+    def run(lane, name):
+        rate = Primitive(world, lane.ns, RATE_LIMIT, name).create(**SPEC)
+        for claim, units in (("a", 30), ("b", 87)):
+            lane.ask(name, claim, charge=units, wait=False)
+            lane.until_phase(name, [claim], "Granted")
+        granted = {one["spec"]["charge"]: one["status"] for _, _, one in lane.history.of(name) if phase(one) == "Granted"}
+        assert (granted[30].get("remainder"), granted[87]["remainder"], used(rate)) == (None, 7, 110)
+        for claim in rate.claims():
+            rate.release(claim["metadata"]["name"])
+
+    print(at_every_write(world, RATE_LIMIT, "ratelimit.so", run, "charge", KILLS))
+
+
+@needs_release
+def test_release_0_4_0_refuses_a_charge_and_shares_the_state(world, ns):
+    former = Release(world, V0_4_0)
+    rate = Primitive(world, ns, RATE_LIMIT).create(limit=1, per="744h", burst=10, perKey={"limit": 1, "burst": 5})
+    with world.operator(plugin_dir=former.plugins):
+        rate.kondctl("take", "--key=a", "--count=2")
+        assert "spec.charge" in rate.kondctl("charge", "--key=a", "--count=3", expect=5).stderr
+    rate.edit(maxDebt=10**9 - 10)
+    with world.operator():
+        assert "remainder 7" in rate.kondctl("charge", "--key=a", f"--count={10**9}").stdout
+    with crds_as_before(world):
+        former.apply_manifests()
+        wait_for("the former CRDs apply", lambda: "maxDebt" not in rate.get()["spec"])
+        with world.operator(program=former.konductor, plugin_dir=former.plugins):
+            assert "spec.charge" in rate.kondctl("charge", "--key=a", "--count=3", expect=5).stderr
+            assert "used up" in rate.kondctl("take", "--key=a", expect=3).stderr
