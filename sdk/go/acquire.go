@@ -83,7 +83,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 	return r.client.with(ctx, r.kind, r.name, func(ctx context.Context, t target) error {
 		for assumed := assumedTTL; ; {
 			c := t.newClaim()
-			c.origin = t.origin()
+			c.origin, c.annotations = t.origin(), r.annotations
 			err := r.try(ctx, c, assumed, accept)
 			if err == nil {
 				return nil

@@ -8,6 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
 )
 
 // A Barrier opens when enough participants have arrived.
@@ -36,6 +37,7 @@ func (b Barrier) Wait(ctx context.Context) error {
 
 // Arrive counts the participant, and does not wait for the others. A participant counts once, however often it
 // arrives. So use a name that a retry has too, such as the index of a Job.
+// If an open Barrier has had all its participants, one more passes too, and a warning is logged.
 //
 // Arrive waits 30 seconds for a Barrier that does not exist yet, and then returns [ErrNotFound].
 // It returns [ErrRefused] for a missing or unexpected round. If the client may not read the Barrier, only the operator
@@ -87,10 +89,41 @@ func (b Barrier) arriveHere(ctx context.Context, t target, fields map[string]any
 		return v.err // nothing is counted any more; a round that has opened before stays open
 	}
 	owner := metav1.OwnerReference{APIVersion: t.kind.groupVersion().String(), Kind: t.kind.Name, Name: t.name, UID: s.Metadata.UID}
+	if b.round == nil && s.Status.Phase == phaseOpen {
+		return arriveLate(ctx, t.newClaim(), fields, owner)
+	}
 	if _, err := t.newClaim().create(ctx, fields, []metav1.OwnerReference{owner}); err != nil || !wait {
 		return err
 	}
 	return f.untilOpen(ctx, owner.UID, b.judge)
+}
+
+// arriveLate arrives at an open Barrier, and gives the operator a moment to say that this is a second run.
+func arriveLate(ctx context.Context, c *claim, fields map[string]any, owner metav1.OwnerReference) error {
+	c.annotations = map[string]string{"sync.konductor.io/late": "true"}
+	s, err := c.create(ctx, fields, []metav1.OwnerReference{owner})
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, denialPatience)
+	defer cancel()
+	s, _ = c.follow(ctx, s).until(ctx, func(u update, _ time.Duration) verdict {
+		if u.state.is(c.uid) && u.state.condition("Served").Status == "" {
+			return waiting(errNoOperator)
+		}
+		return over(nil)
+	})
+	warnIfSurplus(ctx, s)
+	return nil
+}
+
+func warnIfSurplus(ctx context.Context, arrival *state) {
+	if !arrival.exists() {
+		return
+	}
+	if why := arrival.condition("Participant"); why.Reason == "Surplus" {
+		klog.FromContext(ctx).Info("Warning: the Barrier has opened for other participants", "reason", why.Message)
+	}
 }
 
 // arriveElsewhere follows the Arrival, on which the operator repeats what the Barrier has decided.
@@ -107,6 +140,7 @@ func (b Barrier) arriveElsewhere(ctx context.Context, c *claim, fields map[strin
 		}
 		return v
 	})
+	warnIfSurplus(ctx, s)
 	if err != nil || s.condition("Served").Status == "True" || b.round != nil && *b.round == 1 { // no Barrier denies round 1
 		return err
 	}

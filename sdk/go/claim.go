@@ -31,6 +31,8 @@ type claim struct {
 	mayExist bool          // false also if the claim must not be deleted
 	mayCome  bool          // the API server may still be working on a create
 
+	annotations map[string]string // set them before create
+
 	origin     *origin     // nil: the claim has no mark
 	sweepTimer *time.Timer // see sweepWhileWaiting
 
@@ -80,6 +82,9 @@ func (c *claim) create(ctx context.Context, fields map[string]any, owners []meta
 	c.sent = clock.Now()
 	manifest := c.target.manifest(c.name, fields, time.Now())
 	manifest.SetOwnerReferences(owners)
+	for key, value := range c.annotations {
+		_ = unstructured.SetNestedField(manifest.Object, value, "metadata", "annotations", key)
+	}
 	if c.origin != nil {
 		c.origin.writeTo(manifest)
 	}

@@ -45,6 +45,7 @@ func checkUnits(n int) error {
 type request struct {
 	primitive
 	fields      map[string]any // of the claim's spec
+	annotations map[string]string
 	wait        bool
 	ttl         time.Duration // 0: the primitive's
 	stopGrace   time.Duration

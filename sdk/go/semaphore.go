@@ -1,6 +1,9 @@
 package konductor
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // A Semaphore limits how many holders work at the same time. Each call makes a claim of its own, so goroutines of one
 // process are separate holders.
@@ -20,6 +23,26 @@ func (c *Client) Semaphore(name string, options ...Option) Semaphore {
 func (s Semaphore) Key(key string) Semaphore {
 	s.key = &key
 	return s
+}
+
+// WorkCreated returns the same Semaphore for work that was created at this time, such as that of its commit.
+// If newer work of a key displaces older work (spec.perKey.whenBusy), a retry then does not count as newer: it gets
+// [ErrRefused]. By default work is as old as its claim. A time in the future, or without [Semaphore.Key], is refused.
+//
+//	err := client.Semaphore("deploy").Key("main").WorkCreated(commit.Time).Do(ctx, 1, deploy)
+func (s Semaphore) WorkCreated(created time.Time) Semaphore {
+	const clockSkew = time.Minute
+	return Semaphore{s.withOption(func(r *request) {
+		switch now := time.Now(); {
+		case created.UnixMicro() <= 0:
+			r.refuse(because(ErrRefused, "WorkCreated has %s, which is not after the start of 1970: is it set?", timestamp(created)))
+		case created.After(now.Add(clockSkew)):
+			r.refuse(because(ErrRefused, "WorkCreated has %s, which is in the future; it is %s now", timestamp(created), timestamp(now)))
+		case r.key == nil:
+			r.refuse(because(ErrRefused, "WorkCreated orders the work of one key: call Key too"))
+		}
+		r.annotations = map[string]string{"sync.konductor.io/work-created": timestamp(created)}
+	})}
 }
 
 // Do waits for n permits, calls work, and releases them when work returns or panics.

@@ -1,5 +1,7 @@
 package konductortest
 
+import "slices"
+
 // A Gate is a Gate of a [Fake].
 type Gate struct {
 	fake   *Fake
@@ -55,7 +57,7 @@ func (b *Barrier) add(c *claim) {
 }
 
 func (b *Barrier) decide() {
-	for !b.hasFailed && b.participants(b.opened+1) >= b.spec.Expected {
+	for !b.hasFailed && len(b.participants(b.opened+1)) >= b.spec.Expected {
 		b.opened++
 	}
 	status := statusOfWait("Waiting")
@@ -67,24 +69,30 @@ func (b *Barrier) decide() {
 	status["openedRound"] = b.opened
 	b.object.setStatus(status)
 
-	// A participant of another namespace reads the result on its Arrival.
+	// A participant that is late, or of another namespace, reads the result on its Arrival.
 	for _, c := range b.arrivals {
 		served := fields{"type": "Served", "status": "True"}
 		if c.asks.Round > b.opened {
 			served["status"], served["message"] = "False", "the test has called Fail"
 		}
 		if c.status["conditions"] == nil && (b.hasFailed || c.asks.Round <= b.opened) {
-			c.setStatus(fields{"primitiveUID": b.object.metadata["uid"], "conditions": []fields{served}})
+			conditions := []fields{served}
+			if !b.spec.Reusable && slices.Index(b.participants(1), c.asks.Participant) >= b.spec.Expected {
+				conditions = append(conditions, fields{"type": "Participant", "status": "False", "reason": "Surplus",
+					"message": "all expected participants had arrived before; for another run, use a new Barrier, or rounds"})
+			}
+			c.setStatus(fields{"primitiveUID": b.object.metadata["uid"], "conditions": conditions})
 		}
 	}
 }
 
-func (b *Barrier) participants(round int) int {
-	names := map[string]bool{}
+// participants returns each name once, in the order of arrival.
+func (b *Barrier) participants(round int) (names []string) {
+	seen := map[string]bool{}
 	for _, c := range b.arrivals {
-		if c.asks.Round == round {
-			names[c.asks.Participant] = true
+		if c.asks.Round == round && !seen[c.asks.Participant] {
+			names, seen[c.asks.Participant] = append(names, c.asks.Participant), true
 		}
 	}
-	return len(names)
+	return names
 }

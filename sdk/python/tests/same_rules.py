@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import itertools
 import logging
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -282,6 +283,26 @@ def barrier_counts_each_participant_once(stage):
 
     asyncio.run(wait_and_arrive())
     barrier.wait()
+
+
+@case
+def second_run_at_a_barrier_is_warned(stage):
+    stage.barrier("used", expected=1)
+
+    def is_warned(participant):
+        kondctl.barrier("used").arrive(participant)
+        return any(one.levelname == "WARNING" and "use a new Barrier" in one.message for one in stage.caplog.records)
+
+    assert not any(map(is_warned, ["ann", "ann"]))
+    others = itertools.count()  # a busy operator may be too late for one
+    until(lambda: is_warned(next(others)))
+
+
+@case
+def age_of_work_does_not_matter_in_a_queue(stage):
+    stage.semaphore("q", permits=1, per_key=1)
+    new, old = (enter(kondctl.semaphore("q", key="k", work_created=f"{year}-01-15T10:30:00Z")) for year in (2024, 2023))
+    assert new.token < old.token
 
 
 @case

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime, timezone
 from typing import TYPE_CHECKING, Any, Literal
 
 from ._child import log
@@ -17,6 +18,7 @@ from ._command import (
     refuse_unknown,
 )
 from ._errors import UsageError
+from ._work_created import work_time
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -43,10 +45,22 @@ class Options(Connection, total=False):
 
 
 def semaphore(
-    name: str, *, permits: int | None = None, key: Key | KeyFunction | None = None, **options: Unpack[Options]
+    name: str,
+    *,
+    permits: int | None = None,
+    key: Key | KeyFunction | None = None,
+    work_created: datetime | float | str | None = None,
+    **options: Unpack[Options],
 ) -> Claim:
-    """Permits of a Semaphore; by default one. `key` is for a Semaphore with `perKey`."""
-    return Claim(_hold("semaphore", name, {"permits": permits, "key": key}, options))
+    """Permits of a Semaphore; by default one. `key` is for a Semaphore with `perKey`.
+
+    If newer work of a key displaces older work, give `work_created`, such as the time of a commit.
+    A retry then does not count as newer, and raises Refused.
+    """
+    created = None if work_created is None else work_time(work_created, datetime.now(timezone.utc))
+    if created and key is None:
+        raise UsageError("work_created orders the work of one key: give the key too")
+    return Claim(_hold("semaphore", name, {"permits": permits, "key": key, "work-created": created}, options))
 
 
 def lease(name: str, *, preemptible: bool = True, **options: Unpack[Options]) -> Claim:

@@ -6,6 +6,7 @@ import threading
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 
+from .._child import log
 from .._errors import GateFailed, Refused, UsageError
 from ._identity import identity
 from ._player import Player
@@ -52,7 +53,10 @@ class FakeBarrier:
         round = flags["round"] or 1
         if player.command.verb == "arrive" and not self._has_failed:
             named = flags["participant"]
-            self._arrive(player if named is None else identity("a participant", named), round)
+            participant = player if named is None else identity("a participant", named)
+            if self._opened and not self._reusable and participant not in self._arrived[round]:
+                log.warning("%s: all expected participants had arrived before; use a new Barrier, or rounds", player.command)
+            self._arrive(participant, round)
             if not flags["wait"]:
                 return player.end()
 
