@@ -206,6 +206,11 @@ def test_jobs_start_together_at_a_barrier_and_after_a_gate(world: World, operato
         wait_for("all three run", lambda: jobs.running() == {"a", "b", "c"})
         jobs.succeed("a")
         jobs.pod("after")
+        wait_for("its Arrival has gone with the Job", lambda: len(world.api.list(ns, "arrivals")) == 2)
+        jobs.create(job("second-run", {"sync.konductor.io/barrier": "all"}))
+        jobs.until_event("second-run", "Surplus: barrier all: all expected participants had arrived")
+        jobs.pod("second-run")
+        assert not [event for name in "abc" for event in jobs.events(name) if "Surplus" in event]
 
 
 def test_jobs_of_two_namespaces_share_a_limit(world: World) -> None:

@@ -6,7 +6,7 @@ from harness.jobs import Jobs, starting_jobs
 from harness.kinds import RW_LOCK, SEMAPHORE
 from harness.pipelines import failure, needing, plain, until_reason
 from harness.pods import pod_exists
-from harness.primitive import Primitive, variables
+from harness.primitive import Primitive, end_with, variables
 from harness.world import wait_for
 
 
@@ -22,8 +22,26 @@ def test_a_new_run_replaces_the_old_one_whatever_the_shared_cap_is_called(world,
     with pulls.run("old", *flags) as old:
         variables(old)
         pulls.kondctl("run", *flags, "--timeout=20s", "--", "true")
-        old.end(125)
+        assert "--work-created" in old.end(125)
     assert pulls.claims() == []
+
+
+def test_a_retry_that_says_its_age_neither_stops_nor_undoes_newer_work(world, ns, operator):
+    deploy = keyed(world, ns, "deploy", "Replace")
+    Primitive(world, ns, SEMAPHORE, "agents").create(permits=5)
+    old_work, new_work = (("--key=main", "--wait", "--work-created", at) for at in ("2024-01-15 12:30:00 +0200", "1705314601"))
+    with deploy.run("old", *old_work) as old:
+        variables(old)
+        with deploy.run("new", *new_work) as new:
+            assert "--work-created" not in old.end(125)
+            variables(new)
+            deploy.kondctl("run", *old_work, "--with=semaphore/agents", "--", "true", expect=5)
+            end_with(new, 0)
+    assert "newer work" in deploy.kondctl("run", *old_work, "--", "true", expect=5).stderr
+    deploy.kondctl("acquire", *new_work, "--holder=ci")
+    assert "work-created" in deploy.kondctl("acquire", *old_work, "--holder=ci", expect=1).stderr, "it takes over no claim of other work"
+    for at, why in (("2999-01-01T00:00:00Z", "in the future"), ("yesterday", "is no time"), ("", "is empty"), ("1705314601", "give the key")):
+        assert why in deploy.kondctl("acquire", "--work-created", at, expect=2).stderr
 
 
 @pytest.mark.main

@@ -5,7 +5,7 @@ import sys
 import urllib.parse
 
 import pytest
-from harness.kinds import BOOKSHELF, LEASE
+from harness.kinds import BOOKSHELF, LEASE, SEMAPHORE
 from harness.pages import first_block
 from harness.python_sdk import SOURCE, Program, Stage, kubeconfig_for
 from harness.tcp_proxy import proxy_to
@@ -61,6 +61,12 @@ def test_note_of_kondctl_on_a_shortened_ttl_is_a_warning(stage, caplog):
     stage.queue(LEASE, "short", ttl="1m")
     enter(kondctl.lease("short", ttl="1h"))
     assert [record.levelname for record in caplog.records if "spec.ttl" in record.message] == ["WARNING"]
+
+
+def test_retry_of_old_work_is_not_newer(stage):
+    stage.queue(SEMAPHORE, "deploy", permits=5, perKey={"whenBusy": "Replace"})
+    with kondctl.semaphore("deploy", key="main", work_created=1705314601), pytest.raises(kondctl.Refused, match="newer"):
+        enter(kondctl.semaphore("deploy", key="main", work_created="2024-01-15 12:30:00 +0200", timeout=30))
 
 
 def test_options_reach_the_claim(stage, monkeypatch):
