@@ -145,6 +145,12 @@ int poll_timeout_ms(const Orders& orders) {
   return static_cast<int>(std::clamp<std::int64_t>((orders.kill_at_ns - ns_since_boot()) / 1'000'000 + 1, 0, 100));
 }
 
+bool has_deadline_passed(const pollfd& timer, const Orders& orders) {
+  if (timer.fd < 0) return poll_timeout_ms(orders) == 0;
+  std::uint64_t rung = 0;
+  return (timer.revents & POLLIN) != 0 && read(timer.fd, &rung, sizeof rung) > 0;
+}
+
 [[noreturn]] void stand_guard(int socket, std::string_view variable) {
   const Descendants descendants{variable, getsid(0), getpgrp()};
   leave_everything(socket);
@@ -166,9 +172,7 @@ int poll_timeout_ms(const Orders& orders) {
       timerfd_settime(timer, TFD_TIMER_ABSTIME, &at, nullptr);
       continue;  // read newer orders before an old timer counts
     }
-    std::uint64_t rung = 0;
-    if ((files[1].revents & POLLIN) != 0 && read(timer, &rung, sizeof rung) > 0) break;
-    if (timer < 0 && poll_timeout_ms(orders) == 0) break;
+    if (has_deadline_passed(files[1], orders)) break;
   }
   kill_and_end(orders, process, descendants);
 }

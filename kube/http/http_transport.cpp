@@ -292,13 +292,10 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
     }
     Error error = done.error();
     const bool cut_unanswered = error.code == Errc::unavailable && !parser.started();
-    if (request.method != Method::get) {
-      if (error.code == Errc::unavailable || error.code == Errc::timeout) {
-        error.detail += "; the " + std::string(to_string(request.method)) + " may have been executed";
-      }
-      co_return error;
-    }
-    if (!cut_unanswered || !loan->reused()) co_return error;
+    const bool is_write = request.method != Method::get;
+    if (is_write && (error.code == Errc::unavailable || error.code == Errc::timeout))
+      error.detail += "; the " + std::string(to_string(request.method)) + " may have been executed";
+    if (is_write || !cut_unanswered || !loan->reused()) co_return error;
     const auto renewed = co_await loan->renew(until);
     if (!renewed) co_return renewed.error();
   }
