@@ -5,7 +5,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.4.1"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: barriers.sync.konductor.io
@@ -292,7 +292,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: barriers.sync.konductor.io
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.4.1"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: arrivals.sync.konductor.io
@@ -4169,7 +4169,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4316,6 +4316,12 @@ spec:
                 type: string
               limit:
                 description: limit is how many units are granted in the time of per, evenly spread. 0 pauses the RateLimit.
+                format: int32
+                maximum: 1000000000
+                minimum: 0
+                type: integer
+              maxDebt:
+                description: "maxDebt is how many units the total, and each key, may owe after charges. If you lower or remove it, debt beyond it is dropped. Default: no claim may charge the RateLimit."
                 format: int32
                 maximum: 1000000000
                 minimum: 0
@@ -4501,6 +4507,10 @@ spec:
                           description: claim is the claim, as NAMESPACE/NAME.
                           maxLength: 317
                           type: string
+                        remainder:
+                          description: "remainder is the claim's status.remainder."
+                          format: int64
+                          type: integer
                         rv:
                           description: rv is the resourceVersion of the claim when it was granted. A newer list shows whether the claim still exists.
                           maxLength: 64
@@ -4601,6 +4611,8 @@ spec:
         - message: "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"
           optionalOldSelf: true
           rule: "!has(self.spec.perKey) || self.spec.perKey.burst <= self.spec.burst || (oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)"
+        - message: "burst and maxDebt together are above 1000000000; lower maxDebt"
+          rule: "!has(self.spec.maxDebt) || self.spec.burst + self.spec.maxDebt <= 1000000000"
     served: true
     storage: true
     subresources:
@@ -4616,7 +4628,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4672,6 +4684,11 @@ spec:
       name: PAUSE
       priority: 1
       type: string
+    - description: The units that it charges
+      jsonPath: ".spec.charge"
+      name: CHARGE
+      priority: 1
+      type: integer
     - jsonPath: ".metadata.creationTimestamp"
       name: AGE
       type: date
@@ -4695,6 +4712,15 @@ spec:
           spec:
             description: spec says what the claim asks for.
             properties:
+              charge:
+                description: "charge is how many units the work has already spent, in place of count. The claim is granted at once, and can cause a debt of up to the RateLimit's maxDebt. It cannot be changed."
+                format: int32
+                maximum: 1000000000
+                minimum: 0
+                type: integer
+                x-kubernetes-validations:
+                - message: "spec.charge cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
               count:
                 default: 1
                 description: "count is how many the claim asks for. Default: 1. It cannot be changed."
@@ -4714,7 +4740,7 @@ spec:
                 - message: "spec.holder cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
               key:
-                description: key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed.
+                description: key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take or charge units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -4824,6 +4850,8 @@ spec:
             - rateLimit
             type: object
             x-kubernetes-validations:
+            - message: "spec.charge cannot be changed; delete this claim and create a new one"
+              rule: "has(self.charge) == has(oldSelf.charge)"
             - message: "spec.holder cannot be changed; delete this claim and create a new one"
               rule: "has(self.holder) == has(oldSelf.holder)"
             - message: "spec.key cannot be changed; delete this claim and create a new one"
@@ -4944,6 +4972,14 @@ spec:
                 description: primitiveUID is the UID of the object that may grant this claim, or none if no object may. The operator sets it if the claim may have asked a deleted object of the same name.
                 maxLength: 64
                 type: string
+              remainder:
+                description: remainder is how many of the units that the claim reports found no room in one of the limits.
+                format: int64
+                type: integer
+              retryAfterSeconds:
+                description: retryAfterSeconds is how long after this denial a new claim could be granted, if that is known.
+                format: int64
+                type: integer
               token:
                 description: token is the fencing token of the grant. It grows with every grant, so a store can refuse a holder with an old one.
                 format: int64
@@ -5004,7 +5040,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5487,7 +5523,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
@@ -6461,9 +6497,20 @@ spec:
       operations:
       - DELETE
       resources:
+      - leaserequests
+      scope: "*"
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
       - leases
       scope: "*"
   validations:
+  - expression: "request.resource.resource != 'leaserequests' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'deleting leaserequest ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'leases' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'lease ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Lease again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
@@ -6764,9 +6811,20 @@ spec:
       operations:
       - DELETE
       resources:
+      - onceclaims
+      scope: "*"
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
       - onces
       scope: "*"
   validations:
+  - expression: "request.resource.resource != 'onceclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || has(dyn(oldObject).spec.outcome) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'deleting onceclaim ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'onces' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'once ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Once again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
@@ -7021,9 +7079,20 @@ spec:
       operations:
       - DELETE
       resources:
+      - poolclaims
+      scope: "*"
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
       - pools
       scope: "*"
   validations:
+  - expression: "request.resource.resource != 'poolclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'deleting poolclaim ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'pools' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'pool ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Pool again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
@@ -7594,9 +7663,20 @@ spec:
       operations:
       - DELETE
       resources:
+      - rwlockclaims
+      scope: "*"
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
       - rwlocks
       scope: "*"
   validations:
+  - expression: "request.resource.resource != 'rwlockclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'deleting rwlockclaim ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'rwlocks' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'rwlock ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the RWLock again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
@@ -7910,9 +7990,20 @@ spec:
       operations:
       - DELETE
       resources:
+      - permits
+      scope: "*"
+    - apiGroups:
+      - sync.konductor.io
+      apiVersions:
+      - v1
+      operations:
+      - DELETE
+      resources:
       - semaphores
       scope: "*"
   validations:
+  - expression: "request.resource.resource != 'permits' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+    messageExpression: "'deleting permit ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'semaphores' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'semaphore ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Semaphore again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
 ---
@@ -8186,7 +8277,7 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "(oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})) && ((object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor'))) || dyn(object).metadata.?annotations.orValue({})[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')) && !(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
+  - expression: "(oldObject == null || object.kind == 'CronJob' || object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({})) && ((request.resource.group == 'batch' ? (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('onduct')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('onduct'))) : ([dyn(object).metadata] + (object.kind == 'JobSet' ? (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'spec'][?'template'][?'metadata'].orValue({})))) : object.kind == 'MPIJob' ? [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Launcher'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'PipelineRun' ? (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'PyTorchJob' ? [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Master'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'SparkApplication' ? [dyn(dyn(object)[?'spec'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'executor'].orValue({}))] : object.kind == 'Workflow' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : [])).exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, m[?f].orValue({}).exists(k, k.contains('onduct'))))) || dyn(object).metadata.?annotations.orValue({})[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')) && !(object.kind == 'PipelineRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({}))) && !(object.kind == 'TaskRun' && ['tekton.dev/pipelineRunUID'].exists(l, l in object.metadata.?labels.orValue({})))"
     name: is-new-and-names-konductor-and-is-no-child
   matchConstraints:
     matchPolicy: Equivalent
@@ -8307,12 +8398,20 @@ spec:
     messageExpression: "variables.strayNotes[0] + ' has no effect where it stands: move it to ' + variables.place + '.annotations'"
   - expression: "variables.hasLabel || variables.hasGate || size(variables.strayLabels) > 0 || size(variables.idle) == 0"
     messageExpression: "'the annotation ' + variables.idle[0] + ' has no effect without a label of Konductor, such as sync.konductor.io/wait: \"true\", in ' + variables.place + '.labels'"
-  - expression: "size(variables.unknown) == 0"
-    messageExpression: "'Konductor does not know the key ' + variables.unknown[0] + (size(variables.similar) > 0 ? ': did you mean ' + variables.similar.join(' or ') + '?' : '. Its keys are ' + variables.keys.join(', '))"
+  - expression: "size(variables.forPods) == 0"
+    messageExpression: "variables.forPods[0] + ' has no effect on a ' + request.kind.kind + ': it is an annotation of Pods with a scheduling gate'"
+  - expression: "!variables.hasLabel || object.kind != 'CronJob' || dyn(object).spec.concurrencyPolicy != 'Replace'"
+    messageExpression: "'concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid'"
   - expression: "!variables.hasLabel || variables.installed"
     messageExpression: "'this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never starts, and another one runs without a limit. To install it, see docs/jobs.md'"
   - expression: "!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || variables.rules.exists(r, 'patch' in r.verbs && request.resource.group in r.apiGroups && request.resource.resource in r.resources)"
     messageExpression: "'this ' + request.kind.kind + ' has a label of Konductor, but its type is not turned on. It never starts, or runs without a limit. Add ' + request.kind.kind.lowerAscii() + ' to the setting workloads: see docs/install.md'"
+  - expression: "size(variables.unknownKeys) == 0"
+    messageExpression: "[0, 1, 2, 3, 4, 5, 6, 7].filter(i, i < size(variables.unknownKeys) && variables.unknownKeys.indexOf(variables.unknownKeys[i]) == i).map(i, variables.unknownKeys[i]).map(k, 'Konductor does not know the key ' + k + [k.find('[^/.]*$').lowerAscii()].map(w, ([dyn(variables.noteKeys.filter(n, n.endsWith('/' + w))), dyn(variables.labelKeys.filter(n, n != 'sync.konductor.io/wait' && !k.startsWith('sync.') && n.contains('/' + k.substring(0, 3))).map(n, 'the label ' + n + ': ' + (k.contains('/') ? k.split('/')[1] : 'NAME'))), dyn(variables.inputKeys.filter(n, n.endsWith('/' + w))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3))))].filter(s, size(s) > 0).map(s, ': did you mean ' + s.join(' or ') + '?') + ['.'])[0])[0]).join(' ') + ' `kondctl explain job` lists all keys'"
+  - expression: "size(variables.notTaken) == 0"
+    messageExpression: "variables.notTaken[0] + ' in sync.konductor.io/after takes nothing, so it limits nothing. To take it, move it to sync.konductor.io/for. To only wait for it, add =NUMBER or =PHASE'"
+  - expression: "size(variables.noPrimitives) == 0"
+    messageExpression: "variables.noPrimitives[0] + ' in sync.konductor.io/for names no installed kind of Konductor. To wait for another object, move it to sync.konductor.io/after'"
   variables:
   - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
     name: rules
@@ -8322,8 +8421,20 @@ spec:
     name: labelKeys
   - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/timeout']"
+    name: onlyOnJobs
+  - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
+    name: onlyOnPods
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
+  - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
+    name: kindNames
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+    name: takenKinds
+  - expression: "(request.resource.group == 'batch' ? (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({}))) : ([dyn(object).metadata] + (object.kind == 'JobSet' ? (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'replicatedJobs'].orValue(null)).map(e, dyn(e[?'template'][?'spec'][?'template'][?'metadata'].orValue({})))) : object.kind == 'MPIJob' ? [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Launcher'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'mpiReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'PipelineRun' ? (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'PyTorchJob' ? [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Master'][?'template'][?'metadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'pytorchReplicaSpecs'][?'Worker'][?'template'][?'metadata'].orValue({}))] : object.kind == 'SparkApplication' ? [dyn(dyn(object)[?'spec'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'executor'].orValue({}))] : object.kind == 'Workflow' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : [])))"
+    name: metadata
+  - expression: "(variables.metadata.map(m, dyn(m.?labels.orValue(null))) + variables.metadata.map(m, dyn(m.?annotations.orValue(null))) + variables.metadata.map(m, dyn(m.?labelsFrom.orValue(null)))).filter(m, m != null)"
+    name: maps
   - expression: "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"
     name: job
   - expression: "object.kind == 'CronJob' ? 'spec.jobTemplate.metadata' : 'metadata'"
@@ -8334,28 +8445,28 @@ spec:
     name: hasGate
   - expression: "variables.job.?metadata.?annotations.orValue({})"
     name: notes
-  - expression: "variables.labelKeys + variables.noteKeys"
-    name: keys
+  - expression: "request.resource.group == 'batch' ? variables.maps : [dyn(variables.labels), dyn(variables.notes)]"
+    name: near
   - expression: variables.labelKeys.exists(k, k in variables.labels)
     name: hasLabel
-  - expression: "variables.labelKeys.filter(k, !(k in variables.labels) && (k in object.metadata.?labels.orValue({}) || k in variables.job.?spec.?template.?metadata.?labels.orValue({}))) + variables.labelKeys.filter(k, k in variables.notes && !(k in variables.labels))"
+  - expression: "variables.labelKeys.filter(k, !(k in variables.labels) && variables.near.exists(m, k in m))"
     name: strayLabels
-  - expression: "variables.noteKeys.filter(k, !(k in variables.notes) && (k in object.metadata.?annotations.orValue({}) || k in variables.job.?spec.?template.?metadata.?annotations.orValue({}))).filter(k, !variables.hasGate || variables.hasLabel && k in object.metadata.?annotations.orValue({})) + variables.noteKeys.filter(k, k in variables.labels && !(k in variables.notes))"
+  - expression: "variables.noteKeys.filter(k, !(k in variables.notes) && variables.near.exists(m, k in m)).filter(k, !variables.hasGate || k in variables.labels || variables.hasLabel && k in object.metadata.?annotations.orValue({}))"
     name: strayNotes
+  - expression: "variables.onlyOnPods.filter(k, request.resource.group != 'batch' && variables.near.exists(m, k in m))"
+    name: forPods
   - expression: "variables.noteKeys.filter(k, k in variables.notes && k != 'sync.konductor.io/stop')"
     name: idle
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
-  - expression: "(variables.labels.map(k, k) + variables.notes.filter(k, request.resource.group != 'batch' || !(k in ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout']))).filter(k, k.contains('konductor') && k.contains('/') && !(k in variables.keys + variables.outputKeys) && (k.startsWith('sync.konductor.io/') || 'sync.konductor.io/' + k.split('/')[1] in variables.keys))"
-    name: unknown
-  - expression: "variables.unknown[0].split('/')[1].lowerAscii()"
-    name: word
-  - expression: "variables.keys.filter(k, k.endsWith('/' + variables.word))"
-    name: same
-  - expression: "variables.keys.filter(k, k.contains('/' + variables.word.substring(0, 3)))"
-    name: begun
-  - expression: "size(variables.same) > 0 || size(variables.word) < 3 ? variables.same : size(variables.begun) > 0 ? variables.begun : variables.keys.filter(k, k.endsWith(variables.word.substring(size(variables.word) - 3)))"
-    name: similar
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+    name: inputKeys
+  - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
+    name: unknownKeys
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+    name: notTaken
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+    name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -8380,8 +8491,8 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && (has((object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template).spec.schedulingGates) || [dyn(object), (object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)), (object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template)].exists(o, o.?metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/'))))"
-    name: has-a-gate-or-our-annotation
+  - expression: "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && (has((object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template).spec.schedulingGates) || (request.resource.group != 'batch' ? (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('onduct')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('onduct'))) : [dyn(object), (object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)), (object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template)].exists(o, o.?metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/')))))"
+    name: has-a-gate-or-our-key
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -8461,10 +8572,18 @@ spec:
     messageExpression: "'the annotation sync.konductor.io/for needs its own scheduling gate: add sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates'"
   - expression: "size(variables.stray) == 0"
     messageExpression: "variables.stray[0] + ' has no effect where it stands: move it to ' + variables.place + 'metadata.annotations' + (variables.isGated ? '' : ', and add KIND.sync.konductor.io/NAME or sync.konductor.io/wait to ' + variables.place + 'spec.schedulingGates')"
-  - expression: "!variables.isGated || size(variables.unknownNotes) == 0"
-    messageExpression: "'Konductor does not know the annotation ' + variables.unknownNotes[0] + ' of a Pod: see docs/pods.md'"
+  - expression: "size(variables.forJobs) == 0"
+    messageExpression: "variables.forJobs[0] + ' is only for Jobs that wait by a label. Remove it: `kondctl explain pod` lists the annotations of Pods'"
+  - expression: "size(variables.lacking) == 0"
+    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write ' + variables.place + 'spec.schedulingGates: [{name: ' + variables.lacking[0][0] + '}] instead: see docs/pods.md'"
   - expression: "!variables.jobAsks || size(variables.twice) == 0"
     messageExpression: "'this Job asks for the same object as the scheduling gate ' + variables.twice[0] + ' of its Pods. So they may wait for ever for what their Job holds. Remove the label of the Job, or the gate'"
+  - expression: "size(variables.unknownKeys) == 0"
+    messageExpression: "[0, 1, 2, 3, 4, 5, 6, 7].filter(i, i < size(variables.unknownKeys) && variables.unknownKeys.indexOf(variables.unknownKeys[i]) == i).map(i, variables.unknownKeys[i]).map(k, 'Konductor does not know the key ' + k + [k.find('[^/.]*$').lowerAscii()].map(w, ([dyn(variables.noteKeys.filter(n, n.endsWith('/' + w))), dyn(variables.labelKeys.filter(n, n != 'sync.konductor.io/wait' && !k.startsWith('sync.') && n.contains('/' + k.substring(0, 3))).map(n, 'the scheduling gate ' + n.split('/')[1] + '.sync.konductor.io/' + (k.contains('/') ? k.split('/')[1] : 'NAME'))), dyn(variables.inputKeys.filter(n, n.endsWith('/' + w))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3))))].filter(s, size(s) > 0).map(s, ': did you mean ' + s.join(' or ') + '?') + ['.'])[0])[0]).join(' ') + ' `kondctl explain pod` lists all keys'"
+  - expression: "size(variables.notTaken) == 0"
+    messageExpression: "variables.notTaken[0] + ' in sync.konductor.io/after takes nothing, so it limits nothing. To take it, move it to sync.konductor.io/for. To only wait for it, add =NUMBER or =PHASE'"
+  - expression: "size(variables.noPrimitives) == 0"
+    messageExpression: "variables.noPrimitives[0] + ' in sync.konductor.io/for names no installed kind of Konductor. To wait for another object, move it to sync.konductor.io/after'"
   variables:
   - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
     name: rules
@@ -8474,8 +8593,20 @@ spec:
     name: labelKeys
   - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
     name: noteKeys
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/timeout']"
+    name: onlyOnJobs
+  - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
+    name: onlyOnPods
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
+  - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
+    name: kindNames
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+    name: takenKinds
+  - expression: "request.resource.group == 'batch' ? [] : (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({})))"
+    name: metadata
+  - expression: "(variables.metadata.map(m, dyn(m.?labels.orValue(null))) + variables.metadata.map(m, dyn(m.?annotations.orValue(null))) + variables.metadata.map(m, dyn(m.?labelsFrom.orValue(null)))).filter(m, m != null)"
+    name: maps
   - expression: "(object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object))"
     name: owner
   - expression: "(object.kind == 'Pod' ? dyn(object) : object.kind == 'CronJob' ? dyn(object).spec.jobTemplate.spec.template : dyn(object).spec.template)"
@@ -8504,16 +8635,28 @@ spec:
     name: unknown
   - expression: "size(variables.ours) + size(variables.misspelled) > 0"
     name: isGated
-  - expression: "variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] : ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] + variables.noteKeys"
+  - expression: "variables.onlyOnPods + (variables.isJob && (variables.jobAsks || size(variables.ours) == 0) ? [] : variables.noteKeys.filter(k, !(k in variables.onlyOnJobs)))"
     name: keys
+  - expression: "variables.onlyOnJobs.filter(k, variables.isJob ? size(variables.ours) > 0 && (k in variables.notes || !variables.jobAsks && k in variables.ownerNotes) : variables.maps.exists(m, k in m))"
+    name: forJobs
   - expression: variables.keys.filter(k, k in variables.notes)
     name: idle
-  - expression: "variables.keys.filter(k, !(k in variables.notes) && (k in variables.ownerNotes || k in dyn(object).metadata.?annotations.orValue({})))"
+  - expression: "variables.keys.filter(k, !(k in variables.notes) && (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).map(o, dyn(o.?metadata.orValue({}))).exists(m, k in m.?annotations.orValue({}) || k in m.?labels.orValue({})))"
     name: stray
-  - expression: "variables.notes.filter(k, k.startsWith('sync.konductor.io/') && k != 'sync.konductor.io/opened-at' && !(k in ['sync.konductor.io/until', 'sync.konductor.io/ready-timeout'] + variables.noteKeys + variables.outputKeys)).map(k, string(k))"
-    name: unknownNotes
-  - expression: "variables.ours.filter(g, g != 'sync.konductor.io/wait' && (g in variables.jobLabels.filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(variables.jobLabels[k])) || variables.ownerNotes[?'sync.konductor.io/for'].orValue('').split(',').exists(i, i.trim().split('=')[0].replace('/', '.sync.konductor.io/') == g)))"
+  - expression: "variables.maps.map(m, variables.labelKeys.filter(k, k in m).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(m[k])).filter(g, !(g in variables.gateNames))).filter(l, size(l) > 0)"
+    name: lacking
+  - expression: "string(variables.ownerNotes[?'sync.konductor.io/for'].orValue('')).lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/'))"
+    name: jobItems
+  - expression: "variables.ours.filter(g, g != 'sync.konductor.io/wait' && (g in variables.labelKeys.filter(k, k in variables.jobLabels).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(variables.jobLabels[k])) || variables.jobItems.exists(i, variables.kindNames.exists(n, i.split('/')[0] in n && g == n[0] + '.sync.konductor.io/' + i.replace('/' + request.namespace + '/', '/').find('/[^=:]*').substring(1)))))"
     name: twice
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+    name: inputKeys
+  - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
+    name: unknownKeys
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+    name: notTaken
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+    name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -8587,8 +8730,8 @@ metadata:
 spec:
   failurePolicy: Ignore
   matchConditions:
-  - expression: "!(request.resource.group in ['', 'apps', 'batch']) || (object.kind == 'CronJob' ? [dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)]).exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))"
-    name: is-of-a-framework-or-names-konductor
+  - expression: "([dyn(object).metadata] + (object.kind == 'ClusterWorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'CronWorkflow' ? [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) + [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] : object.kind == 'Pipeline' ? (dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) : object.kind == 'PipelineRun' ? (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'ScaledJob' ? [dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'].orValue({}))] : object.kind == 'ScheduledSparkApplication' ? [dyn(dyn(object)[?'spec'][?'template'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'template'][?'executor'].orValue({}))] : object.kind == 'Workflow' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'WorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : [])).exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, m[?f].orValue({}).exists(k, k.contains('onduct'))))"
+    name: names-konductor
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -8663,16 +8806,6 @@ spec:
       - cronworkflows
       scope: "*"
     - apiGroups:
-      - batch
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      - UPDATE
-      resources:
-      - cronjobs
-      scope: "*"
-    - apiGroups:
       - sparkoperator.k8s.io
       apiVersions:
       - v1beta2
@@ -8692,86 +8825,79 @@ spec:
       resources:
       - scaledjobs
       scope: "*"
-    - apiGroups:
-      - apps
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      - UPDATE
-      resources:
-      - deployments
-      scope: "*"
-    - apiGroups:
-      - apps
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      - UPDATE
-      resources:
-      - statefulsets
-      scope: "*"
-    - apiGroups:
-      - apps
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      - UPDATE
-      resources:
-      - daemonsets
-      scope: "*"
-    - apiGroups:
-      - ""
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - pods
-      scope: "*"
+  paramKind:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
   validations:
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !(([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on a Pipeline does not limit its runs. Put the label and spec.status: PipelineRunPending on each PipelineRun, or into the TriggerTemplate"
-  - expression: "!(request.resource.resource in ['tasks']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
+  - expression: "!(request.resource.resource in ['tasks']) || !(([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on a Task does not limit its runs. Put the label and spec.status: TaskRunPending on each TaskRun. For a task of a Pipeline, use kondctl in its step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelines']) || !((dyn(dyn(object)[?'spec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['pipelines']) || !(((dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['pipelineruns']) || !((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue([])).exists(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['pipelineruns']) || !(((dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'pipelineSpec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'taskRunSpecs'].orValue(null)).map(e, dyn(e[?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a single task cannot wait by a label of Konductor, and runs without that limit. Put the label on the PipelineRun, or use kondctl in the task's step: see docs/frameworks/tekton.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !(([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) || ([dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "`argo submit --from` and the UI run this template without Konductor's limit, because they cannot suspend the Workflow. Submit a Workflow that has the label, spec.suspend: true and spec.workflowTemplateRef: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['workflowtemplates', 'clusterworkflowtemplates']) || !(([dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['workflows']) || !(([dyn(dyn(object)[?'spec'][?'podMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue([])).exists(e, dyn(e[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(([dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'][?'labels'].orValue({})))).exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the Pods of a Workflow limits nothing. Put the label on the Workflow, or give the step the scheduling gate KIND.sync.konductor.io/NAME in its podSpecPatch: see docs/frameworks/argo.md"
-  - expression: "!(request.resource.resource in ['workflows']) || !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['workflows']) || !(([dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(dyn(dyn(object)[?'spec'][?'suspend'].orValue(null)) == true))"
     message: "this Workflow gets its label of Konductor after its start, and runs without the limit. Move the label to metadata.labels, and set spec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !(([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(([dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) || ([dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))))"
     message: "a label of Konductor on a CronWorkflow does not limit its Workflows. Move it to spec.workflowMetadata.labels, and set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((([dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) || ([dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))) && !(dyn(dyn(object)[?'spec'][?'workflowSpec'][?'suspend'].orValue(null)) == true))"
     message: "the Workflows of this CronWorkflow cannot wait for their turn: set spec.workflowSpec.suspend: true"
-  - expression: "!(request.resource.resource in ['cronworkflows']) || !(((dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
+  - expression: "!(request.resource.resource in ['cronworkflows']) || !((([dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) || ([dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'][?'labelsFrom'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
     message: "concurrencyPolicy: Replace ends a Workflow that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['cronjobs']) || !((dyn(dyn(object)[?'spec'][?'jobTemplate'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'concurrencyPolicy'].orValue(null)) == 'Replace'))"
-    message: "concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !((dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && !(dyn(dyn(object)[?'spec'][?'template'][?'suspend'].orValue(null)) == true))"
     message: "the applications of this schedule cannot wait for their turn: set spec.template.suspend: true"
-  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) || dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
+  - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(!([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && ([dyn(dyn(object)[?'spec'][?'template'][?'driver'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) || [dyn(dyn(object)[?'spec'][?'template'][?'executor'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set spec.template.suspend: true"
   - expression: "!(request.resource.resource in ['scheduledsparkapplications']) || !(dyn(object).metadata.?annotations.orValue({}).exists(k, k.startsWith('sync.konductor.io/')))"
     message: the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no effect. Remove them, or create the applications with a CronJob
-  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!(dyn(dyn(object)[?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))) && (dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({})).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))))"
+  - expression: "!(request.resource.resource in ['scaledjobs']) || !(!([dyn(dyn(object)[?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) && ([dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'][?'labels'].orValue({}))].exists(m, m.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))))"
     message: a label of Konductor in the Pod template limits nothing. Move it to metadata.labels of the ScaledJob
-  - expression: "!(request.resource.resource in ['deployments', 'statefulsets', 'daemonsets']) || !(size((dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k])) + dyn(object).spec.template.?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).spec.template.?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).spec.template.?spec.?schedulingGates.orValue([]).map(g, string(g.name))))) > 0)"
-    message: a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit
-    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write spec.template.spec.schedulingGates: [{name: ' + (dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k])) + dyn(object).spec.template.?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).spec.template.?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).spec.template.?spec.?schedulingGates.orValue([]).map(g, string(g.name))))[0] + '}] instead: see docs/pods.md'"
-  - expression: "!(request.resource.resource in ['pods']) || !(!dyn(object).metadata.?ownerReferences.hasValue() && size((dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).?spec.?schedulingGates.orValue([]).map(g, string(g.name))))) > 0)"
-    message: a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit
-    messageExpression: "'a label of Konductor limits only Jobs and other batch workloads, so these Pods run without the limit. Write spec.schedulingGates: [{name: ' + (dyn(object).?metadata.?labels.orValue({}).filter(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(dyn(object).?metadata.?labels.orValue({})[k]))).filter(w, !(w in dyn(object).?spec.?schedulingGates.orValue([]).map(g, string(g.name))))[0] + '}] instead: see docs/pods.md'"
+  - expression: "size(variables.unknownKeys) == 0"
+    messageExpression: "[0, 1, 2, 3, 4, 5, 6, 7].filter(i, i < size(variables.unknownKeys) && variables.unknownKeys.indexOf(variables.unknownKeys[i]) == i).map(i, variables.unknownKeys[i]).map(k, 'Konductor does not know the key ' + k + [k.find('[^/.]*$').lowerAscii()].map(w, ([dyn(variables.noteKeys.filter(n, n.endsWith('/' + w))), dyn(variables.labelKeys.filter(n, n != 'sync.konductor.io/wait' && !k.startsWith('sync.') && n.contains('/' + k.substring(0, 3))).map(n, 'the label ' + n + ': ' + (k.contains('/') ? k.split('/')[1] : 'NAME'))), dyn(variables.inputKeys.filter(n, n.endsWith('/' + w))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.contains('/' + w.substring(0, 3)))), dyn(variables.inputKeys.filter(n, size(w) > 2 && n.endsWith(w.substring(size(w) - 3))))].filter(s, size(s) > 0).map(s, ': did you mean ' + s.join(' or ') + '?') + ['.'])[0])[0]).join(' ') + ' `kondctl explain job` lists all keys'"
+  - expression: "size(variables.notTaken) == 0"
+    messageExpression: "variables.notTaken[0] + ' in sync.konductor.io/after takes nothing, so it limits nothing. To take it, move it to sync.konductor.io/for. To only wait for it, add =NUMBER or =PHASE'"
+  - expression: "size(variables.noPrimitives) == 0"
+    messageExpression: "variables.noPrimitives[0] + ' in sync.konductor.io/for names no installed kind of Konductor. To wait for another object, move it to sync.konductor.io/after'"
+  variables:
+  - expression: "has(params.rules) && dyn(params.rules) != null ? dyn(params.rules) : []"
+    name: rules
+  - expression: "variables.rules.filter(r, r.verbs[0] == 'declare')"
+    name: declared
+  - expression: "['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'] + variables.declared.filter(r, 'job-labels' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/barrier', 'sync.konductor.io/gate', 'sync.konductor.io/lease', 'sync.konductor.io/once', 'sync.konductor.io/pool', 'sync.konductor.io/ratelimit', 'sync.konductor.io/rwlock', 'sync.konductor.io/semaphore', 'sync.konductor.io/wait'])).map(r, string(r.resourceNames[0]))"
+    name: labelKeys
+  - expression: "['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'] + variables.declared.filter(r, 'job-annotations' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/after', 'sync.konductor.io/count', 'sync.konductor.io/for', 'sync.konductor.io/key', 'sync.konductor.io/mode', 'sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/once-key', 'sync.konductor.io/permits', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/priority', 'sync.konductor.io/ratelimit-key', 'sync.konductor.io/round', 'sync.konductor.io/rwlock-mode', 'sync.konductor.io/semaphore-key', 'sync.konductor.io/stop', 'sync.konductor.io/timeout'])).map(r, string(r.resourceNames[0]))"
+    name: noteKeys
+  - expression: "['sync.konductor.io/on-failure', 'sync.konductor.io/on-replace', 'sync.konductor.io/pod-replacement-policy', 'sync.konductor.io/timeout']"
+    name: onlyOnJobs
+  - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
+    name: onlyOnPods
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+    name: outputKeys
+  - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
+    name: kindNames
+  - expression: "(['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-taken-kinds' in r.resources && !(r.resourceNames[0] in ['lease,leases,klease', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(','))"
+    name: takenKinds
+  - expression: "object.kind in ['PipelineRun', 'Workflow'] ? [] : ([dyn(object).metadata] + (object.kind == 'ClusterWorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : object.kind == 'CronWorkflow' ? [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'workflowSpec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'workflowSpec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) + [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] : object.kind == 'Pipeline' ? (dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'tasks'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) + (dyn(dyn(object)[?'spec'][?'finally'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'finally'].orValue(null)).map(e, dyn(e[?'taskSpec'][?'metadata'].orValue({})))) : object.kind == 'ScaledJob' ? [dyn(dyn(object)[?'spec'][?'jobTargetRef'][?'template'][?'metadata'].orValue({}))] : object.kind == 'ScheduledSparkApplication' ? [dyn(dyn(object)[?'spec'][?'template'][?'driver'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'template'][?'executor'].orValue({}))] : object.kind == 'WorkflowTemplate' ? [dyn(dyn(object)[?'spec'][?'workflowMetadata'].orValue({}))] + [dyn(dyn(object)[?'spec'][?'podMetadata'].orValue({}))] + (dyn(dyn(object)[?'spec'][?'templates'].orValue(null)) == null ? [] : dyn(dyn(object)[?'spec'][?'templates'].orValue(null)).map(e, dyn(e[?'metadata'].orValue({})))) : []))"
+    name: metadata
+  - expression: "(variables.metadata.map(m, dyn(m.?labels.orValue(null))) + variables.metadata.map(m, dyn(m.?annotations.orValue(null))) + variables.metadata.map(m, dyn(m.?labelsFrom.orValue(null)))).filter(m, m != null)"
+    name: maps
+  - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
+    name: inputKeys
+  - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
+    name: unknownKeys
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+    name: notTaken
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+    name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -8780,52 +8906,9 @@ metadata:
     app.kubernetes.io/part-of: konductor
   name: konductor-template-hints
 spec:
-  matchResources:
-    excludeResourceRules:
-    - apiGroups:
-      - ""
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - pods
-      scope: "*"
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector: {}
-  policyName: konductor-template-hints
-  validationActions:
-  - Warn
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  labels:
-    app.kubernetes.io/part-of: konductor
-  name: konductor-template-hints-bare-pods
-spec:
-  matchResources:
-    matchPolicy: Equivalent
-    namespaceSelector: {}
-    objectSelector:
-      matchExpressions:
-      - key: pod-template-hash
-        operator: DoesNotExist
-      - key: controller-revision-hash
-        operator: DoesNotExist
-      - key: batch.kubernetes.io/controller-uid
-        operator: DoesNotExist
-    resourceRules:
-    - apiGroups:
-      - ""
-      apiVersions:
-      - v1
-      operations:
-      - CREATE
-      resources:
-      - pods
-      scope: "*"
+  paramRef:
+    name: konductor-jobs-installed
+    parameterNotFoundAction: Allow
   policyName: konductor-template-hints
   validationActions:
   - Warn

@@ -5,7 +5,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.4.1"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: barriers.sync.konductor.io
@@ -292,7 +292,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: barriers.sync.konductor.io
     sync.konductor.io/plugin: barrier
-    sync.konductor.io/plugin-version: "0.4.1"
+    sync.konductor.io/plugin-version: "0.5.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: arrivals.sync.konductor.io
@@ -4169,7 +4169,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4316,6 +4316,12 @@ spec:
                 type: string
               limit:
                 description: limit is how many units are granted in the time of per, evenly spread. 0 pauses the RateLimit.
+                format: int32
+                maximum: 1000000000
+                minimum: 0
+                type: integer
+              maxDebt:
+                description: "maxDebt is how many units the total, and each key, may owe after charges. If you lower or remove it, debt beyond it is dropped. Default: no claim may charge the RateLimit."
                 format: int32
                 maximum: 1000000000
                 minimum: 0
@@ -4501,6 +4507,10 @@ spec:
                           description: claim is the claim, as NAMESPACE/NAME.
                           maxLength: 317
                           type: string
+                        remainder:
+                          description: "remainder is the claim's status.remainder."
+                          format: int64
+                          type: integer
                         rv:
                           description: rv is the resourceVersion of the claim when it was granted. A newer list shows whether the claim still exists.
                           maxLength: 64
@@ -4601,6 +4611,8 @@ spec:
         - message: "perKey.burst is above burst, which is the total of all keys and 1 by default; raise burst"
           optionalOldSelf: true
           rule: "!has(self.spec.perKey) || self.spec.perKey.burst <= self.spec.burst || (oldSelf.hasValue() && has(oldSelf.value().spec.perKey) && self.spec.perKey.burst <= oldSelf.value().spec.perKey.burst)"
+        - message: "burst and maxDebt together are above 1000000000; lower maxDebt"
+          rule: "!has(self.spec.maxDebt) || self.spec.burst + self.spec.maxDebt <= 1000000000"
     served: true
     storage: true
     subresources:
@@ -4616,7 +4628,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4672,6 +4684,11 @@ spec:
       name: PAUSE
       priority: 1
       type: string
+    - description: The units that it charges
+      jsonPath: ".spec.charge"
+      name: CHARGE
+      priority: 1
+      type: integer
     - jsonPath: ".metadata.creationTimestamp"
       name: AGE
       type: date
@@ -4695,6 +4712,15 @@ spec:
           spec:
             description: spec says what the claim asks for.
             properties:
+              charge:
+                description: "charge is how many units the work has already spent, in place of count. The claim is granted at once, and can cause a debt of up to the RateLimit's maxDebt. It cannot be changed."
+                format: int32
+                maximum: 1000000000
+                minimum: 0
+                type: integer
+                x-kubernetes-validations:
+                - message: "spec.charge cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
               count:
                 default: 1
                 description: "count is how many the claim asks for. Default: 1. It cannot be changed."
@@ -4714,7 +4740,7 @@ spec:
                 - message: "spec.holder cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
               key:
-                description: key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed.
+                description: key is what the units count against, such as a customer. It is any text of at most 253 bytes. To take or charge units, it is required if the RateLimit has perKey, and refused otherwise. It cannot be changed.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -4824,6 +4850,8 @@ spec:
             - rateLimit
             type: object
             x-kubernetes-validations:
+            - message: "spec.charge cannot be changed; delete this claim and create a new one"
+              rule: "has(self.charge) == has(oldSelf.charge)"
             - message: "spec.holder cannot be changed; delete this claim and create a new one"
               rule: "has(self.holder) == has(oldSelf.holder)"
             - message: "spec.key cannot be changed; delete this claim and create a new one"
@@ -4944,6 +4972,14 @@ spec:
                 description: primitiveUID is the UID of the object that may grant this claim, or none if no object may. The operator sets it if the claim may have asked a deleted object of the same name.
                 maxLength: 64
                 type: string
+              remainder:
+                description: remainder is how many of the units that the claim reports found no room in one of the limits.
+                format: int64
+                type: integer
+              retryAfterSeconds:
+                description: retryAfterSeconds is how long after this denial a new claim could be granted, if that is known.
+                format: int64
+                type: integer
               token:
                 description: token is the fencing token of the grant. It grows with every grant, so a store can refuse a holder with an old one.
                 format: int64
@@ -5004,7 +5040,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5487,7 +5523,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
