@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 
 namespace konductor::core {
@@ -51,6 +52,13 @@ json composed(const KindDeclaration& kind, Place place) {
   return place == Place::claim ? claim_crd(kind) : primitive_crd(kind);
 }
 
+/// A kind that works in a host without amounts also works with the CRDs that such a host has printed.
+json least_crd(KindDeclaration kind, Place place) {
+  constexpr std::uint32_t minor_of_amounts = 5;
+  if (kind.min_host_minor < minor_of_amounts) kind.own_amounts = true;
+  return composed(kind, place);
+}
+
 }  // namespace
 
 std::string why_not_served(const json& served, const KindDeclaration& kind, Place place) {
@@ -59,7 +67,7 @@ std::string why_not_served(const json& served, const KindDeclaration& kind, Plac
   const std::string advice = std::string("; run ") + apply_manifests;
   const auto* schema = served_schema_of(served);
   if (schema == nullptr) return name + " does not serve version " + api_version + advice;
-  const auto crd = composed(kind, place);
+  const auto crd = least_crd(kind, place);
   const auto& wanted = *served_schema_of(crd);
   try {
     for (const char* part : {"spec", "status"}) {

@@ -57,5 +57,8 @@ def test_rate_denies_without_the_number_if_the_crd_or_the_operator_is_of_0_4_0(w
         release.apply_manifests(world.plugins)
         with world.operator(), world.namespace() as ns:
             assert "retryAfterSeconds" not in denial_of_used_rate(world, ns)
+            indebted = Primitive(world, ns, RATE_LIMIT, "indebted").create(**HOURLY, maxDebt=9)
+            for _ in range(2):  # a ledger that has lost a remainder stops no later grant
+                indebted.kondctl("charge", "--count", "100")
         with world.operator(program=release.konductor, plugin_dir=world.plugins), world.namespace() as ns:
             assert "; try again in " in denial_of_used_rate(world, ns)["conditions"][0]["message"]

@@ -2,6 +2,7 @@
 #include "core/decision/decision.hpp"
 #include "core/loader/sink.hpp"
 #include "core/loader/wire_output.hpp"
+#include "core/manifests/crd.hpp"
 #include "core/manifests/host_fields.hpp"
 #include "core/model/claim_writes.hpp"
 #include "tests/support/objects.hpp"
@@ -106,6 +107,16 @@ TEST_F(Amounts, plugin_keeps_its_own_field_of_that_name) {
   kind_.claim_status_schema = R"({"properties": {"remainder": {"type": "string"}}})";
   note_own_fields(kind_);
   EXPECT_FALSE(claim_status_properties(kind_).contains("remainder"));
+}
+
+TEST_F(Amounts, may_lack_in_the_crd_unless_the_plugin_needs_minor_5) {
+  KindDeclaration previous = kind_;
+  previous.own_amounts = true;
+  const auto served = primitive_crd(previous);
+  kind_.min_host_minor = 4;
+  EXPECT_EQ(why_not_served(served, kind_, Place::primitive), "");
+  kind_.min_host_minor = 5;
+  EXPECT_THAT(why_not_served(served, kind_, Place::primitive), ::testing::HasSubstr("pending[].remainder"));
 }
 
 TEST_F(Amounts, are_left_out_in_a_host_of_minor_4) {
