@@ -180,10 +180,8 @@ void report(const Decision& decision, const Input& input, const Sink& sink) {
     (sink.*(wait.parks ? &Sink::park : &Sink::wait))(wait.claim, wait.reason, wait.message);
   for (const Denial& denial : decision.denials) sink.deny(denial.claim, denial.reason, denial.message);
   for (const std::size_t claim : decision.replaced) {
-    const Claim holder = input[claim];
     std::string message = "a newer claim for its key replaces it";
-    if (holder.work_sequence() == 0 && holder.work_created() == holder.created())
-      message += " (a retry would count as newer still, unless all work says its age with --work-created)";
+    if (input[claim].work_sequence() == 0) message += " (a retry without --work-created would count as newer still)";
     sink.revoke(claim, superseded, message, replace_grace);
   }
   if (decision.look_again_at) sink.look_again_at(*decision.look_again_at);

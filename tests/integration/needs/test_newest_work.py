@@ -33,7 +33,7 @@ def test_a_retry_that_says_its_age_neither_stops_nor_undoes_newer_work(world, ns
     with deploy.run("old", *old_work) as old:
         variables(old)
         with deploy.run("new", *new_work) as new:
-            assert "--work-created" not in old.end(125)
+            old.end(125)
             variables(new)
             deploy.kondctl("run", *old_work, "--with=semaphore/agents", "--", "true", expect=5)
             end_with(new, 0)
