@@ -51,8 +51,12 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   std::string text = "accepted by " + subject + ": " + (asked.empty() ? invocation.command->verb : asked);
   if (grant.remainder > 0) {
     text += ", remainder " + std::to_string(grant.remainder);
+    const std::string outcome =
+        invocation.claim.identity.empty()
+            ? ", and has not counted them"
+            : " in its total or for this " + invocation.kind->identity_field + "; each has counted as many as fit";
     session.console.note("warning: " + subject + " had no room for " + std::to_string(grant.remainder) +
-                         " of the units, and has not counted them");
+                         " of the units" + outcome);
   }
   print_claim(session, wish.claim, facts, text + "\n");
 }

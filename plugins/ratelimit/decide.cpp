@@ -52,7 +52,7 @@ bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
   if (!has_key && spec.per_key && !pause)
     return deny("KeyMissing",
                 "the rate limit has perKey, so each claim needs a key; name one with --key, spec.key, or the "
-                "annotation sync.konductor.io/key of a Job");
+                "annotation sync.konductor.io/key of a Job. In a list of several, write ratelimit/NAME,key=KEY");
   return false;
 }
 
@@ -207,7 +207,8 @@ void show(const Spec& spec, const Buckets& buckets, const Round& round, std::int
   if (pause_end) sink.look_again_at(*pause_end);
   if (round.has_remainder)
     sink.event(KONDUCTOR_EVENT_WARNING, "MaxDebtReached",
-               "a part of a charge was not counted; raise spec.maxDebt, or take more units before the work");
+               "the total or a key has counted only a part of a charge; raise spec.maxDebt, or take more units before "
+               "the work");
   if (round.has_uncharged_key)
     sink.event(KONDUCTOR_EVENT_WARNING, "KeyNotCharged", too_many_keys() + "; a charge counted only against the total");
   const std::string excess = excess_of_keys(spec);

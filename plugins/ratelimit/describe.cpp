@@ -20,6 +20,14 @@ std::string interval_text(const Rate& rate) {
   return micros >= 1000 ? std::to_string(micros / 1000) + "ms" : std::to_string(micros) + "us";
 }
 
+std::string time_to_pay(std::int64_t debt, const Rate& rate) {
+  const auto seconds = static_cast<std::int64_t>(divided_up(rate.parts(debt), rate.limit * second));
+  const auto part = [](std::int64_t count, const char* unit) {
+    return count > 0 ? std::to_string(count) + unit : std::string();
+  };
+  return part(seconds / 3600, "h") + part(seconds / 60 % 60, "m") + part(seconds % 60, "s");
+}
+
 void state_remarks(const Spec& spec, const Facts& facts) {
   if (spec.total.limit == 0) return facts.remark("its limit is 0, so it grants nothing");
   facts.remark("it " + summary_of(spec));
@@ -31,11 +39,8 @@ void state_remarks(const Spec& spec, const Facts& facts) {
   explain_burst(spec.total, "it grants", "--burst");
   if (spec.per_key) explain_burst(*spec.per_key, "a key gets", "--per-key-burst");
   if (const std::int64_t debt = spec.max_debt.value_or(0); debt > 0) {
-    const auto time_to_pay = [debt](const Rate& rate) {
-      return seconds_until(bounded_time(divided_up(rate.parts(debt), rate.limit)), 0);
-    };
-    facts.remark("a debt of " + std::to_string(debt) + " stops all callers for " + time_to_pay(spec.total) +
-                 (spec.per_key ? ", and those of its key for " + time_to_pay(*spec.per_key) : ""));
+    facts.remark("a debt of " + std::to_string(debt) + " stops all callers for " + time_to_pay(debt, spec.total) +
+                 (spec.per_key ? ", and those of its key for " + time_to_pay(debt, *spec.per_key) : ""));
   }
   if (const std::string excess = excess_of_keys(spec); !excess.empty()) facts.remark(excess);
 }

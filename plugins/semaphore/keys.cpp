@@ -43,7 +43,7 @@ void Keys::check(std::size_t claim) {
   if (spec_.per_key && !has_key) {
     deny(claim, "KeyMissing",
          "the semaphore has perKey, so each claim needs a key; name one with --key, spec.key, or the annotation "
-         "sync.konductor.io/key of a Job or Pod");
+         "sync.konductor.io/key of a Job or Pod. In a list of several, write semaphore/NAME,key=KEY");
   } else if (!spec_.per_key && has_key) {
     deny(claim, KONDUCTOR_KEY_UNEXPECTED,
          "the claim has a key, but the semaphore has no perKey; set spec.perKey, or leave the key out");

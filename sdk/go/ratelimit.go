@@ -81,7 +81,8 @@ const largestCharge = 1_000_000_000
 
 // Charge counts n units that the work has already spent, such as the tokens of an answer. It does not wait for the
 // rate, but may put it into debt, which later callers wait for. Units that clients have drawn stay valid.
-// remainder is the part of n that was beyond spec.maxDebt, and was not counted. If n is 0, Charge does nothing.
+// remainder is the part of n beyond spec.maxDebt. With a key, the total and the key each count as many as fit, and
+// remainder is the larger rest. If n is 0, Charge does nothing.
 //
 // Charge returns [ErrRefused] if n is negative, or if the RateLimit has no spec.maxDebt. It waits ten seconds for the
 // operator's answer, or longer by [WithWaitTimeout]. If that time or ctx ends, the units were counted once or not at all.

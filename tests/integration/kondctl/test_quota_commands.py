@@ -94,6 +94,13 @@ def test_python_takes_with_a_key_and_pauses(world, ns, operator):
     assert "paused its key" in api.kondctl("take", "--key=b", expect=3).stderr
 
 
+def test_an_item_of_with_that_lacks_its_key_is_told_how_to_write_it(world, ns, operator):
+    rate = Primitive(world, ns, RATE_LIMIT).create(**KEYED)
+    permits = Primitive(world, ns, SEMAPHORE).create(perKey={"permits": 1})
+    for first, other in ((rate, "semaphore"), (permits, "ratelimit")):
+        assert f"{other}/NAME,key=KEY" in first.kondctl("run", "--key=a", f"--with={other}/q", "--", "true", expect=5).stderr
+
+
 def test_a_key_goes_only_to_the_needs_that_take_one(world):
     with starting_jobs(world, permits=9) as jobs:
         make = lambda kind, name, **spec: Primitive(world, jobs.ns, kind, name).create(**spec)

@@ -21,7 +21,7 @@ def test_charges_pass_a_waiting_claim_whose_debt_is_explained(world, ns, operato
     rate = Primitive(world, ns, RATE_LIMIT)
     rate.kondctl("create", "--limit=1", "--per=1h", "--burst=10")
     assert "--max-debt" in rate.kondctl("charge", "--count=1", expect=5).stderr
-    assert "stops all callers for 360000s" in rate.kondctl("set", "--max-debt=100").stderr
+    assert "stops all callers for 100h" in rate.kondctl("set", "--max-debt=100").stderr
     rate.kondctl("take", "--count=10")
     rate.ask("waits")
     rate.until("waits", "Pending", "Throttled")
@@ -32,6 +32,12 @@ def test_charges_pass_a_waiting_claim_whose_debt_is_explained(world, ns, operato
     assert json.loads(rate.kondctl("charge", "--count=47", "-ojson").stdout)["remainder"] == 7
     rate.edit(maxDebt=None)
     wait_for("the debt is dropped", lambda: used(rate) == 10)
+
+
+def test_the_total_counts_what_its_key_has_no_room_for(world, ns, operator):
+    rate = Primitive(world, ns, RATE_LIMIT).create(**SPEC, perKey={"limit": 1})
+    said = rate.kondctl("charge", "--key=a", "--count=108").stderr
+    assert "no room for 7 of the units in its total or for this key" in said and used(rate) == 108
 
 
 def test_a_bad_charge_names_its_cause(world, ns, operator):

@@ -86,8 +86,9 @@ class RateLimit:
                     return
 
     def charge(self, count: int, *, timeout: Duration | None = None) -> int:
-        """Counts units that the work has already spent. Returns how many were beyond `maxDebt`, and were not counted.
+        """Counts units that the work has already spent. Returns how many were beyond `maxDebt`.
 
+        With a key, the total and the key each count as many as fit, and the result is the larger rest.
         It does not wait for the rate, but may put it into debt. Units that were drawn stay valid. 0 does nothing.
         `timeout` is for the operator's answer, by default 10 s. If none comes, the units count at most once.
         """
