@@ -1,10 +1,12 @@
 #include "kondctl/why/advice/queue_cures.hpp"
 
+#include "core/decision/description.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kondctl/why/advice/trial.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <functional>
 #include <utility>
@@ -64,6 +66,16 @@ bool serves_sooner(const Trial& trial, std::int64_t priority, const std::vector<
                                [&](std::int64_t count) { return trial.after({first(count), priority}).is_served; });
   if (needed) return !trial.after({first(*needed)}).is_served;
   return blockers.empty() && trial.after({{}, priority}).ahead < trial.as_it_is().ahead;
+}
+
+/// Returns whether time would serve the claim no sooner if it were the only one. The link must have a Trial.
+bool waits_as_long_alone(const Graph& graph, const Link& link, kube::WallTime now) {
+  if (!link.until) return false;
+  const Node& primitive = graph.nodes[link.to];
+  const std::vector<const core::Claim*> alone = {link.stored.get()};
+  const auto facts = core::describe(*primitive.kind, *primitive.stored, now, core::AllClaims(alone));
+  return facts && !facts->blocked.empty() &&
+         kube::WallTime{kube::Duration{facts->blocked.front().until}} + std::chrono::seconds{1} > *link.until;
 }
 
 /// Priorities that grow with the wait, and a ceiling for them, are the plugin's matter. So this tries several.
@@ -144,7 +156,8 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
   QueueAdvice advice{trial ? waiter_in_the_way(graph, link, *trial) : stated_waiter(graph, link), {}};
   if (trial && trial->as_it_is().is_served) return advice;  // the operator is about to grant it
   if (trial) {
-    const auto priority = priority_that_helps(graph, link, *trial);
+    const auto priority =
+        waits_as_long_alone(graph, link, now) ? std::nullopt : priority_that_helps(graph, link, *trial);
     if (priority) advice.cures.push_back(priority_cure(graph, link, *trial, *priority));
     const bool is_raised = priority && advice.cures.back().effect == Cure::Effect::changes;
     if (auto cure = limit_cure(graph, link, *trial, is_raised ? priority : std::nullopt))

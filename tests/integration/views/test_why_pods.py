@@ -122,7 +122,9 @@ def test_pods_of_a_throttled_key_give_their_permit_back_and_start_in_the_end(sce
     wait_for("only the other key runs", lambda: set(open_pods(scene)) == {"b1"}, 60, every=0.2)
     scene.api.end_pod(scene.ns, "b1", "Succeeded")
     wait_for("the permit is free", lambda: not scene.q.claims())
-    scene.why("pod/a2", "InProgress").says("ratelimit api")
+    scene.why("pod/a2", "InProgress").says("ratelimit api", "raise its priority")
+    scene.waits(rate, "alone", key="b")
+    assert not scene.why("holder/alone", "InProgress").cures, "only claims of another key are ahead"
     rate.edit(perKey={"limit": 36000})
     for name in ("a1", "a2"):
         until_open(scene, name)
