@@ -293,6 +293,8 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
     console.detail("refused plugin " + plugin.file + ": " + plugin.reason);
   }
   if (const std::string warning = warning_on_as(args); !warning.empty()) console.warning(warning);
+  if (may_become_command(invocation.action) && next.empty() && args.back() == "--")
+    console.warning("no command follows --, so none will run: is its variable set?");
   const ExitCode code = carry_out(invocation, *understood, console, started);
   if (invocation.purpose != Invocation::Purpose::action) blame_missing_kind(code, args, *understood, console);
   if (!result.str().empty()) console.note(kube::trimmed(result.str()));

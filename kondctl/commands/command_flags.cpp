@@ -125,7 +125,8 @@ void CommandTree::Impl::add_acquire_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "holder", "TEXT",
       "Name of the holder, outside of a Pod. The same name finds the same claim again, so give each process its own");
-  if (kind.orders_work && !declares(leaf.command, "work-created")) {
+  // `run` and `hold` may name such a kind in --with.
+  if ((kind.orders_work || leaf.action != Action::acquire) && !declares(leaf.command, "work-created")) {
     add_host_flag(app, "work-created", "TIME",
                   "When the work was created, such as its commit, so that a retry displaces no newer work: "
                   "2024-01-15T10:30:00Z, or seconds since 1970 (default: now)");

@@ -66,15 +66,17 @@ Result<void> check_work_created(std::span<const Invocation* const> claims, kube:
   bool has_identity = false;
   for (const Invocation* one : claims) {
     const auto& created = one->claim.work_created;
-    if (!created || !one->kind->orders_work) continue;
+    if (!created) continue;
     if (*created > now + clock_skew) {
       return bad_work_time(fmt::format("{} is in the future; it is {} now. Check its time zone, and both clocks",
                                        kube::to_rfc3339(*created), kube::to_rfc3339(now)));
     }
-    dated = one;
-    has_identity = has_identity || !one->claim.identity.empty();
+    if (dated == nullptr || one->kind->orders_work) dated = one;
+    has_identity = has_identity || (one->kind->orders_work && !one->claim.identity.empty());
   }
   if (dated == nullptr || has_identity) return {};
+  if (!dated->kind->orders_work)
+    return bad_work_time("has no effect, because none of these kinds prefers newer work: leave it out");
   return bad_work_time(fmt::format("orders the work of one {0}: give the {0} too", dated->kind->identity_field));
 }
 

@@ -104,6 +104,8 @@ TriedClaim try_claim(const Session& checking, Invocation asked) {
   ClaimWish& wish = plan->needs.front().wish;
   wish.holder = "kondctl-check";
   wish.leaves_denial = false;
+  // The earliest time, so that the trial does not count as the newest work.
+  if (wish.kind->orders_work) wish.work_created = kube::WallTime{kube::Duration{1}};
   wish.callers.clear();  // only the operator's own answer proves something
   plan->needs.front().inspect = [&](const ClaimStep& step) {
     tried.to_answer = kube::mono_now() - began;

@@ -133,6 +133,11 @@ constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING)}
 constexpr std::size_t key_field = 0;
 constexpr std::int64_t replace_grace = 30'000'000;  // microseconds
 
+/// The earliest time stands for no work at all. `kondctl check --try` says it, so that its grant overtakes nothing.
+bool is_trial(const Claim& claim) {
+  return claim.no_wait() && claim.work_created() == 1;
+}
+
 /// Returns an empty list if keys do not matter, so that a Semaphore without them does not pay for them.
 std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCommands& newest) {
   std::vector<KeyIn> keyed;
@@ -142,7 +147,8 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestCom
   for (const Claim claim : input) {
     const std::string_view reason = claim.reason();
     const std::string_view key = claim.string(key_field).value_or(std::string_view());
-    const WorkAge work{claim.work_created(), claim.work_sequence()};
+    const WorkAge work{claim.waits() && is_trial(claim) ? claim.created() : claim.work_created(),
+                       claim.work_sequence()};
     const bool may_be_old = claim.waits() && (work.is_workload() || work.created < claim.created());
     keyed.push_back(
         {.key = key,
@@ -213,7 +219,8 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   bool has_noted = false;
   for (const std::size_t claim : decision.grants) {
     sink.grant(claim);
-    if (displaces && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work)) has_noted = true;
+    if (displaces && !is_trial(input[claim]) && newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work))
+      has_noted = true;
     if (takes_turns) served.note(keyed[claim].key);
   }
   if (has_noted || (takes_turns && !decision.grants.empty())) {

@@ -9,8 +9,8 @@ namespace konductor::semaphore {
 namespace {
 
 /// Has the 53 bits that survive a backup by a tool whose numbers are doubles.
-std::int64_t digest_of(std::string_view ns, std::string_view key) {
-  return static_cast<std::int64_t>(plugin::digest(std::string(ns).append("/").append(key)) >> 11U);
+std::int64_t digest_of(std::string_view ns, std::string_view key, bool of_workload) {
+  return static_cast<std::int64_t>(plugin::digest(std::string(ns).append(of_workload ? ":" : "/").append(key)) >> 11U);
 }
 
 }  // namespace
@@ -38,8 +38,8 @@ void NewestCommands::write(plugin::JsonWriter& state) const {
 }
 
 bool NewestCommands::note(std::string_view ns, std::string_view key, WorkAge work) {
-  if (work.is_workload() || key.empty()) return false;
-  const Command granted{digest_of(ns, key), work.second()};
+  if (key.empty()) return false;
+  const Command granted{digest_of(ns, key, work.is_workload()), work.second()};
   const auto known = std::ranges::find(commands_, granted.digest, &Command::digest);
   if (known != commands_.end()) {
     if (known->created >= granted.created) return false;
@@ -51,8 +51,11 @@ bool NewestCommands::note(std::string_view ns, std::string_view key, WorkAge wor
 }
 
 bool NewestCommands::overtake(std::string_view ns, std::string_view key, WorkAge work) const {
-  const auto known = std::ranges::find(commands_, digest_of(ns, key), &Command::digest);
-  return known != commands_.end() && known->created > work.second();
+  const auto has_newer = [&](bool of_workload) {
+    const auto known = std::ranges::find(commands_, digest_of(ns, key, of_workload), &Command::digest);
+    return known != commands_.end() && known->created > work.second();
+  };
+  return has_newer(false) || (!work.is_workload() && has_newer(true));
 }
 
 }  // namespace konductor::semaphore

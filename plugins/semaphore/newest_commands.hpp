@@ -14,6 +14,7 @@ namespace konductor::semaphore {
 
 /// The state of a Semaphore whose new work displaces older work: when the newest granted command of each key was
 /// created. A command that has ended leaves no object behind, and older work may ask only after that end.
+/// Workloads have entries of their own, which only commands must pass: `konductor jobs` orders workloads itself.
 class NewestCommands {
  public:
   /// Each grant writes the whole state. Beyond this number, the key with the oldest grant is forgotten.
@@ -23,9 +24,9 @@ class NewestCommands {
   static std::optional<NewestCommands> parse(const plugin::JsonObject& state);
   void write(plugin::JsonWriter& state) const;
 
-  /// Notes a grant. Returns whether the state has changed: it never does for a workload.
+  /// Notes a grant. Returns whether the state has changed.
   bool note(std::string_view ns, std::string_view key, WorkAge work);
-  /// Returns whether a command of a later second than `work` was granted its key.
+  /// Returns whether work of a later second than `work` was granted its key.
   [[nodiscard]] bool overtake(std::string_view ns, std::string_view key, WorkAge work) const;
 
  private:

@@ -44,6 +44,7 @@ def test_the_command_starts_only_when_the_wait_has_ended_well(world):
         both = world.kondctl("-n", ns, "barrier", "wait", "b", "-o", "json", "--", "printf", "started", check=True).stdout
         assert both.endswith("started") and json.loads(both.removesuffix("started"))["served"]
         assert "is Open" in world.kondctl("-n", ns, "barrier", "wait", "--", "b", check=True).stdout, "one word can be the name"
+        assert "no command follows" in world.kondctl("-n", ns, "barrier", "wait", "b", "--", check=True).stderr
 
 
 @pytest.mark.parametrize(("word", "code", "why"), [("no-such-program", 127, "No such file"), ("", 127, "No such file"),

@@ -30,6 +30,7 @@ def test_a_retry_that_says_its_age_neither_stops_nor_undoes_newer_work(world, ns
     deploy = keyed(world, ns, "deploy", "Replace")
     Primitive(world, ns, SEMAPHORE, "agents").create(permits=5)
     old_work, new_work = (("--key=main", "--wait", "--work-created", at) for at in ("2024-01-15 12:30:00 +0200", "1705314601"))
+    assert "was granted" in world.kondctl("check", "-n", ns, "--try=semaphore/deploy,key=main").stdout, "and is no newer work"
     with deploy.run("old", *old_work) as old:
         variables(old)
         with deploy.run("new", *new_work) as new:
@@ -38,6 +39,9 @@ def test_a_retry_that_says_its_age_neither_stops_nor_undoes_newer_work(world, ns
             deploy.kondctl("run", *old_work, "--with=semaphore/agents", "--", "true", expect=5)
             end_with(new, 0)
     assert "newer work" in deploy.kondctl("run", *old_work, "--", "true", expect=5).stderr
+    data = Primitive(world, ns, RW_LOCK, "data").create()
+    data.kondctl("run", *old_work[1:], "--with=semaphore/deploy,key=main", "--", "true", expect=5)
+    assert "has no effect" in data.kondctl("run", *old_work[1:], "--", "true", expect=2).stderr
     deploy.kondctl("acquire", *new_work, "--holder=ci")
     assert "work-created" in deploy.kondctl("acquire", *old_work, "--holder=ci", expect=1).stderr, "it takes over no claim of other work"
     for at, why in (("2999-01-01T00:00:00Z", "in the future"), ("yesterday", "is no time"), ("", "is empty"), ("1705314601", "give the key")):
@@ -71,6 +75,16 @@ def test_a_job_behind_its_tests_does_not_undo_a_hotfix_by_hand(world):
         assert failure(jobs, "v1")["reason"] == "Superseded"
         jobs.create(needing("v2", "semaphore/deploy", key="main"))
         jobs.pod("v2")
+
+
+def test_an_old_command_does_not_undo_a_job_that_has_ended(world):
+    with starting_jobs(world) as jobs:
+        deploy = keyed(world, jobs.ns, "deploy", "KeepNewest")
+        jobs.create(needing("new", "semaphore/deploy", key="main"))
+        jobs.succeed("new")
+        wait_for("its permit is released", jobs.free)
+        deploy.kondctl("run", "--key=main", "--work-created=1705314600", "--", "true", expect=5)
+        deploy.kondctl("run", "--key=main", "--", "true")
 
 
 def test_jobs_of_one_second_that_nobody_saw_both_run_with_a_warning(world, ns, operator):
