@@ -110,10 +110,11 @@ std::string may_start(const char* group, const char* plural) {
                      plural);
 }
 
+// This part of the name also finds "conductor" and "konducter".
 std::string has_key_like_ours() {
   return std::string(object_and_templates) +
-         ".exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('konductor')) || "
-         "o.?metadata.?annotations.orValue({}).exists(k, k.contains('konductor')))";
+         ".exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('onduct')) || "
+         "o.?metadata.?annotations.orValue({}).exists(k, k.contains('onduct')))";
 }
 
 json hint(const std::string& all_is_well, const std::string& message) {

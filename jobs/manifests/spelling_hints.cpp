@@ -78,9 +78,10 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
   // Another domain counts as a mistake only with one of our words. The CEL of Kubernetes 1.31 cannot flatten a list.
   variables.push_back(core::named(
       "unknownKeys",
-      fmt::format("variables.maps.map(m, m.filter(k, k.contains('konductor') && !(k in variables.inputKeys) && "
+      fmt::format("variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && "
                   "!(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || "
-                  "'{}' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')",
+                  "k.matches('konduct|sync[.]conduct') && '{}' + k.find('[^/]*$') in variables.inputKeys)).join(' "
+                  "')).join(' ').findAll('[^ ]+')",
                   prefix)));
   // The API server drops a message of more than 5 KiB.
   spec["validations"].push_back(hint(
@@ -133,7 +134,7 @@ std::string native_metadata() {
 std::string has_key_like_ours_in(const std::string& metadata) {
   return metadata +
          ".exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, "
-         "m[?f].orValue({}).exists(k, k.contains('konductor'))))";
+         "m[?f].orValue({}).exists(k, k.contains('onduct'))))";
 }
 
 std::string cel_items(const std::string& list) {
