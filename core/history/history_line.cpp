@@ -111,6 +111,20 @@ MemberRead read_exported_number(std::string_view value, Number& number) {
   return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
 }
 
+/// A command that reports spent units has the flag of the units, but writes it to a field of its own.
+std::int64_t units_asked_by(const Claim& claim, const KindDeclaration& kind) {
+  if (!kind.consumes()) return claim.spec.units;
+  for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
+    const FieldValue& value = claim.spec.fields[i];
+    if (!value.present || value.type != ValueType::integer) continue;
+    for (const CommandDeclaration& command : kind.commands) {
+      const FlagDeclaration* flag = command.flag_for(kind.claim_fields[i].path);
+      if (flag != nullptr && flag->name == kind.units_field) return value.integer;
+    }
+  }
+  return claim.spec.units;
+}
+
 }  // namespace
 
 std::string_view to_string(HistoryEvent event) noexcept {
@@ -137,8 +151,8 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
   return line;
 }
 
-void add_terms(HistoryLine& line, const Claim& claim) {
-  line.units = claim.status.held_units > 0 ? claim.status.held_units : claim.spec.units;
+void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind) {
+  line.units = claim.status.held_units > 0 ? claim.status.held_units : units_asked_by(claim, kind);
   line.requested_at = kube::WallTime{kube::Duration{claim.spec.asked_at}};
   if (claim.status.granted_at.empty()) return;
   line.item = claim.status.given;

@@ -64,7 +64,7 @@ struct HistoryLine {
 /// Returns the members that say whose claim this is. They stay the same from its request to its end.
 [[nodiscard]] HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind);
 /// Adds what the claim asked for, and what it was granted.
-void add_terms(HistoryLine& line, const Claim& claim);
+void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind);
 
 /// Appends the members of `part` but its event, each as `,"name":value`. So a line can be put together from parts.
 void append_members(std::string& members, const HistoryLine& part);

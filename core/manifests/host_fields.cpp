@@ -334,7 +334,8 @@ json claim_status_properties(const KindDeclaration& kind) {
   if (kind.offers_amounts()) {
     properties["retryAfterSeconds"] =
         int64("retryAfterSeconds is how long after this denial a new claim could be granted, if that is known.");
-    properties["remainder"] = int64("remainder is how many of the units that the claim reports were not counted.");
+    properties["remainder"] =
+        int64("remainder is how many of the units that the claim reports found no room in one of the limits.");
   }
   if (kind.offers_lifetime())
     properties["lifetime"] = claim_lifetime(

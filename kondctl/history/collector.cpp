@@ -192,7 +192,7 @@ void HistoryCollector::add_change(HistoryLine&& line) {
 void HistoryCollector::add_present(const PresentClaims& present, HistoryAnswer& answer) {
   for (const core::Claim& claim : present.claims) {
     HistoryLine line = core::identity_line(claim, *query_.kind);
-    core::add_terms(line, claim);
+    core::add_terms(line, claim, *query_.kind);
     if (!is_asked(line)) continue;
     if (claim.status.phase == core::Phase::pending && query_.kind->mode == core::Mode::granted &&
         !claim.metadata.deleting && !query_.is_moment())

@@ -60,7 +60,7 @@ void Recorder::end_list() {
 
 void Recorder::take_grant(Followed& known, const core::Claim& claim) const {
   core::HistoryLine terms;
-  core::add_terms(terms, claim);
+  core::add_terms(terms, claim, kind_);
   known.units = terms.units;
   known.granted = terms.granted_at;
   core::append_members(known.members, {.item = std::move(terms.item), .token = terms.token});

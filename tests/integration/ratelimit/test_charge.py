@@ -38,6 +38,7 @@ def test_the_total_counts_what_its_key_has_no_room_for(world, ns, operator):
     rate = Primitive(world, ns, RATE_LIMIT).create(**SPEC, perKey={"limit": 1})
     said = rate.kondctl("charge", "--key=a", "--count=108").stderr
     assert "no room for 7 of the units in its total or for this key" in said and used(rate) == 108
+    wait_for("the history has its units", lambda: any(f'"{ns}/q"' in line and '"units":108' in line for line in operator.lines))
 
 
 def test_a_bad_charge_names_its_cause(world, ns, operator):
