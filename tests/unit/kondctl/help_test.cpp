@@ -124,6 +124,7 @@ void expect_known_to_the_host(core::KindDeclaration kind, const std::vector<core
       if (writes && (name == "--ttl" || name == "--priority")) continue;
       if (name == "--with" || name == "--slot" || name == "--dry-run" || name == "--ignore-not-found") continue;
       if (name == "--lifetime" || name == "--stdio" || name == "--parent-pid" || name == "--signal-parent") continue;
+      if (name == "--work-created") continue;
       EXPECT_TRUE(core::is_host_flag(actions[i], name.substr(2))) << commands[i].name << " " << name;
     }
   }
@@ -140,8 +141,8 @@ TEST(HostFlags, are_all_refused_to_plugins) {
 }
 
 // Plugins from before these flags may have their names.
-TEST(HostFlags, of_stdio_yield_to_a_plugin) {
-  for (const std::string name : {"stdio", "parent-pid", "signal-parent"}) {
+TEST(HostFlags, of_later_releases_yield_to_a_plugin) {
+  for (const std::string name : {"stdio", "parent-pid", "signal-parent", "work-created"}) {
     core::KindDeclaration kind = widget_kind();
     kind.commands = {{core::Action::hold, "hold", "Holds it", {{name, "TEXT", "Its own", "spec.own"}}, {}}};
     const std::vector<std::string> args = {"widget", "hold", "q", "--" + name + "=7"};
