@@ -120,10 +120,13 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
       "is-new-and-names-konductor-and-is-no-child",
       fmt::format("({}) && ({} || {}) && {}", is_new, by_group(has_key_like_ours(), has_key_like_ours_in(of_framework)),
                   cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})"), fmt::join(of_children, " && ")));
-  const json spec = {{"matchConstraints", workload_rules(built_in_types())},
-                     {"matchConditions", json::array({may_be_wrong})},
-                     {"variables", hint_variables()},
-                     {"validations", hints()}};
+  json spec = {{"matchConstraints", workload_rules(built_in_types())},
+               {"matchConditions", json::array({may_be_wrong})},
+               {"variables", hint_variables()},
+               {"validations", hints()}};
+  // Server-side apply keeps variables of release 0.3.0 that another manager owns too, and they no longer compile.
+  for (const char* retired : {"keys", "unknown", "word", "same", "begun", "similar"})
+    spec["variables"].push_back(core::named(retired, "[]"));
   return hint_policy(hints_policy,
                      with_spelling_hints(kinds, by_group(native_metadata(), of_framework), WaitsBy::label, spec));
 }

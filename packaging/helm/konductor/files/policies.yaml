@@ -1065,6 +1065,18 @@ spec:
     name: idle
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
+  - expression: "[]"
+    name: keys
+  - expression: "[]"
+    name: unknown
+  - expression: "[]"
+    name: word
+  - expression: "[]"
+    name: same
+  - expression: "[]"
+    name: begun
+  - expression: "[]"
+    name: similar
   - expression: "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"
     name: inputKeys
   - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
