@@ -37,7 +37,11 @@ def create_desk(world: World, ns: str) -> None:
 
 
 def readers(world: World, ns: str, phase: str) -> list[dict]:
-    return [one for one in world.api.request("GET", lights(ns, "readers"))["items"] if one.get("status", {}).get("phase") == phase]
+    def listed() -> dict | None:
+        status, answer = world.api.request("GET", lights(ns, "readers"), expect_ok=False)
+        return answer if status == 200 else None  # 429 for a moment after a change of the CRD
+
+    return [one for one in wait_for("the readers are listed", listed)["items"] if one.get("status", {}).get("phase") == phase]
 
 
 def until_it_waits(world: World, ns: str, job: str) -> None:
