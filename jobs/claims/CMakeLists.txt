@@ -2,6 +2,7 @@ konductor_library(jobs_claims
   SOURCES
     claim_fields.cpp
     claim_step.cpp
+    demand.cpp
     eligibility.cpp
     idle_annotations.cpp
     kept_claim.cpp
@@ -15,6 +16,7 @@ konductor_library(jobs_claims
   HEADERS
     claim_fields.hpp
     claim_step.hpp
+    demand.hpp
     eligibility.hpp
     idle_annotations.hpp
     kept_claim.hpp

@@ -2,11 +2,9 @@
 
 #include "core/model/reservation.hpp"
 #include "core/model/unknown_field.hpp"
-#include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
 #include <chrono>
-#include <fmt/format.h>
 
 namespace konductor::jobs {
 namespace {
@@ -14,39 +12,8 @@ namespace {
 using core::Mode;
 using core::Phase;
 
-constexpr std::int64_t rounds_until_starved = 3;
 /// The operator refuses a claim for another namespace after 30 s. If one does so at once, the Job does not ask again.
 constexpr auto shortest_refused_claim = std::chrono::seconds{10};
-
-std::string primitive_path(const Job& job, const Need& need) {
-  return fmt::format("{}/{}/{}", need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
-}
-
-std::string name_in_queue(const Job& job, const Need& need) {
-  std::string text = fmt::format(" {}={}", primitive_path(job, need), need.units);
-  for (const auto& [name, value] : need.fields) text += fmt::format(",{}={}", name, value);
-  return text;
-}
-
-/// Returns a demand that is in no queue yet. Returns nothing unless the Job waits, and only for grants.
-std::optional<Demand> demand_for_held(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
-  if (job == nullptr || !job->suspended || job->is_over()) return std::nullopt;
-  Demand demand{.queue = {}, .primitives = {}, .priority = needs.terms.priority.value_or(0), .created = job->created};
-  for (const auto& need : needs.all) {
-    if (need.kind->mode != Mode::granted && !is_met(need, claims)) return std::nullopt;
-    if (need.is_held()) demand.primitives.push_back(primitive_path(*job, need));
-  }
-  return demand;
-}
-
-std::span<const Need> consumed_of(const Needs& needs) {
-  return {std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); }), needs.all.end()};
-}
-
-bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
-  return std::ranges::any_of(needs.all,
-                             [&claims](const Need& need) { return need.is_held() && !is_met(need, claims); });
-}
 
 /// Drops what a suspended Job no longer asks for, and what it is asked to give back before it has started. A refused
 /// claim goes too: its successor is served as soon as the primitive allows the Job's namespace.
@@ -277,6 +244,15 @@ bool is_met(const Need& need, const std::vector<KeptClaim>& claims) {
   return is_answered_on_claim(need) ? claim->lets_pass() : need.is_open && !is_terminal(claim->claim.status.phase);
 }
 
+std::span<const Need> consumed_of(const Needs& needs) {
+  return {std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); }), needs.all.end()};
+}
+
+bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
+  return std::ranges::any_of(needs.all,
+                             [&claims](const Need& need) { return need.is_held() && !is_met(need, claims); });
+}
+
 const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& needs) {
   for (const auto& need : needs.all) {
     const auto* claim = claim_for(need, claims);
@@ -288,21 +264,6 @@ const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& n
 const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
   const auto found = std::ranges::find_if(claims, is_awaited);
   return found == claims.end() ? nullptr : &*found;
-}
-
-std::string queue_of(const Job& job, const Needs& needs) {
-  std::string queue = job.name.ns;
-  for (const auto& need : needs.all)
-    if (need.is_held()) queue += name_in_queue(job, need);
-  return queue;
-}
-
-std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
-  auto demand = demand_for_held(job, claims, needs);
-  if (!demand || demand->primitives.size() < 2 || !lacks_held(claims, needs)) return std::nullopt;
-  demand->queue = queue_of(*job, needs);
-  demand->is_starved = times_given_back(*job) >= rounds_until_starved * (std::ssize(demand->primitives) - 1);
-  return demand;
 }
 
 bool competes_for_held(const std::vector<KeptClaim>& claims) {
@@ -317,25 +278,6 @@ bool awaits_turn(const std::vector<KeptClaim>& claims) {
 
 bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
   return lacks_held(claims, needs) && std::ranges::any_of(claims, only_reserves);
-}
-
-std::string throttled_queue_of(const Job& job, const Needs& needs) {
-  std::string queue = queue_of(job, needs);
-  for (const auto& need : consumed_of(needs)) queue += name_in_queue(job, need);
-  return queue;
-}
-
-std::optional<Demand> throttled_demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs) {
-  if (consumed_of(needs).empty()) return std::nullopt;
-  auto demand = demand_for_held(job, claims, needs);
-  if (!demand || demand->primitives.empty()) return std::nullopt;
-  demand->queue = throttled_queue_of(*job, needs);
-  demand->is_starved = times_given_back(*job) >= rounds_until_starved * std::ssize(demand->primitives);
-  return demand;
-}
-
-std::int64_t times_given_back(const Job& job) {
-  return parse_integer(job.annotation(gave_back_annotation)).value_or(0);
 }
 
 Step next_claim_step(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {

@@ -2,12 +2,11 @@
 
 #include "jobs/claims/kept_claim.hpp"
 #include "jobs/claims/needs.hpp"
-#include "jobs/claims/wait_queues.hpp"
 #include "jobs/workloads/job.hpp"
 
 #include <chrono>
-#include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace konductor::jobs {
@@ -77,6 +76,10 @@ enum class NeedStage {
 
 /// Returns whether the Job has what it needs of this primitive.
 [[nodiscard]] bool is_met(const Need& need, const std::vector<KeptClaim>& claims);
+/// Returns whether the Job lacks a grant that it would keep while it runs.
+[[nodiscard]] bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs);
+/// Returns the needs for grants that a start uses up. They are the last ones.
+[[nodiscard]] std::span<const Need> consumed_of(const Needs& needs);
 
 /// Returns the claim that says that the Job's work is done already, or null.
 [[nodiscard]] const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& needs);
@@ -84,24 +87,11 @@ enum class NeedStage {
 /// Returns the claim for a grant that the Job waits for, or null.
 [[nodiscard]] const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims);
 
-/// Returns a text that is equal for Jobs that ask for the same held grants.
-[[nodiscard]] std::string queue_of(const Job& job, const Needs& needs);
-/// Returns nothing unless the Job needs several grants, lacks one of them, and waits for nothing else.
-[[nodiscard]] std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs);
-
 /// Returns whether the Job has a grant that it would keep while it runs, or asks for one.
 [[nodiscard]] bool competes_for_held(const std::vector<KeptClaim>& claims);
 /// Returns whether the awaited_claim() is for a consumed grant, and its turn has yet to come.
 [[nodiscard]] bool awaits_turn(const std::vector<KeptClaim>& claims);
 /// Returns whether the Job reserves a consumed grant while it lacks a held one. It is throttled then.
 [[nodiscard]] bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs);
-/// Like queue_of(), but the consumed grants must be the same too.
-[[nodiscard]] std::string throttled_queue_of(const Job& job, const Needs& needs);
-/// Returns nothing unless the Job needs both held and consumed grants, and waits for nothing else.
-[[nodiscard]] std::optional<Demand> throttled_demand_of(const Job* job, const std::vector<KeptClaim>& claims,
-                                                        const Needs& needs);
-
-/// Returns the value of the gave_back_annotation.
-[[nodiscard]] std::int64_t times_given_back(const Job& job);
 
 }  // namespace konductor::jobs

@@ -2,6 +2,7 @@
 
 #include "core/model/claim_writes.hpp"
 #include "core/model/reservation.hpp"
+#include "jobs/claims/demand.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"

@@ -1,6 +1,6 @@
 #include "jobs/controller/job_writes.hpp"
 
-#include "jobs/claims/claim_step.hpp"
+#include "jobs/claims/demand.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/wait_links.hpp"
 
 #include "jobs/claims/claim_step.hpp"
+#include "jobs/claims/demand.hpp"
 #include "kondctl/why/graph/need_links.hpp"
 #include "kondctl/why/graph/primitive_node.hpp"
 #include "kondctl/why/graph/worker_node.hpp"

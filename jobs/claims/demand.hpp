@@ -1,0 +1,30 @@
+#pragma once
+
+#include "jobs/claims/kept_claim.hpp"
+#include "jobs/claims/needs.hpp"
+#include "jobs/claims/wait_queues.hpp"
+#include "jobs/workloads/job.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+/// In which of the WaitQueues a Job stands.
+namespace konductor::jobs {
+
+/// Returns a text that is equal for Jobs that ask for the same held grants.
+[[nodiscard]] std::string queue_of(const Job& job, const Needs& needs);
+/// Returns nothing unless the Job needs several grants, lacks one of them, and waits for nothing else.
+[[nodiscard]] std::optional<Demand> demand_of(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs);
+
+/// Like queue_of(), but the consumed grants must be the same too.
+[[nodiscard]] std::string throttled_queue_of(const Job& job, const Needs& needs);
+/// Returns nothing unless the Job needs both held and consumed grants, and waits for nothing else.
+[[nodiscard]] std::optional<Demand> throttled_demand_of(const Job* job, const std::vector<KeptClaim>& claims,
+                                                        const Needs& needs);
+
+/// Returns the value of the gave_back_annotation.
+[[nodiscard]] std::int64_t times_given_back(const Job& job);
+
+}  // namespace konductor::jobs
