@@ -1,5 +1,6 @@
 #include "core/history/history_line.hpp"
 
+#include "core/model/command_roles.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -111,15 +112,14 @@ MemberRead read_exported_number(std::string_view value, Number& number) {
   return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
 }
 
-/// A command that reports spent units has the flag of the units, but writes it to a field of its own.
 std::int64_t units_asked_by(const Claim& claim, const KindDeclaration& kind) {
   if (!kind.consumes()) return claim.spec.units;
   for (std::size_t i = 0; i < std::min(kind.claim_fields.size(), claim.spec.fields.size()); ++i) {
     const FieldValue& value = claim.spec.fields[i];
     if (!value.present || value.type != ValueType::integer) continue;
     for (const CommandDeclaration& command : kind.commands) {
-      const FlagDeclaration* flag = command.flag_for(kind.claim_fields[i].path);
-      if (flag != nullptr && flag->name == kind.units_field) return value.integer;
+      const FlagDeclaration* flag = spent_units_flag(kind, command);
+      if (flag != nullptr && flag->path == kind.claim_fields[i].path) return value.integer;
     }
   }
   return claim.spec.units;

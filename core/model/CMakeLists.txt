@@ -5,6 +5,7 @@ konductor_library(core_model
     claim_lifetime.cpp
     claim_list.cpp
     claim_writes.cpp
+    command_roles.cpp
     event_write.cpp
     identity.cpp
     intent.cpp
@@ -29,6 +30,7 @@ konductor_library(core_model
     claim_list.hpp
     claim_writes.hpp
     command.hpp
+    command_roles.hpp
     event_write.hpp
     facts.hpp
     identity.hpp

@@ -139,8 +139,7 @@ ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view, c
 }
 
 ClaimOutcome not_available_now(const ClaimWish& wish, const std::string& because) {
-  return {ExitCode::not_available, subject_of(wish) + " is not available now" + because + " (--wait waits for it)",
-          std::nullopt};
+  return {ExitCode::not_available, subject_of(wish) + " is not available now" + because + wait_hint, std::nullopt};
 }
 
 ClaimOutcome deleted_by_somebody(const ClaimWish& wish) {

@@ -35,13 +35,6 @@ CLI::Option* add_list_flag(CLI::App& app, const std::string& flag, std::vector<s
 
 }  // namespace
 
-const CommandDeclaration* command_for(const KindDeclaration& kind, Action action) {
-  for (const CommandDeclaration& command : kind.commands) {
-    if (command.action == action) return &command;
-  }
-  return nullptr;
-}
-
 void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   const bool acquires = leaf.action == Action::acquire || leaf.action == Action::run || leaf.action == Action::hold;
   if (acquires) add_acquire_flags(app, leaf);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/claim_list.hpp"
+#include "core/model/command_roles.hpp"
 #include "kondctl/commands/command_description.hpp"
 #include "kondctl/commands/options.hpp"
 
@@ -70,12 +71,7 @@ class CommandTree {
 [[nodiscard]] bool is_view_word(std::string_view word, std::span<const core::KindDeclaration> kinds);
 /// Returns all words that a command line can begin with.
 [[nodiscard]] std::vector<std::string> first_words(std::span<const core::KindDeclaration> kinds);
-/// Returns the kind's first command with this action, or null.
-[[nodiscard]] const core::CommandDeclaration* command_for(const core::KindDeclaration& kind, core::Action action);
-/// Returns whether the command's claim asks the primitive to do something, and not for units. That is a further
-/// command to acquire, of a kind that consumes units, which cannot say how many.
-[[nodiscard]] bool asks_for_no_units(const core::KindDeclaration& kind, const core::CommandDeclaration& command);
-/// Returns whether such a command has nothing to do, because its flag with the name of the units field is 0.
+/// Returns whether the command has nothing to do, because its spent_units_flag() is 0.
 [[nodiscard]] bool reports_no_units(const Invocation& invocation);
 /// Returns the fields that the host adds to the spec of such primitives, for their claims: `ttl`, `priority` and
 /// `lifetime`. A field that the kind has itself is left out.

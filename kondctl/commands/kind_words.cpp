@@ -40,18 +40,9 @@ std::vector<std::string> host_fields(const KindDeclaration& kind) {
   return fields;
 }
 
-bool asks_for_no_units(const KindDeclaration& kind, const core::CommandDeclaration& command) {
-  if (command.action != core::Action::acquire || !kind.consumes() || kind.units_field.empty()) return false;
-  const std::string units = "spec." + kind.units_field;
-  return command_for(kind, core::Action::acquire) != &command && command.flag_for(units) == nullptr &&
-         std::ranges::count(command.fixed, units, &core::FixedValue::path) == 0;
-}
-
 bool reports_no_units(const Invocation& invocation) {
-  if (invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command)) return false;
-  const auto& flags = invocation.command->flags;
-  const auto flag = std::ranges::find(flags, invocation.kind->units_field, &core::FlagDeclaration::name);
-  if (flag == flags.end()) return false;
+  const auto* flag = invocation.command == nullptr ? nullptr : spent_units_flag(*invocation.kind, *invocation.command);
+  if (flag == nullptr) return false;
   const auto field = std::ranges::find(invocation.fields, flag->path, &core::FixedValue::path);
   return field != invocation.fields.end() && field->json == "0";
 }

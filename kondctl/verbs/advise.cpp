@@ -1,3 +1,4 @@
+#include "kondctl/acquire/claim_words.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/commands/typed_names.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -12,7 +13,7 @@ bool has_not_waited(const Session& session, ExitCode code) {
   const Invocation& typed = session.invocation;
   if (!typed.claim.timeout || typed.claim.wait || typed.claim.holding.stdio) return false;
   if (typed.action == core::Action::join) return code == ExitCode::done && !typed.kind->wait.open_phase.empty();
-  return session.console.has_said("--wait waits");  // --conflict-exit-code can make any code of this
+  return session.console.has_said(wait_hint);  // --conflict-exit-code can make any code of this
 }
 
 /// A user without rights in a namespace is refused there, even if it does not exist.

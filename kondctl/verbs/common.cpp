@@ -153,8 +153,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   if (wish.kind->orders_work) wish.work_created = invocation.claim.work_created;
   wish.wait = invocation.claim.wait;
   wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
-  wish.counts_once = !wish.starts_work && std::ranges::count(invocation.command->flags, invocation.kind->units_field,
-                                                             &core::FlagDeclaration::name) > 0;
+  wish.counts_once = !wish.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   wish.fields = invocation.fields;
   wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));

@@ -4,7 +4,7 @@
 #include "kondctl/verbs/other_claims.hpp"
 #include "kondctl/verbs/waiting.hpp"
 #include "kube/os/clock.hpp"
-#include "kube/values/json_fields.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -65,8 +65,7 @@ void print_released(Session& session, const ClaimPlace& place, const ClaimSnapsh
 /// Nothing stops a workload or a Pod whose claim somebody else deletes.
 void warn_of_work(Session& session, const Identity& own, const nlohmann::json& object, const core::Claim& claim) {
   if (!core::holds(claim.status.phase) || claim.is_used_up() || claim.awaits_record()) return;
-  const nlohmann::json* labels = kube::find_path(object, "metadata.labels");
-  const bool is_of_job = labels != nullptr && labels->contains(jobs::job_uid_label);
+  const bool is_of_job = !kube::label_at(object, jobs::job_uid_label).empty();
   const bool is_of_other_pod = !claim.spec.pod_uid.empty() && !(own.pod && own.pod->uid == claim.spec.pod_uid);
   if (!is_of_job && !is_of_other_pod) return;
   session.console.warning(

@@ -1,0 +1,27 @@
+#include "core/model/command_roles.hpp"
+
+#include <algorithm>
+
+namespace konductor::core {
+
+const CommandDeclaration* command_for(const KindDeclaration& kind, Action action) {
+  for (const CommandDeclaration& command : kind.commands) {
+    if (command.action == action) return &command;
+  }
+  return nullptr;
+}
+
+bool asks_for_no_units(const KindDeclaration& kind, const CommandDeclaration& command) {
+  if (command.action != Action::acquire || !kind.consumes() || kind.units_field.empty()) return false;
+  const std::string units = "spec." + kind.units_field;
+  return command_for(kind, Action::acquire) != &command && command.flag_for(units) == nullptr &&
+         std::ranges::count(command.fixed, units, &FixedValue::path) == 0;
+}
+
+const FlagDeclaration* spent_units_flag(const KindDeclaration& kind, const CommandDeclaration& command) {
+  if (!asks_for_no_units(kind, command)) return nullptr;
+  const auto flag = std::ranges::find(command.flags, kind.units_field, &FlagDeclaration::name);
+  return flag == command.flags.end() ? nullptr : &*flag;
+}
+
+}  // namespace konductor::core
