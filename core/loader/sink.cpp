@@ -76,7 +76,7 @@ Sink::Sink(Mode mode) : mode_(mode), c_sink_{} {
   c_sink_.event = [](void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
     self(context).event(type, reason, message);
   };
-  c_sink_.extension = find_sink_extension<checked_amounts>;
+  c_sink_.extension = find_sink_extension<&checked_amounts>;
 }
 
 Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {

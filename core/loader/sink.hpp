@@ -14,9 +14,9 @@
 namespace konductor::core {
 
 /// konductor_sink::extension for a sink with these amounts.
-template <const konductor_amounts& Amounts>
+template <const konductor_amounts* Amounts>
 const void* find_sink_extension(void* /*context*/, konductor_str name) noexcept {
-  return name.data != nullptr && std::string_view(name.data, name.size) == KONDUCTOR_AMOUNTS ? &Amounts : nullptr;
+  return name.data != nullptr && std::string_view(name.data, name.size) == KONDUCTOR_AMOUNTS ? Amounts : nullptr;
 }
 
 /// Collects the output of one decide in a Plan. It notes the first breach of the contract, and ignores all later

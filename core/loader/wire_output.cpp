@@ -206,7 +206,7 @@ Recorder::Recorder() {
   c_sink_.need = record_need;
   c_sink_.look_again_at = record_look;
   c_sink_.event = record_event;
-  c_sink_.extension = find_sink_extension<recorded_amounts>;
+  c_sink_.extension = find_sink_extension<&recorded_amounts>;
 }
 
 void Recorder::begin(std::size_t claim_count) {

@@ -24,25 +24,32 @@ bool is_for_any_pod(const std::string& key, std::span<const core::KindDeclaratio
       kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
 }
 
+std::set<std::string> doubtful_on_pod(const Job& pod, std::span<const core::KindDeclaration> kinds) {
+  std::set<std::string> keys;
+  for (const auto& [key, value] : pod.annotations)
+    if (!is_for_any_pod(key, kinds)) keys.insert(key);
+  return keys;
+}
+
+std::set<std::string> doubtful_on_workload(const Job& job, std::span<const core::KindDeclaration> kinds) {
+  std::set<std::string> keys;
+  for (const Texts* texts : {&job.labels, &job.annotations})
+    for (const auto& [key, value] : *texts)
+      if (!key.starts_with(prefix) && parse_gate_name(key)) keys.insert(key);
+  for (const char* key : {until_annotation, ready_timeout_annotation})
+    if (job.has_annotation(key)) keys.insert(key);
+  for (const auto& kind : kinds)
+    for (auto& key : annotations_for(kind))
+      if (job.has_annotation(key)) keys.insert(std::move(key));
+  return keys;
+}
+
 }  // namespace
 
 std::vector<std::string> idle_annotations(const Job& job, std::span<const core::KindDeclaration> kinds,
                                           const std::vector<Need>& needs) {
-  std::set<std::string> idle;
   if (needs.empty()) return {};
-  if (job.type->is_pod()) {
-    for (const auto& [key, value] : job.annotations)
-      if (!is_for_any_pod(key, kinds)) idle.insert(key);
-  } else {
-    for (const Texts* texts : {&job.labels, &job.annotations})
-      for (const auto& [key, value] : *texts)
-        if (!key.starts_with(prefix) && parse_gate_name(key)) idle.insert(key);
-    for (const char* key : {until_annotation, ready_timeout_annotation})
-      if (job.has_annotation(key)) idle.insert(key);
-    for (const auto& kind : kinds)
-      for (auto& key : annotations_for(kind))
-        if (job.has_annotation(key)) idle.insert(std::move(key));
-  }
+  auto idle = job.type->is_pod() ? doubtful_on_pod(job, kinds) : doubtful_on_workload(job, kinds);
   for (const auto& need : needs)
     for (const auto& key : annotations_for(*need.kind)) idle.erase(key);
   return {idle.begin(), idle.end()};

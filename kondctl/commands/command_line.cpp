@@ -99,6 +99,20 @@ Result<void> take_duration(const RawCommandLine& raw, const std::string& flag, I
   return {};
 }
 
+Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
+  if (raw.has("slot") && raw.has("as"))
+    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot", 0};
+  claim.slot = raw.text(raw.has("as") ? "as" : "slot");
+  claim.to = raw.text("to");
+  if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty", 0};
+  if (!raw.has("claim")) return {};
+  auto typed = parse_claim_name(raw.text("claim"));
+  if (!typed) return typed.error();
+  claim.claim = std::move(typed->name);
+  claim.claim_ns = std::move(typed->ns);
+  return {};
+}
+
 Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   claim.wait = raw.wait;
   claim.holding.keep = raw.keep;
@@ -133,17 +147,7 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     claim.conflict_exit_code = static_cast<int>(*code);
   }
   if (const auto ok = take_duration(raw, "stop-grace", stop_grace_range, claim.holding.stop_grace); !ok) return ok;
-  if (raw.has("slot") && raw.has("as"))
-    return Error{Errc::bad_config, "--as is the former name of --slot: give only --slot", 0};
-  claim.slot = raw.text(raw.has("as") ? "as" : "slot");
-  claim.to = raw.text("to");
-  if (raw.has("to") && claim.to.empty()) return Error{Errc::bad_config, "--to must not be empty", 0};
-  if (!raw.has("claim")) return {};
-  auto typed = parse_claim_name(raw.text("claim"));
-  if (!typed) return typed.error();
-  claim.claim = std::move(typed->name);
-  claim.claim_ns = std::move(typed->ns);
-  return {};
+  return take_claim_names(raw, claim);
 }
 
 bool writes_primitive(Action action) {

@@ -104,7 +104,11 @@ class Round {
       return;
     }
     if (rule_out(claim, spec_, sink_) || (key && !(has_room(claim, *key) && has_units(claim, *key)))) return;
-    if (!is_blocked && claim.index() >= input_.left_out_from()) return;
+    if (is_blocked || claim.index() < input_.left_out_from()) serve_from_total(claim, key);
+  }
+
+ private:
+  void serve_from_total(const Claim& claim, std::optional<KeyDigest> key) {
     const std::int64_t count = count_of(claim);
     const Bucket total = buckets_.total();
     if (!is_blocked && total.has(count)) {
@@ -119,7 +123,6 @@ class Round {
     }
   }
 
- private:
   bool grant(const Claim& claim) {
     is_cut_short = grants == input_.max_grants();
     if (is_cut_short) return false;

@@ -1,3 +1,4 @@
+#include "operator/claims/statistics.hpp"
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>
