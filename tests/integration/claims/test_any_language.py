@@ -31,6 +31,7 @@ def renewed_for(claim: dict) -> timedelta:
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_the_python_example_waits_for_longer_than_its_ttl_and_then_works(world: World, operator: Operator, ns: str) -> None:
     world.api.create(ns, "semaphores", semaphore("q", 1))
     world.api.create(ns, "permits", permit("first", "q"))

@@ -4,6 +4,7 @@ import json
 import re
 import time
 
+import pytest
 from harness.kinds import BOOKSHELF, permit, phase, semaphore
 from harness.world import wait_for
 
@@ -162,6 +163,7 @@ def autoscaler(least, most):
                      "metrics": [{"type": "External", "external": {"metric": {"name": "queue_length"}, "target": {"type": "AverageValue", "averageValue": "30"}}}]}}
 
 
+@pytest.mark.long
 def test_a_horizontal_pod_autoscaler_can_scale_it(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 2))
     serves(world, ns, 2)

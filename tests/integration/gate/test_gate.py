@@ -191,6 +191,7 @@ def watch_of(world, ns, name, version):
     return connection.getresponse()
 
 
+@pytest.mark.long
 def test_a_thousand_who_wait_go_on_after_one_write(world, operator, ns):
     with contextlib.ExitStack() as closing:
         world.api.create(ns, "gates", gate("g", {"for": "configmap/flag=Exists"}))

@@ -89,6 +89,7 @@ def test_warns_of_a_kind_that_cannot_answer(world, ns, operator):
     assert "its plugin does not say when a wait ends" in passes(world, ns, "bookshelf/q").stderr
 
 
+@pytest.mark.long
 def test_a_plugin_that_crashes_when_it_is_asked_still_decides(world, ns):
     plugins = folder(world, "facts", "facts-crash")
     with lamps(world, plugins), world.operator(plugin_dir=plugins):

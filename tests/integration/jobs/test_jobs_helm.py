@@ -82,6 +82,7 @@ def with_both_helms(world: World, story: Callable[[Release], None]) -> None:
         list(pool.map(run, programs))
 
 
+@pytest.mark.long
 def test_a_job_named_by_the_revision_is_upgraded_while_it_waits_runs_and_after_its_end(world: World) -> None:
     def story(release: Release) -> None:
         jobs = release.jobs

@@ -56,6 +56,7 @@ def test_each_night_has_its_own_order_and_a_failure_travels_down(world: World) -
         assert {one["metadata"]["labels"]["job-name"] for one in world.api.list(jobs.ns, "pods")} == {"load", "patient"}
 
 
+@pytest.mark.long
 def test_a_cronjob_runs_after_another_one_with_the_same_schedule(world: World) -> None:
     def is_due(name: str, at: datetime) -> str:
         """The CronJob has missed this time, so its controller makes up for it at once. Returns the Job."""

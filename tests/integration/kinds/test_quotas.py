@@ -239,6 +239,7 @@ def migrate(once: Primitive, tenants: range, replica: str) -> None:
     succeed(once, *(f"{replica}-{tenant}" for tenant in tenants))
 
 
+@pytest.mark.long
 def test_the_next_replica_migrates_none_of_105_tenants(world: World, ns: str, operator: Operator) -> None:
     once = Primitive(world, ns, ONCE).create()
     migrate(once, range(105), "first")

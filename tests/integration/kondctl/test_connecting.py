@@ -259,6 +259,7 @@ def test_a_timeout_is_kept_while_a_plugin_hangs(world):
         os.kill(int(left), 9)
 
 
+@pytest.mark.long
 def test_the_operator_survives_a_plugin_that_hangs_or_fails(world):
     pem = dict(zip(("clientCertificateData", "clientKeyData"), certificate(world, "by-exec", ADMINISTRATORS)))
     plugin = Plugin(world, "if [ -e hang ]; then sleep 1000; fi; if [ -e fail ]; then echo no session >&2; exit 1; fi; cat answer")
@@ -386,6 +387,7 @@ def replace(file, text):
     whole.rename(file)
 
 
+@pytest.mark.long
 def test_a_client_certificate_that_expires_during_a_watch_is_replaced_on_disk(world):
     folder = world.dir / "rotating"
     folder.mkdir()

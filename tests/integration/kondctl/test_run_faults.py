@@ -5,6 +5,7 @@ import os
 import pathlib
 import signal
 
+import pytest
 from harness.command import LOGGING, Command, is_gone, name_of, never_together, permits
 from harness.credentials import Kubeconfig
 from harness.kinds import phase, semaphore
@@ -52,6 +53,7 @@ def replaced_guard(command, guard):
     return new
 
 
+@pytest.mark.long
 def test_a_frozen_guard_is_replaced_and_the_new_one_does_the_same(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     for end in (signal.SIGKILL, signal.SIGSTOP):
@@ -144,6 +146,7 @@ def sleeper(command):
     return wait_for("it sleeps", lambda: next((int(p) for p in children.read_text().split() if name_of(p) == "sleep"), None))
 
 
+@pytest.mark.long
 def test_signals_that_were_blocked_are_heard_and_the_command_gets_the_mask_that_kondctl_got(world, operator, ns):
     with proxy_to(world.api.host.port) as proxy:
         world.api.create(ns, "semaphores", semaphore("q", 1))

@@ -77,6 +77,7 @@ def finance_plugins(world):
         world.apply_manifests()
 
 
+@pytest.mark.long
 def test_kinds_of_a_third_party_lose_nothing_to_work_that_has_not_begun(world, ns):
     path = f"/apis/{FINANCE}/v1/namespaces/{ns}"
 

@@ -56,6 +56,7 @@ def scene(kinds, world, monkeypatch):
     pytest.param("spins", "a decision on {} hangs", marks=pytest.mark.long),
     pytest.param("endless", "a decision on {} hangs: it slept", marks=pytest.mark.long),
     pytest.param("facts-spin", "describe hangs", marks=pytest.mark.long)], ids=lambda text: "says" if " " in text else text)
+@pytest.mark.long
 def test_views_go_on_and_name_the_plugin(scene, bad, words):
     scene.load(bad)
     scene.create(job("unrelated"))
@@ -160,6 +161,7 @@ def test_run_is_not_disturbed_by_the_process_of_a_plugin(scene, world, operator)
         assert not any(Path("/proc", pid).exists() for pid in done.stdout.split())
 
 
+@pytest.mark.long
 def test_a_process_that_leaks_is_replaced_and_its_kind_goes_on(scene, world):
     """Each decision loses 2 MiB."""
     scene.load("leaks")

@@ -33,6 +33,7 @@ def scene(plugins, world):
         yield made
 
 
+@pytest.mark.long
 def test_why_does_not_blame_a_correct_job(scene, world, plugins):
     scene.create(job("label", {PREFIX + "budget": "b"}), job("typo", {PREFIX + "budgte": "b"}),
                  job("list", {PREFIX + "wait": "true"}, {PREFIX + "for": "semaphore/q, budget.finance.example.com/b=2"}))
@@ -73,6 +74,7 @@ def test_a_wait_does_not_end_because_a_plugin_is_missing(world, ns, plugins):
         assert done.returncode != 0 and "this kondctl lacks its plugin. Install it" in done.stderr, done
 
 
+@pytest.mark.long
 def test_a_user_who_may_read_no_crd_gets_the_name_from_the_operator(scene, world, plugins):
     name = f"ann-{scene.ns}"
     allow(world, scene.ns, name, {"verb": "get", "resource": "leases.coordination.k8s.io"})

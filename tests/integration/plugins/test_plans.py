@@ -2,6 +2,7 @@
 that the role which `konductor manifests` prints is enough for all of it."""
 import contextlib
 
+import pytest
 from harness.credentials import Kubeconfig, operator_user, until_access
 from harness.kinds import permit, phase, semaphore
 from harness.tcp_proxy import proxy_to
@@ -216,6 +217,7 @@ def behind_a_proxy(world, name):
             yield operator, proxy, role, set_rules
 
 
+@pytest.mark.long
 def test_a_right_that_comes_back_is_used(world):
     with behind_a_proxy(world, "operator-in-doubt") as (operator, _, role, set_rules), world.namespace() as ns:
         world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
@@ -265,6 +267,7 @@ def test_a_short_outage_is_over_for_readyz_when_it_is_over(world):
         wait_for("it is ready, without waiting for the next bookmark", operator.is_ready, 30)
 
 
+@pytest.mark.long
 def test_deleted_crds_are_said_and_new_ones_are_served(world, operator):
     with contextlib.ExitStack() as finally_:
         finally_.callback(world.apply_manifests)

@@ -205,11 +205,13 @@ def test_a_plugin_that_grants_what_is_not_there_is_quarantined(world):
     quarantined(world, "out-of-range", "1000000000")
 
 
+@pytest.mark.long
 def test_a_plugin_that_keeps_garbage_is_quarantined(world):
     quarantined(world, "garbage", "state is not JSON: it is not UTF-8 text")
 
 
 @pytest.mark.alone
+@pytest.mark.long
 def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
     quarantined(world, "slow", "more than 1", whole_kind=True)
 

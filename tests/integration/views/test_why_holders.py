@@ -91,6 +91,7 @@ def test_offers_to_end_no_holder_while_another_need_is_full(scene):
     scene.cure(scene.why("job/both", "InUse"))
 
 
+@pytest.mark.long
 def test_finds_the_trouble_of_a_shared_queue_in_other_namespaces(scene, world, system):
     scene.primitive("db", allowedNamespaces=ALL)
     shared = f"semaphore/{scene.ns}/db"
