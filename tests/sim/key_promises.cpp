@@ -1,3 +1,6 @@
+#include "core/model/intent.hpp"
+#include "kube/values/annotation.hpp"
+#include "kube/values/time.hpp"
 #include "tests/sim/promises.hpp"
 
 #include <nlohmann/json.hpp>
@@ -10,6 +13,12 @@ namespace konductor::sim {
 namespace {
 
 using Json = nlohmann::json;
+
+/// A command that asks again is as old as its first claim.
+kube::WallTime work_time(const Json& claim) {
+  const auto said = kube::parse_rfc3339(kube::annotation_at(claim, core::work_annotation));
+  return said ? std::min(kube::WallTime{*said}, request_time(claim)) : request_time(claim);
+}
 
 class KeyPromises final : public Promises {
  public:
@@ -31,7 +40,7 @@ class KeyPromises final : public Promises {
   static bool may_supersede(const Json& newer, const Json& claim) {
     return text_in(newer, "metadata", "uid") != text_in(claim, "metadata", "uid") &&
            text_in(newer, "metadata", "namespace") == text_in(claim, "metadata", "namespace") &&
-           text_in(newer, "spec", "key") == text_in(claim, "spec", "key") && request_time(newer) >= request_time(claim);
+           text_in(newer, "spec", "key") == text_in(claim, "spec", "key") && work_time(newer) >= work_time(claim);
   }
 
   Oracle& oracle_;
