@@ -111,6 +111,7 @@ def spans_of(holder):
 
 
 @pytest.mark.long
+@pytest.mark.alone  # its 200 claims renew 60 times a second, which takes half a core of the API server
 def test_a_hundred_holders_in_one_process_never_exceed_the_limit(clients, world, operator):
     """During each fault of the first process a second one, and holders of the other clients, take all its permits."""
     limit, ttl = 12, 10
