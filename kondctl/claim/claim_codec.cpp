@@ -211,7 +211,10 @@ json compose_succession(const std::string& uid, const std::string& successor) {
 
 kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now) {
   const auto there = kube::parse_rfc3339(shown);
-  return std::max(now, std::max(last, there ? *there : last) + std::chrono::microseconds{1});
+  kube::WallTime time = now;
+  for (const kube::WallTime used : {last, there ? *there : last})
+    if (used < now + std::chrono::milliseconds{1}) time = std::max(time, used + std::chrono::microseconds{1});
+  return time;
 }
 
 }  // namespace konductor::kondctl

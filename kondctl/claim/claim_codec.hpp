@@ -104,9 +104,9 @@ struct ClaimWish {
 /// Returns the patch by which a holder gives up its place. `successor` is the name of the claim that gets it, or "*"
 /// for the next one in line.
 [[nodiscard]] nlohmann::json compose_succession(const std::string& uid, const std::string& successor);
-/// Returns the renewTime for the next renewal. It is later than `shown`, which the claim has now, and later than
-/// `last`, which was written last. This holds even if the server's clock was set back. A renewal that changes nothing
-/// would not count, because the resourceVersion would stay the same.
+/// Returns the renewTime for the next renewal: `now`, unless that could repeat `shown`, which the claim has, or `last`,
+/// which was sent last. The operator overlooks a renewal with the value that it saw last. So this follows a clock that
+/// was set back: two processes that counted on from `shown` would write the same values.
 [[nodiscard]] kube::WallTime renewal_time(const std::string& shown, kube::WallTime last, kube::WallTime now);
 
 }  // namespace konductor::kondctl

@@ -327,6 +327,17 @@ TEST(ClaimMachine, renews_with_another_time_each_time_even_if_the_clock_of_the_s
   EXPECT_EQ(times.size(), renewals);
 }
 
+TEST(RenewalTime, follows_a_clock_that_was_set_back_and_repeats_no_value) {
+  const std::string shown = "2026-01-31T12:00:00.000000Z";
+  const kube::WallTime noon = kube::parse_rfc3339(shown).value();
+  const std::chrono::microseconds tick{1};
+  EXPECT_EQ(renewal_time(shown, noon, noon + seconds{10}), noon + seconds{10});
+  EXPECT_EQ(renewal_time(shown, noon, noon - seconds{70}), noon - seconds{70});
+  EXPECT_EQ(renewal_time(shown, {}, noon - seconds{60}), noon - seconds{60});
+  EXPECT_EQ(renewal_time(shown, {}, noon), noon + tick);
+  EXPECT_EQ(renewal_time(shown, noon + tick, noon), noon + 2 * tick);
+}
+
 TEST(ClaimMachine, renews_nothing_while_it_waits_in_a_pod) {
   ClaimWorld world(true, true);
   world.on_created = [](ClaimWorld& w) { w.at(seconds{80}, [](ClaimWorld& later) { later.grant(); }); };
