@@ -27,6 +27,14 @@ auto rank(const Json& claim, std::int64_t priority, std::int64_t asked_priority)
                     text_in(claim, "metadata", "namespace") + "/" + text_in(claim, "metadata", "name")};
 }
 
+// After the server's clock was set back, a new claim looks older than its primitive and must be bound first. If the
+// server refuses that, only the first grant waits: docs/grant-protocol.md.
+bool is_left_unbound(const Json& primitive, const Json& claim) {
+  return kube::integer_at(primitive, "status.ledger.lastToken").value_or(0) != 0 &&
+         text_in(claim, "status", "primitiveUID").empty() &&
+         text_in(claim, "metadata", "creationTimestamp") < text_in(primitive, "metadata", "creationTimestamp");
+}
+
 }  // namespace
 
 kube::WallTime request_time(const Json& claim) {
@@ -50,7 +58,7 @@ bool Oracle::comes_before(const Json& primitive, const Json& claim, const Json& 
 bool Oracle::may_be_passed(const Commit& commit, const Json& waiter) {
   const std::string uid = text_in(waiter, "metadata", "uid");
   const kube::NamespacedName name{text_in(waiter, "metadata", "namespace"), text_in(waiter, "metadata", "name")};
-  return created_at_[uid] > senders_view || pod_is_dead(waiter) ||
+  return created_at_[uid] > senders_view || pod_is_dead(waiter) || is_left_unbound(*commit.before, waiter) ||
          commit.elapsed - last_sign(uid, senders_view) >= ttl_of(waiter) || !waiter.at("spec").value("wait", true) ||
          kind_.never_fits(commit.after->at("spec"), waiter) || (sender_is_busy_with && sender_is_busy_with(name)) ||
          // The sender may not have known yet that this namespace is allowed.
