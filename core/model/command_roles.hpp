@@ -2,7 +2,7 @@
 
 #include "core/model/kind.hpp"
 
-/// What a kind's command is for, as far as its declaration shows it.
+/// These functions derive the purpose of a command from its declaration.
 namespace konductor::core {
 
 /// Returns the kind's first command with this action, or null.
