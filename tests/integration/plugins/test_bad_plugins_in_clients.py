@@ -56,7 +56,6 @@ def scene(kinds, world, monkeypatch):
     pytest.param("spins", "a decision on {} hangs", marks=pytest.mark.long),
     pytest.param("endless", "a decision on {} hangs: it slept", marks=pytest.mark.long),
     pytest.param("facts-spin", "describe hangs", marks=pytest.mark.long)], ids=lambda text: "says" if " " in text else text)
-@pytest.mark.long
 def test_views_go_on_and_name_the_plugin(scene, bad, words):
     scene.load(bad)
     scene.create(job("unrelated"))
