@@ -77,12 +77,12 @@ bool only_reserves(const KeptClaim& kept) {
 /// A consumed grant comes with time, whoever holds what. So the Job keeps its other grants unless that takes long.
 Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
                    const Situation& situation) {
-  const auto held = std::ranges::find_if(claims, is_held_grant);
-  if (held == claims.end() || awaited.claim.status.is_reserved || situation.insists_on_turn) return {};
+  const auto* held = held_grant(claims);
+  if (held == nullptr || awaited.claim.status.is_reserved || situation.insists_on_turn) return {};
   const bool is_deferred = only_reserves(awaited) && consumed_of(needs).size() == 1;
   if (!situation.is_turn_far && !is_deferred) return {};
   // The brief wait begins again after `defer`. So a grant that the operator has just recorded still starts the Job.
-  return only_reserves(awaited) ? Step{Step::Kind::give_back, nullptr, &*held}
+  return only_reserves(awaited) ? Step{Step::Kind::give_back, nullptr, held}
                                 : Step{Step::Kind::defer, nullptr, &awaited};
 }
 
@@ -266,8 +266,13 @@ const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims) {
   return found == claims.end() ? nullptr : &*found;
 }
 
+const KeptClaim* held_grant(const std::vector<KeptClaim>& claims) {
+  const auto found = std::ranges::find_if(claims, is_held_grant);
+  return found == claims.end() ? nullptr : &*found;
+}
+
 bool competes_for_held(const std::vector<KeptClaim>& claims) {
-  return std::ranges::any_of(claims, is_held_grant) || std::ranges::any_of(claims, awaits_held);
+  return held_grant(claims) != nullptr || std::ranges::any_of(claims, awaits_held);
 }
 
 bool awaits_turn(const std::vector<KeptClaim>& claims) {

@@ -87,7 +87,9 @@ enum class NeedStage {
 /// Returns the claim for a grant that the Job waits for, or null.
 [[nodiscard]] const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims);
 
-/// Returns whether the Job has a grant that it would keep while it runs, or asks for one.
+/// Returns the first grant that the Job has and would keep while it runs, or null.
+[[nodiscard]] const KeptClaim* held_grant(const std::vector<KeptClaim>& claims);
+/// Returns whether the Job has such a grant, or asks for one.
 [[nodiscard]] bool competes_for_held(const std::vector<KeptClaim>& claims);
 /// Returns whether the awaited_claim() is for a consumed grant, and its turn has yet to come.
 [[nodiscard]] bool awaits_turn(const std::vector<KeptClaim>& claims);

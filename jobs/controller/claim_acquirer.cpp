@@ -48,6 +48,7 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
     if (kept.holds() && kept.claim.spec.intent == core::Intent::announce) state.may_announce = false;
   situation.may_announce = state.may_announce;
   situation.yields = state.yields;
+  kube::Duration for_turn{0};
   const auto* awaited = awaited_claim(known.claims);
   if (awaited != nullptr && awaited->claim.status.acknowledged) {
     const bool reserves = awaited->claim.spec.intent == core::Intent::reserve;
@@ -55,21 +56,24 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
     situation.waited = now.mono - since;
     situation.has_waited = situation.waited >= use_.settings.give_back_after;
     if (!situation.has_waited && needs.all.size() > 1) use_.due.add(key, since + use_.settings.give_back_after);
+    // The waits for several turns add up, because a held grant is idle during all of them.
+    for_turn = situation.waited;
+    if (const auto* held = held_grant(known.claims); held != nullptr && awaited->kind->consumes())
+      for_turn = std::max(for_turn, now.mono - state.idle.since(held->claim.metadata.uid, now.mono));
     // This repeats for a holder, because it insists only until an older one does.
-    const bool is_timed = competes_for_held(known.claims) || (situation.waited < long_wait && needs.all.size() > 1);
+    const bool is_timed = competes_for_held(known.claims) || (for_turn < long_wait && needs.all.size() > 1);
     if (situation.has_waited && awaited->kind->consumes() && is_timed)
-      use_.due.add(key, now.mono + long_wait - situation.waited % long_wait);
+      use_.due.add(key, now.mono + long_wait - for_turn % long_wait);
   }
-  join_queues(key, known, needs, situation);
+  join_queues(key, known, needs, for_turn, situation);
   return situation;
 }
 
 void ClaimAcquirer::join_queues(const std::string& key, const KnownJob& known, const Needs& needs,
-                                Situation& situation) {
+                                kube::Duration for_turn, Situation& situation) {
   const Job* job = known.job ? &*known.job : nullptr;
   const auto demand = throttled_demand_of(job, known.claims, needs);
-  const bool waits_long =
-      demand && awaits_turn(known.claims) && (situation.waited >= long_wait || far_turns_.has_job(key));
+  const bool waits_long = demand && awaits_turn(known.claims) && (for_turn >= long_wait || far_turns_.has_job(key));
   far_turns_.put(key, waits_long ? demand : std::nullopt);
   situation.is_turn_far = demand && far_turns_.has_queue(demand->queue);
   situation.is_throttled =

@@ -44,6 +44,7 @@ class ClaimAcquirer {
   struct PerJob {
     kube::MonoTime primitive_lags_until{};  // until then the watch may lack the primitive that was written
     StateTimer awaited;                     // of the UID and the intent of the awaited_claim()
+    StateTimer idle;                        // of the UID of the held_grant(), from its first wait for a turn
     std::string verified_for;               // resourceVersion of the Job when `verified` was begun
     std::set<std::string> verified;         // UIDs of claims that the API server has shown since then
     int yields = 0;                         // of the Situation, like the next one
@@ -53,7 +54,8 @@ class ClaimAcquirer {
   void write_primitive(const Job& job, const Need& need, kube::Now now);
   void create(const Job& job, const Step& step, const Terms& terms, kube::Now now);
   [[nodiscard]] bool counts_a_former_job(const Job& job, const Need& need) const;
-  void join_queues(const std::string& key, const KnownJob& known, const Needs& needs, Situation& situation);
+  void join_queues(const std::string& key, const KnownJob& known, const Needs& needs, kube::Duration for_turn,
+                   Situation& situation);
   void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
   void send(const KeptClaim& claim, Verb verb, kube::Request request);
 

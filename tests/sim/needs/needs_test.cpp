@@ -18,6 +18,10 @@ TEST(SeveralNeeds, keep_all_promises_in_random_worlds) {
   EXPECT_GT(grants, 100U);
 }
 
+TEST(SeveralNeeds, waits_for_two_rates_add_up) {
+  EXPECT_EQ(play(7572).violations, std::vector<std::string>{});
+}
+
 /// Returns whether the judges find this promise broken. `first_seed` only saves time, as long as the draws stay.
 bool is_found(const Typo& typo, const std::string& promise, std::uint64_t first_seed) {
   for (std::uint64_t seed = first_seed; seed < first_seed + 1000; ++seed) {
