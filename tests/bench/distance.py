@@ -49,7 +49,7 @@ def distance(rig: Rig) -> None:
 
 def compare(rig: Rig, where: str, kubeconfig: Path, blocks: int, rounds: int) -> None:
     """Only the clients use `kubeconfig`. The operator and its stand-in are always near."""
-    former = Release(rig.world, V0_4_0)
+    former = Release(rig.world, V0_4_0, "--optimized")
     programs = {"kondctl run": kondctl(rig.world, kubeconfig=kubeconfig),
                 "0.4.0": (former.program, "--plugin-dir", former.plugins, "--kubeconfig", kubeconfig)}
     times: dict[str, list[list[float]]] = collections.defaultdict(list)

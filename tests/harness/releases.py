@@ -19,9 +19,9 @@ def needs_release(test: Test) -> Test:
     return pytest.mark.long(pytest.mark.former_release(test))
 
 
-def built(commit: str) -> Path:
+def built(commit: str, *flags: str) -> Path:
     """The release's directory in the cache. It is built first if it is not there."""
-    done = subprocess.run([ROOT / "tests/run/former-releases", commit], check=False, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    done = subprocess.run([ROOT / "tests/run/former-releases", *flags, commit], check=False, stdin=subprocess.DEVNULL, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     return Path(done.stdout.rstrip("\n"))
 
@@ -29,11 +29,11 @@ def built(commit: str) -> Path:
 class Release:
     """A copy of one release in the world's directory."""
 
-    def __init__(self, world: World, commit: str) -> None:
+    def __init__(self, world: World, commit: str, *build_flags: str) -> None:
         self.world, self.commit = world, commit
         folder = world.dir / commit
         if not folder.exists():  # the host loads no plugin from below a directory that others may write to, and the cache may be one
-            shutil.copytree(built(commit), folder)
+            shutil.copytree(built(commit, *build_flags), folder)
         self.konductor, self.program, self.plugins = folder / "bin/konductor", folder / "bin/kondctl", folder / "lib/konductor/1"
 
     def operator(self, *flags: str, plugin_dir: Path | None = None) -> Operator:
