@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/klog/v2"
 
 	konductor "konductor.io/sdk/go"
 )
@@ -30,6 +31,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	quiet := klog.NewContext(context.Background(), klog.Logger{}) // otherwise each long wait logs a line
 	nothing := func(context.Context, *konductor.Held) error { return nil }
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		began := time.Now()
@@ -38,7 +40,7 @@ func main() {
 		for range goroutines {
 			go func() {
 				defer all.Done()
-				if err := client.Semaphore("q").Do(context.Background(), 1, nothing); err != nil {
+				if err := client.Semaphore("q").Do(quiet, 1, nothing); err != nil {
 					log.Fatal(err)
 				}
 			}()
