@@ -41,6 +41,7 @@ while [ "$left" -gt 0 ]; do sleep 0.1; say works; left=$((left - 1)); done
 exit "$4"
 """
 OUTCOMES = {0: "done", FAILS: "failed", 125: "stopped", -9: "killed"}
+SUPERSEDED = ("a newer claim", "newer work for its key")  # the second meets a command that lost its place: it keeps its age
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,7 +68,7 @@ def body_of(name: str, **spec: Any) -> dict[str, Any]:
 def outcome_of(name: str, code: int, said: str) -> str:
     if code in OUTCOMES:
         return OUTCOMES[code]
-    if name == "previews" and code == 5 and "a newer claim" in said:
+    if name == "previews" and code == 5 and any(words in said for words in SUPERSEDED):
         return "displaced"
     return "no pool" if name == "accounts" and code == 4 else ending_of(code, said)
 
