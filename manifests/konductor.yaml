@@ -8475,9 +8475,9 @@ spec:
     name: inputKeys
   - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
-  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
     name: notTaken
-  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
     name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -8657,7 +8657,7 @@ spec:
     name: stray
   - expression: "variables.maps.map(m, variables.labelKeys.filter(k, k in m).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(m[k])).filter(g, !(g in variables.gateNames))).filter(l, size(l) > 0)"
     name: lacking
-  - expression: "string(variables.ownerNotes[?'sync.konductor.io/for'].orValue('')).lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/'))"
+  - expression: "string(variables.ownerNotes[?'sync.konductor.io/for'].orValue('')).lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/'))"
     name: jobItems
   - expression: "variables.ours.filter(g, g != 'sync.konductor.io/wait' && (g in variables.labelKeys.filter(k, k in variables.jobLabels).map(k, k == 'sync.konductor.io/wait' ? 'sync.konductor.io/wait' : k.split('/')[1] + '.sync.konductor.io/' + string(variables.jobLabels[k])) || variables.jobItems.exists(i, variables.kindNames.exists(n, i.split('/')[0] in n && g == n[0] + '.sync.konductor.io/' + i.replace('/' + request.namespace + '/', '/').find('/[^=:]*').substring(1)))))"
     name: twice
@@ -8665,9 +8665,9 @@ spec:
     name: inputKeys
   - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
-  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
     name: notTaken
-  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
     name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -8906,9 +8906,9 @@ spec:
     name: inputKeys
   - expression: "variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && !(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && 'sync.konductor.io/' + k.find('[^/]*$') in variables.inputKeys)).join(' ')).join(' ').findAll('[^ ]+')"
     name: unknownKeys
-  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/after'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"
     name: notTaken
-  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+').filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
+  - expression: "['sync.konductor.io/for'].map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',').lowerAscii().replace('.v1.', '.').replace('.sync.konductor.io/', '/').findAll('[^,[:space:]]+', 1000).filter(i, i.matches('^[a-z][a-z0-9.-]*/')).filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"
     name: noPrimitives
 ---
 apiVersion: admissionregistration.k8s.io/v1

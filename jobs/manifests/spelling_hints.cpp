@@ -138,10 +138,12 @@ std::string has_key_like_ours_in(const std::string& metadata) {
 }
 
 std::string cel_items(const std::string& list) {
+  // needs_of() refuses a longer list. To check all items of 240 kB would take the API server many seconds.
+  constexpr int most_checked = 1000;
   return fmt::format(
-      "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+')"
+      "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+', {2})"
       ".filter(i, i.matches('^[a-z][a-z0-9.-]*/'))",
-      list, prefix);
+      list, prefix, most_checked);
 }
 
 json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std::string& metadata, WaitsBy waits_by,

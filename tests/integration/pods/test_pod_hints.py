@@ -56,6 +56,9 @@ WRONG = [
     *((workload(kind, GATE, on_pod={PREFIX + "timeout": "1h"}), "timeout is only for Jobs") for kind in ("Pod", "Job")),
     (workload("Deployment", WAIT, on_pod={PREFIX + "after": "lease/a"}), f"move it to {PREFIX}for"),
     (workload("CronJob", WAIT, on_pod={PREFIX + "for": "job/a"}), f"move it to {PREFIX}after"),
+    # A hint that reads all these items exceeds its budget, and then says nothing.
+    (workload("Pod", WAIT, on_pod={PREFIX + "after": "lease/a," + "job/a," * 40_000}), f"move it to {PREFIX}for"),
+    (workload("Job", WAIT, on_pod={PREFIX + "for": "job/a," * 40_000}), f"move it to {PREFIX}after"),
     (workload("Job", GATE, labels={WAIT: "true"}, annotations={PREFIX + "for": "rwlock/a,read Sem/q,permits=2"}), "the same object"),
     (workload("Pod", GATE, on_pod=FOR), f"add {WAIT} to spec.schedulingGates"),
     (workload("Pod", on_pod=FOR), "for has no effect on a Pod without a scheduling gate"),
