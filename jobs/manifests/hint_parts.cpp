@@ -110,11 +110,13 @@ std::string may_start(const char* group, const char* plural) {
                      plural);
 }
 
-// This part of the name also finds "conductor" and "konducter".
+std::string any_key(const std::string& map, const std::string& test) {
+  return fmt::format("(size({0}.orValue({{}})) <= {1} && {0}.orValue({{}}).exists(k, {2}))", map, most_checked, test);
+}
+
 std::string has_key_like_ours() {
-  return std::string(object_and_templates) +
-         ".exists(o, o.?metadata.?labels.orValue({}).exists(k, k.contains('onduct')) || "
-         "o.?metadata.?annotations.orValue({}).exists(k, k.contains('onduct')))";
+  return fmt::format("{}.exists(o, {} || {})", object_and_templates, any_key("o.?metadata.?labels", is_like_ours),
+                     any_key("o.?metadata.?annotations", is_like_ours));
 }
 
 json hint(const std::string& all_is_well, const std::string& message) {

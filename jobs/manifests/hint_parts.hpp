@@ -17,6 +17,16 @@ inline constexpr const char* object_and_templates =
     "[dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : "
     "dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)])";
 
+/// Hints search no map with more keys, and read only so many items of a list. The time of a loop in CEL grows with the
+/// square of its length: 40,000 turns take the API server 20 s.
+inline constexpr int most_checked = 1000;
+
+/// CEL: the key `k` may be meant for Konductor. This part of the name also finds "conductor" and "konducter".
+inline constexpr const char* is_like_ours = "k.contains('onduct')";
+
+/// CEL: the optional map has a key `k` that passes the test, and at most `most_checked` keys.
+std::string any_key(const std::string& map, const std::string& test);
+
 /// Returns a ClusterRole that allows nothing. It tells the warnings the labels and annotations of more kinds.
 nlohmann::json job_keys_role(std::span<const core::KindDeclaration> kinds);
 

@@ -38,12 +38,12 @@ json types_with_pods() {
 
 /// The API server evaluates nothing else for an ordinary Pod. A Pod with an owner is made from a template.
 json may_mean_to_wait() {
+  const auto has_our_note = any_key("o.?metadata.?annotations", fmt::format("k.startsWith('{}')", prefix));
   return core::named("has-a-gate-or-our-key",
                      fmt::format("!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && "
                                  "(has({0}.spec.schedulingGates) || (request.resource.group != 'batch' ? {3} : "
-                                 "[dyn(object), {1}, {0}].exists(o, "
-                                 "o.?metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{2}')))))",
-                                 requested_pod, requested_owner, prefix, has_key_like_ours()));
+                                 "[dyn(object), {1}, {0}].exists(o, {2})))",
+                                 requested_pod, requested_owner, has_our_note, has_key_like_ours()));
 }
 
 /// CEL: for each label that makes a Job wait, the scheduling gate that makes a Pod wait for the same.

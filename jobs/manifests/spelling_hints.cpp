@@ -78,11 +78,11 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
   // Another domain counts as a mistake only with one of our words. The CEL of Kubernetes 1.31 cannot flatten a list.
   variables.push_back(core::named(
       "unknownKeys",
-      fmt::format("variables.maps.map(m, m.filter(k, k.contains('onduct') && !(k in variables.inputKeys) && "
+      fmt::format("variables.maps.map(m, size(m) > {} ? '' : m.filter(k, {} && !(k in variables.inputKeys) && "
                   "!(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || "
                   "k.matches('konduct|sync[.]conduct') && '{}' + k.find('[^/]*$') in variables.inputKeys)).join(' "
                   "')).join(' ').findAll('[^ ]+')",
-                  prefix)));
+                  most_checked, is_like_ours, prefix)));
   // The API server drops a message of more than 5 KiB.
   spec["validations"].push_back(hint(
       "size(variables.unknownKeys) == 0",
@@ -132,14 +132,11 @@ std::string native_metadata() {
 }
 
 std::string has_key_like_ours_in(const std::string& metadata) {
-  return metadata +
-         ".exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, "
-         "m[?f].orValue({}).exists(k, k.contains('onduct'))))";
+  return fmt::format("{}.exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, {}))", metadata,
+                     any_key("m[?f]", is_like_ours));
 }
 
 std::string cel_items(const std::string& list) {
-  // needs_of() refuses a longer list. To check all items of 240 kB would take the API server many seconds.
-  constexpr int most_checked = 1000;
   return fmt::format(
       "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+', {2})"
       ".filter(i, i.matches('^[a-z][a-z0-9.-]*/'))",

@@ -115,7 +115,7 @@ std::vector<Mistake> other_mistakes() {
            "a label of Konductor on the driver or the executors limits nothing. Move it to metadata.labels, and set "
            "spec.template.suspend: true"},
           {{spark},
-           fmt::format("dyn(object).metadata.?annotations.orValue({{}}).exists(k, k.startsWith('{}'))", prefix),
+           any_key("dyn(object).metadata.?annotations", fmt::format("k.startsWith('{}')", prefix)),
            "the Spark Operator copies no annotations to the applications of a schedule, so those of Konductor have no "
            "effect. Remove them, or create the applications with a CronJob"},
           {{{"keda.sh", "v1alpha1", "scaledjobs"}},
