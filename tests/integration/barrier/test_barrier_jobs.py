@@ -1,6 +1,7 @@
 """Barriers and Jobs: retried pods are the participants that they were, whatever becomes of pods and operator meanwhile."""
 import time
 
+import pytest
 from harness.barriers import conditions, shown, status
 from harness.kinds import arrival, barrier, phase
 from harness.participants import index_of, job, kill, pods_of
@@ -17,6 +18,7 @@ def arrive_by(world, ns, pods, at="b"):
     create_all(world, ns, "arrivals", [of_pod(f"{at}-{p['metadata']['name']}", p, at) for p in pods])
 
 
+@pytest.mark.long
 def test_an_indexed_job_of_ten_of_which_three_are_retried_opens_at_ten_participants(world, operator, ns):
     world.api.create(ns, "barriers", barrier("b", 10, timeout="10m"))
     pod_exists(world, ns)
@@ -64,6 +66,7 @@ def test_pods_that_arrived_in_time_count_although_nobody_looked_until_later(worl
         assert (seen["phase"], seen["progress"]) == ("Open", "6/6"), seen
 
 
+@pytest.mark.long
 def test_a_participant_is_the_same_for_the_next_operator_although_its_pod_is_gone(world, ns):
     pod_exists(world, ns)
     world.api.create(ns, "barriers", barrier("b", 3))

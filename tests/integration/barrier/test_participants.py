@@ -42,6 +42,7 @@ def test_a_retried_pod_of_an_indexed_job_is_the_same_participant(world, operator
     shown(world, ns, "meetings", "m", phase="Begun", present=2)
 
 
+@pytest.mark.long
 def test_a_job_of_one_completion_is_one_participant_also_by_the_printed_role(world):
     with operator_user(world, "operator-that-counts") as kubeconfig, world.operator(kubeconfig=kubeconfig) as operator, world.namespace() as ns:
         world.api.create(ns, "meetings", meeting("m", 2))
@@ -117,6 +118,7 @@ def test_who_names_itself_is_not_looked_up(world, operator, ns):
     shown(world, ns, "meetings", "m", present=2, phase="Begun")
 
 
+@pytest.mark.long
 def test_a_participant_stays_who_it_was_for_the_next_operator(world, ns):
     pod_exists(world, ns)
     world.api.create(ns, "meetings", meeting("m", 2))

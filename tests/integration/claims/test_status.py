@@ -7,6 +7,7 @@ import tempfile
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
 from go_program import go_program
 from harness import kinds
 from harness.checks import condition
@@ -200,6 +201,7 @@ def test_gitops_tools_judge_each_state_of_each_kind(world: World) -> None:
             wait_until_judged(world, ns, {"Semaphore/free": BUSY, "Lease/free": BUSY, "Barrier/open": (*GOOD, "Current")})
 
 
+@pytest.mark.long
 def test_argo_cd_takes_a_job_for_healthy_only_when_it_is_complete(world: World) -> None:
     def until(name: str, status: str, words: str = "") -> str:
         seen = lambda: verdicts(world, jobs.ns, "jobs")[f"Job/{name}"]

@@ -87,6 +87,7 @@ def test_all_types_share_one_semaphore_in_their_order(world, jobs):
         wait_for("the watch has shown each grant", lambda: len(holders_over_time(list(permits.events), one_at_a_time)) == len(line))
 
 
+@pytest.mark.long
 def test_the_manifests_of_the_manual_wait_and_start(world, jobs):
     for page, kinds in (("spark", [SparkApplication]), ("kubeflow", [TrainJob, PyTorchJob, MPIJob])):
         text = "---\n".join(block for language, block in BLOCK.findall((ROOT / f"docs/frameworks/{page}.md").read_text()) if language == "yaml")
@@ -133,6 +134,7 @@ def test_a_place_stays_taken_between_two_pods(jobs):
         assert one.granted() and not one.is_held(), one
 
 
+@pytest.mark.long
 def test_a_pause_and_an_eviction_keep_the_permit_and_a_stop_frees_it(jobs):
     """One test, because a place is free ten seconds after a start at the earliest."""
     paused = Workflow(jobs).create(own_semaphore(jobs)).run().end_pods().patch(Workflow.hold()).until_event("Paused: ")

@@ -2,6 +2,7 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+import pytest
 from harness.client import end_of, kondctl, until_said
 from harness.jobs import starting_jobs
 from harness.pipelines import follower
@@ -41,6 +42,7 @@ def test_a_well_known_type_opens_and_fails_a_gate_by_its_row(world: World, ns: s
             assert [end_of(process)[0] for process in waiters] == [code, code]
 
 
+@pytest.mark.long
 def test_each_waiter_is_told_of_a_guess(world: World) -> None:
     with starting_jobs(world) as jobs, one_object(world, jobs.ns, f"{jobs.ns}.example.com", "Gizmo") as status:
         ns, name = jobs.ns, f"gizmo.{jobs.ns}.example.com/x"

@@ -8,6 +8,7 @@ from harness.world import Operator, World, wait_for
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_a_job_that_failed_once_and_then_completes_opens_it(world: World, operator: Operator, ns: str) -> None:
     world.api.create(ns, "gates", gate("g", {"job": "load"}))
     a_job(world, ns, "load", backoffLimit=1)

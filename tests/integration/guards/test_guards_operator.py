@@ -5,6 +5,7 @@ import pathlib
 import re
 import shutil
 
+import pytest
 from harness.checks import condition
 from harness.credentials import until_access, user
 from harness.gates import gate
@@ -155,6 +156,7 @@ def test_the_operator_reads_and_writes_no_lock_but_its_own(world: World) -> None
             until_access(world, "kube-node-lease", NAME, verb, "leases.coordination.k8s.io", allowed=False)
 
 
+@pytest.mark.long
 def test_the_command_of_the_messages_restores_a_role_that_somebody_has_edited(world: World) -> None:
     def role() -> dict:
         return json.loads(world.kubectl("get", "clusterrole", "konductor-operator.semaphore", "-o", "json").stdout)

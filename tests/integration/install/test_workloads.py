@@ -106,6 +106,7 @@ def test_names_and_values_of_a_row_stay_text_in_its_policy(world: World, ns: str
         world.kubectl("delete", "crd/oddities.odd.example.com", check=False)
 
 
+@pytest.mark.long
 def test_only_types_that_are_turned_on_get_rights_and_the_others_get_advice(world: World, ns: str) -> None:
     installed = objects(world, kustomized(world, "jobs", "jobs/workloads/trainjob"))
     ours = [one for (kind, name), one in installed.items()

@@ -40,6 +40,7 @@ def test_parallelism_cannot_be_raised_beyond_the_permits(world: World) -> None:
         world.api.patch(jobs.ns, "jobs", "elastic", {"spec": {"parallelism": 1, "completions": 1}})
 
 
+@pytest.mark.long
 def test_priorities_order_the_jobs_and_can_be_changed(world: World) -> None:
     with starting_jobs(world) as jobs:
         jobs.create(job("first"))
@@ -55,6 +56,7 @@ def test_priorities_order_the_jobs_and_can_be_changed(world: World) -> None:
             jobs.succeed(name)
 
 
+@pytest.mark.long
 def test_a_team_at_its_own_limit_does_not_hold_up_another(world: World) -> None:
     with starting_jobs(world, permits=2) as jobs:
         for team in ("team-a", "team-b"):
@@ -69,6 +71,7 @@ def test_a_team_at_its_own_limit_does_not_hold_up_another(world: World) -> None:
         until_reason(jobs, "team-a-49", "it waits behind other Jobs")
 
 
+@pytest.mark.long
 def test_a_job_keeps_no_permit_while_its_window_is_closed(world: World) -> None:
     def window(permits: int) -> None:
         world.api.patch(jobs.ns, "semaphores", "switch", {"spec": {"permits": permits}})

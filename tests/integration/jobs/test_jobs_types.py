@@ -4,6 +4,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import pytest
 from harness.jobs import LABEL, job, starting_jobs
 from harness.world import World, wait_for
 
@@ -21,6 +22,7 @@ def jobset(name: str) -> str:
                        "spec": {"suspend": True, "replicatedJobs": []}})
 
 
+@pytest.mark.long
 def test_jobsets_run_one_after_the_other(world: World) -> None:
     # The type is installed while `konductor jobs` runs.
     with starting_jobs(world) as jobs:

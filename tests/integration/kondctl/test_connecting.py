@@ -213,6 +213,7 @@ def test_at_a_terminal_a_plugin_may_ask(world):
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_a_login_has_the_time_that_it_needs_and_shows_its_code_at_once(world):
     pem = dict(zip(("clientCertificateData", "clientKeyData"), certificate(world, "by-exec", ADMINISTRATORS)))
     plugin = Plugin(world, "echo 'type in ABCD' >&2; sleep 11; cat answer")  # longer than a request may take
@@ -232,6 +233,7 @@ def test_a_login_has_the_time_that_it_needs_and_shows_its_code_at_once(world):
 
 
 @pytest.mark.alone
+@pytest.mark.long
 def test_a_timeout_is_kept_while_a_plugin_hangs(world):
     plugin = Plugin(world, "sleep 1000 & sleep 1000")
     config = Kubeconfig(world).with_exec(plugin.file)

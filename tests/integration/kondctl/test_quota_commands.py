@@ -5,6 +5,7 @@ import json
 import sys
 import time
 
+import pytest
 from harness.jobs import starting_jobs
 from harness.kinds import ONCE, POOL, RATE_LIMIT, SEMAPHORE, phase
 from harness.pipelines import needing, until_reason
@@ -101,6 +102,7 @@ def test_an_item_of_with_that_lacks_its_key_is_told_how_to_write_it(world, ns, o
         assert f"{other}/NAME,key=KEY" in first.kondctl("run", "--key=a", f"--with={other}/q", "--", "true", expect=5).stderr
 
 
+@pytest.mark.long
 def test_a_key_goes_only_to_the_needs_that_take_one(world):
     with starting_jobs(world, permits=9) as jobs:
         make = lambda kind, name, **spec: Primitive(world, jobs.ns, kind, name).create(**spec)
@@ -164,6 +166,7 @@ def test_a_failure_beside_another_run_gets_its_warning(world, ns, operator):
     wait_for("the Warning", lambda: "RunFailed" in world.kubectl("get", "events", "-n", ns).stdout)
 
 
+@pytest.mark.long
 def test_older_crds_drop_no_flag_in_silence(world, ns):
     crd = lambda plural: f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{plural}.sync.konductor.io"
     once, api = Primitive(world, ns, ONCE).create(), Primitive(world, ns, RATE_LIMIT, "api").create(**SLOW, maxPause="1h")

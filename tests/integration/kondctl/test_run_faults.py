@@ -93,6 +93,7 @@ def full_pipe():
         os.close(write)
 
 
+@pytest.mark.long
 def test_words_that_nobody_reads_hold_nothing_up(world, operator, ns):
     with proxy_to(world.api.host.port) as proxy, full_pipe() as full:
         world.api.create(ns, "semaphores", semaphore("q", 1))

@@ -136,6 +136,7 @@ def test_sessions_are_waited_for_one_by_one(world, operator, ns):
         assert "leave out --session" in kondctl(world, ns, "meeting", verb, "once", "--session", "1", expect=2).stderr
 
 
+@pytest.mark.long
 def test_a_participant_is_named_by_flag_environment_pod_or_holder(world, operator, ns):
     world.api.create(ns, "meetings", meeting("m", 50))
     pod_exists(world, ns)
@@ -309,6 +310,7 @@ def test_cut_connections_are_not_noticed(world, operator, ns):
         assert code == 0 and "trying again" not in err, f"{code}: {out}{err}"
 
 
+@pytest.mark.long
 def test_nobody_answers_is_said_once(world, ns):
     world.api.create(ns, "meetings", meeting("m", 1))
     assert came(world, ns, "m", "--seat", "1")["claim"], "to join needs no operator"

@@ -34,6 +34,7 @@ def test_a_timeout_names_the_rate_that_was_lacking(world, ns, operator):
     first.kondctl("take")
 
 
+@pytest.mark.long
 def test_a_job_keeps_only_its_own_units_from_others(world):
     with starting_jobs(world) as jobs:
         first, second = slow_rate(world, jobs.ns, "a", 3), slow_rate(world, jobs.ns, "b", 1, limit=0)
@@ -48,6 +49,7 @@ def test_a_job_keeps_only_its_own_units_from_others(world):
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_all_callers_of_two_rates_with_a_backlog_start_within_the_bounds(world, ns, operator):
     rates = {name: Primitive(world, ns, RATE_LIMIT, name).create(limit=1, per="1s") for name in "ab"}
 

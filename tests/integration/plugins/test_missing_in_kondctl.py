@@ -46,6 +46,7 @@ def test_why_does_not_blame_a_correct_job(scene, world, plugins):
         scene.why("job/typo", "InvalidRequest")
 
 
+@pytest.mark.long
 def test_lists_and_commands_name_the_plugin(scene, world):
     assert LACK in scene.kondctl("top", "--once").stdout and LACK in scene.kondctl("status", "--waiting").stderr
     done = scene.kondctl("status", "-o", "json")

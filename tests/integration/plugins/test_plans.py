@@ -232,6 +232,7 @@ def test_a_right_that_comes_back_is_used(world):
         wait_for("it is ready", operator.is_ready)
 
 
+@pytest.mark.long
 def test_readyz_and_a_metric_say_that_the_operator_may_not_write_a_status(world):
     name, right = "operator-that-reads", "semaphores/status"
     with behind_a_proxy(world, name) as (operator, _, role, set_rules), world.namespace() as ns:
@@ -258,6 +259,7 @@ def test_what_cannot_be_read_is_not_taken_for_absent(world):
         wait_for("it is granted", lambda: phase(world.api.get(ns, "permits", "p")) == "Granted")
 
 
+@pytest.mark.long
 def test_a_short_outage_is_over_for_readyz_when_it_is_over(world):
     with behind_a_proxy(world, "operator-cut-off") as (operator, proxy, _, _):
         proxy.refuses = True

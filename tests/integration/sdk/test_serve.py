@@ -65,6 +65,7 @@ def test_wrong_lines_get_their_cause_and_disturb_no_call(world, operator, ns):
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_few_requests_are_in_flight_and_no_renewal_waits_for_them(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 100))
     with http_proxy(world, world.kubeconfig) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:
@@ -141,6 +142,7 @@ def test_user_who_may_not_watch_polls_and_one_without_rights_gets_the_command(wo
 
 
 @pytest.mark.waits
+@pytest.mark.long
 def test_claims_that_were_given_up_during_an_outage_are_deleted_after_it(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     with proxy_to(world.api.host.port) as proxy, serving(world, ns, Kubeconfig(world).to(proxy.url)) as served:

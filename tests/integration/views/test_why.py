@@ -99,6 +99,7 @@ def test_answers_for_a_claim_and_a_primitive(scene):
     db.until(last, "Granted")
 
 
+@pytest.mark.long
 def test_names_a_failed_job_once_with_the_jobs_that_it_stops(scene):
     again = [plain("load"), follower("transform", "job/load"), follower("report", "job/transform")]
     scene.create(*again, follower("patient", "job/load", on_failure="Wait"))
@@ -123,6 +124,7 @@ def test_names_a_failed_job_once_with_the_jobs_that_it_stops(scene):
     scene.pod("transform")
 
 
+@pytest.mark.long
 def test_names_what_does_not_exist(scene):
     scene.create(job("typo", {LABEL: "qq"}), follower("report", "job/laod"), plain("load"))
     scene.succeed("load")
@@ -139,6 +141,7 @@ def test_names_labels_that_no_job_has(scene):
     scene.cure(scene.why("gate/shards", "NotFound").says("app=shrad"), "job/report", edit="s/app=shrad/app=shard/")
 
 
+@pytest.mark.long
 def test_names_the_pod_that_keeps_the_claim_of_a_deleted_job(scene):
     scene.create(job("backup"))
     left = scene.pod("backup")["metadata"]["name"]
@@ -259,6 +262,7 @@ def test_names_all_in_a_deadlock_of_two_pods(scene):
 
 
 @pytest.mark.parametrize(("wanted", "is_deadlock"), [(1, False), (2, True)])
+@pytest.mark.long
 def test_a_circle_is_a_deadlock_only_if_the_holder_outside_cannot_free_enough(scene, wanted, is_deadlock):
     lock, db = scene.primitive("lock", LEASE), scene.primitive("db", permits=2)
     one, two = scene.running_pod("one"), scene.running_pod("two")
@@ -322,6 +326,7 @@ def test_names_a_limit_that_is_paused_or_too_low(scene):
     scene.cure(greedy, edit='s/permits: "3"/permits: "1"/')
 
 
+@pytest.mark.long
 def test_names_a_job_that_asks_wrongly_or_not_at_all(scene):
     scene.create(job("wrong", annotations={PREFIX + "permits": "two"}), job("misspelled", {PREFIX + "semaphor": "q"}), job("parked", {}))
     scene.q.edit(permits=3)
@@ -332,6 +337,7 @@ def test_names_a_job_that_asks_wrongly_or_not_at_all(scene):
     scene.cure(scene.why("job/patient", "Suspended"), edit="s/suspend: true/suspend: false/", then=lambda: scene.succeed("parked"))
 
 
+@pytest.mark.long
 def test_follows_the_chain_into_another_namespace(scene):
     with scene_in(scene.world, scene.system) as home:
         home.holds(home.primitive("shared", allowedNamespaces=ALL), home.running_pod("owner"))

@@ -160,6 +160,7 @@ def test_names_the_failed_job_whose_result_is_awaited(scene):
     assert "broken" not in scene.why("job/report", "InProgress").says("job/migrate has asked for it, and has failed").text
 
 
+@pytest.mark.long
 def test_names_a_holder_whose_image_is_missing(scene):
     scene.create(job("holder"))
     scene.pod("holder")
@@ -169,6 +170,7 @@ def test_names_a_holder_whose_image_is_missing(scene):
     scene.cure(scene.why("job/next", "PodNotRunning").says("ImagePullBackOff"))
 
 
+@pytest.mark.long
 def test_names_a_holder_whose_service_account_is_missing(scene):
     holder = job("holder")
     holder["spec"]["template"]["spec"]["serviceAccountName"] = "gone"
@@ -181,6 +183,7 @@ def test_names_a_holder_whose_service_account_is_missing(scene):
     scene.cure(answer, meanwhile=lambda: [scene.end(one) for one in scene.pods("holder")], timeout=90)
 
 
+@pytest.mark.long
 def test_names_a_holder_whose_work_has_ended_beside_a_proxy(scene):
     holder = job("holder")
     holder["spec"]["template"]["spec"]["containers"].append({"name": "istio-proxy", "image": "none"})

@@ -38,6 +38,7 @@ def until_open(scene, name):
     wait_for(f"the gates of {name} are open", lambda: name in open_pods(scene))
 
 
+@pytest.mark.long
 def test_all_views_show_gated_pods_without_a_claim(world, scene):
     scene.primitive("short", lifetime="TTL")
     scene.create(plain("migrate"))
@@ -67,6 +68,7 @@ def test_all_views_show_gated_pods_without_a_claim(world, scene):
 
 @pytest.mark.parametrize(("replicas", "cure"), [(2, "maxUnavailable"), (3, "Recreate"), pytest.param(2, "until: Ready", marks=pytest.mark.long),
                                                 pytest.param(2, "room for 3 Pods", marks=pytest.mark.long)])
+@pytest.mark.long
 def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas, cure):
     def runs_only(image):
         """Plays the kubelet meanwhile."""
@@ -97,6 +99,7 @@ def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas
 @pytest.mark.parametrize(("reason", "spec", "asked", "edit"), [
     ("CannotBeDisplaced", {"perKey": {"permits": 1, "whenBusy": "KeepNewest"}}, {"key": "main"}, "s/KeepNewest/Queue/"),
     ("ExceedsLimit", {}, {"permits": "2"}, "s/permits:.1/&0/")], ids=["newest", "limit"])
+@pytest.mark.long
 def test_a_refused_pod_goes_on_after_the_cure(scene, reason, spec, asked, edit):
     scene.q.edit(**spec)
     create(scene, "p", Q, **asked)
@@ -114,6 +117,7 @@ def test_a_holder_that_never_gets_ready_leaves_after_the_cure(scene):
     until_open(scene, "next")
 
 
+@pytest.mark.long
 def test_pods_of_a_throttled_key_give_their_permit_back_and_start_in_the_end(scene):
     rate = scene.primitive("api", RATE_LIMIT, limit=36000, per="1h", burst=10, perKey={"limit": 1})
     scene.kondctl("ratelimit", "take", "api", "--key", "a", "--wait")
