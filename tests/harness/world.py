@@ -320,7 +320,8 @@ class World:
 
     def down(self):
         subprocess.run([self.cluster, "down", "--dir", str(self.cluster_dir)], check=False, stdout=subprocess.DEVNULL)
-        shutil.rmtree(self.first_dir, ignore_errors=True)
+        # pytest-rerunfailures 10.2 spins in a thread for each worker that has ended. Beside those, shutil.rmtree takes minutes.
+        subprocess.run(["rm", "-rf", "--", self.first_dir], check=False)
 
     @contextlib.contextmanager
     def another_cluster(self, folder, *flags, timeout=60):
