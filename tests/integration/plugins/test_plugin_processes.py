@@ -90,7 +90,6 @@ def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, 
 @pytest.mark.parametrize(("bad", "words"), [("spins", "hangs: it used more than 1 s of processor time"),
                                             pytest.param("endless", "hangs: it slept for 4 s", marks=pytest.mark.long)],
                          ids=["spins", "endless"])
-@pytest.mark.long
 def test_a_plugin_that_hangs_pauses_the_others_once(world: World, bad: str, words: str) -> None:
     plugins = folder(world, f"with-{bad}", bad)
     with lamps(world, plugins), world.operator(plugin_dir=plugins) as operator, world.namespace() as ns:

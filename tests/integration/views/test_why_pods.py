@@ -68,7 +68,6 @@ def test_all_views_show_gated_pods_without_a_claim(world, scene):
 
 @pytest.mark.parametrize(("replicas", "cure"), [(2, "maxUnavailable"), (3, "Recreate"), pytest.param(2, "until: Ready", marks=pytest.mark.long),
                                                 pytest.param(2, "room for 3 Pods", marks=pytest.mark.long)])
-@pytest.mark.long
 def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas, cure):
     def runs_only(image):
         """Plays the kubelet meanwhile."""
