@@ -10,7 +10,7 @@ import pytest
 
 from harness.world import ROOT, Operator, World
 
-V0_1_0, V0_2_0, V0_3_0, V0_4_0 = COMMITS = "f63b314", "4df69e3", "f88f4ee6", "f18a99e6"
+V0_1_0, V0_2_0, V0_3_0, V0_4_0, V0_5_0 = COMMITS = "f63b314", "4df69e3", "f88f4ee6", "f18a99e6", "373cff9f"
 Test = Callable[[World], None]
 
 

@@ -18,6 +18,7 @@ from harness.releases import (
     V0_2_0,
     V0_3_0,
     V0_4_0,
+    V0_5_0,
     Release,
     crds_as_before,
     with_each_release,
@@ -35,6 +36,8 @@ pytestmark = pytest.mark.main
 #        reader and a waiting writer; a running Job with an item, and a Job and a Gate that wait for it.
 # 0.4.0: a Semaphore whose key has an override; a Once with 110 keys that are done; a Pool that rotates; a RateLimit whose key has used
 #        its burst; a Semaphore with a started and a gated Pod.
+# 0.5.0: a RateLimit in debt; a Semaphore that remembers the newest work of a key; an expired permit whose Pod runs; a Lease with a
+#        running and a waiting Job.
 STORED = ROOT / "tests/integration/stored"
 NS, OTHER_NS = "team-a", "team-b"  # of the stored objects; kondctl finds a holder's claim by the namespace's name
 # By kind of primitive: the flags of `kondctl KIND create`, and the phase that the operator gives the new object.
@@ -244,10 +247,14 @@ def rwlock_goes_on(world: World) -> None:
     is_next(world, "rwlockclaims", "w", after_token=351001, before="r2")
 
 
+def slow_down(world: World, rate: str) -> None:
+    """From one unit a day to one a month. Then 1,000 used units take 84 years to come back, so today's date does not matter."""
+    world.api.patch(NS, "ratelimits", rate, {"spec": {"per": "744h"}})
+    wait_for("the operator has the new period", lambda: world.api.get(NS, "ratelimits", rate)["status"]["observedGeneration"] == 2)
+
+
 def rate_goes_on(world: World) -> None:
-    """The burst of 1,000 was used on 2026-12-30. With one unit a month it takes 84 years to come back."""
-    world.api.patch(NS, "ratelimits", "yearly", {"spec": {"per": "744h"}})
-    wait_for("the operator has the new period", lambda: world.api.get(NS, "ratelimits", "yearly")["status"]["observedGeneration"] == 2)
+    slow_down(world, "yearly")
     kondctl(world, NS, "ratelimit", "take", "yearly", "--count", "1000", expect=3)
 
 
@@ -279,8 +286,7 @@ def goes_on_from_0_4_0(world: World) -> None:
         assert world.kondctl("-n", NS, "once", "run", "tenants", "--key", key, "--", "echo", "ran", check=True).stdout == output
     assert world.kondctl("-n", NS, "pool", "run", "boards", "--", "printenv", "KONDUCTOR_ITEM", check=True).stdout == "b2\n"
 
-    world.api.patch(NS, "ratelimits", "hosts", {"spec": {"per": "744h"}})  # as in rate_goes_on()
-    wait_for("the operator has the new period", lambda: world.api.get(NS, "ratelimits", "hosts")["status"]["observedGeneration"] == 2)
+    slow_down(world, "hosts")
     for key, code in (("a.example", 3), ("b.example", 0)):
         kondctl(world, NS, "ratelimit", "take", "hosts", "--key", key, "--count", "1000", expect=code)
 
@@ -291,7 +297,28 @@ def goes_on_from_0_4_0(world: World) -> None:
     assert int(second()["metadata"]["annotations"]["sync.konductor.io/token"]) > 517001
 
 
-GOES_ON = {V0_1_0: goes_on_from_0_1_0, V0_2_0: goes_on_from_0_2_0, V0_3_0: goes_on_from_0_3_0, V0_4_0: goes_on_from_0_4_0}
+def goes_on_from_0_5_0(world: World) -> None:
+    slow_down(world, "tokens")
+    kondctl(world, NS, "ratelimit", "take", "tokens", expect=3)
+
+    deploy = lambda created: world.kondctl("-n", NS, "semaphore", "run", "deploy", "--key", "main", "--work-created", created, "--", "true")
+    older, newer = deploy("2027-01-02T11:59:00Z"), deploy("2027-01-02T12:01:00Z")
+    assert (older.returncode, newer.returncode) == (5, 0) and "newer work" in older.stderr, (older, newer)
+
+    reports_expired = lambda: any((one["type"], one["status"]) == ("HolderExpired", "True")
+                                  for one in world.api.get(NS, "semaphores", "api")["status"]["conditions"])
+    assert reports_expired()
+    world.api.end_pod(NS, "slow")
+    wait_for("the condition ends with the Pod", lambda: not reports_expired())
+
+    jobs = Jobs(world, NS)
+    assert not jobs.pods("second")
+    jobs.succeed("first")
+    assert int(jobs.pod("second")["metadata"]["annotations"]["sync.konductor.io/token"]) > 507001
+
+
+GOES_ON = {V0_1_0: goes_on_from_0_1_0, V0_2_0: goes_on_from_0_2_0, V0_3_0: goes_on_from_0_3_0, V0_4_0: goes_on_from_0_4_0,
+           V0_5_0: goes_on_from_0_5_0}
 
 
 def opens_whole(world: World, commit: str) -> None:
@@ -314,6 +341,10 @@ def test_what_0_3_0_stored_opens_whole(world: World) -> None:
 
 def test_what_0_4_0_stored_opens_whole(world: World) -> None:
     opens_whole(world, V0_4_0)
+
+
+def test_what_0_5_0_stored_opens_whole(world: World) -> None:
+    opens_whole(world, V0_5_0)
 
 
 def former_and_todays(world: World, release: Release) -> tuple[Installation, Installation]:
