@@ -4,6 +4,7 @@
 #include "tests/support/run_coroutine.hpp"
 #include "tests/support/tls_server.hpp"
 
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
@@ -68,12 +69,18 @@ class Exec : public testing::Test {
   }
   /// Runs the loop until there is such a file with a line in it.
   std::string await_line(const std::string& name) {
-    for (int tries = 0; tries < 1000 && lines(name).empty(); ++tries) context_.run_one_for(10ms);
+    for (int tries = 0; tries < 1000 && lines(name).empty(); ++tries) run_a_moment();
     return lines(name).empty() ? "" : lines(name).front();
   }
   bool ends(const std::string& pid) {
-    for (int tries = 0; tries < 1000 && is_alive(pid); ++tries) context_.run_one_for(10ms);
+    for (int tries = 0; tries < 1000 && is_alive(pid); ++tries) run_a_moment();
     return !is_alive(pid);
+  }
+  // A context without work would return at once.
+  void run_a_moment() {
+    context_.restart();
+    const auto work = boost::asio::make_work_guard(context_);
+    context_.run_one_for(10ms);
   }
 
   tests::TemporaryFolder folder_;
