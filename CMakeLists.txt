@@ -8,7 +8,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 option(KONDUCTOR_BUILD_TESTS "Build the test suites" ON)
-option(KONDUCTOR_BUILD_FAULTS "With the tests, build a simulation for each deliberate fault (g++ only)" OFF)
+option(KONDUCTOR_BUILD_FAULTS "With the tests, build a simulation for each deliberate fault" OFF)
 option(KONDUCTOR_PORTABLE "Programs that run on distributions with another yaml-cpp, spdlog or fmt than this one" OFF)
 option(KONDUCTOR_BUILD_FUZZERS "Build the fuzz targets (clang only): the preset fuzz" OFF)
 option(CMAKE_UNITY_BUILD "Compile several sources of a library as one file" ON)
@@ -21,8 +21,10 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 24)
-# A deliberate fault replaces functions when it is linked. g++ allows for that only if they are visible.
-if(NOT KONDUCTOR_BUILD_FAULTS)
+# A deliberate fault replaces functions when it is linked. So the compiler must not inline them into their callers.
+if(KONDUCTOR_BUILD_FAULTS)
+  add_compile_options(-fsemantic-interposition)
+else()
   set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 endif()
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
@@ -32,13 +34,14 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
   OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 
-# No directory of the machine that builds is in what is shipped, so two clones give the same bytes.
-add_compile_options("$<$<CONFIG:Release>:-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.>")
+# Two clones give the same bytes in a release, and share their objects in ccache.
+add_compile_options("$<IF:$<CONFIG:Release>,-ffile-prefix-map,-fmacro-prefix-map>=${PROJECT_SOURCE_DIR}=.")
 
 find_program(KONDUCTOR_CCACHE ccache)
 if(KONDUCTOR_CCACHE AND NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_C_COMPILER_LAUNCHER ${KONDUCTOR_CCACHE})
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${KONDUCTOR_CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+    CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1 ${KONDUCTOR_CCACHE})
+  set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 endif()
 
 find_package(Boost 1.81 CONFIG REQUIRED)
@@ -51,17 +54,19 @@ find_package(fmt REQUIRED)
 find_package(CLI11 2.1 REQUIRED)
 include(packaging/portable_libraries.cmake)
 
-# Linked PRIVATE by every target of the project, never by what it exports. With KONDUCTOR_STRICT=1 the presets for tests make errors of them.
+# Linked PRIVATE by every target of the project, never by what it exports.
 # g++ 12 takes the small buffer of a std::string for all of it, and where <string> is precompiled it says so; with -O2 it
 # takes an empty std::optional for an uninitialized one. In a unity build g++ takes each source for a header, and so warns of a
-# coroutine that has a local type in its frame.
+# coroutine that has a local type in its frame. Clang warns that libstdc++'s stable_sort calls a deprecated function.
 add_library(konductor_warnings INTERFACE)
 target_compile_options(konductor_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wcast-align -Wformat=2
   $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual -Wold-style-cast>
   $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-subobject-linkage>
+  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
   $<$<AND:$<CONFIG:Release>,$<COMPILE_LANG_AND_ID:CXX,GNU>>:-Wno-maybe-uninitialized>)
 
+include(packaging/precompiled.cmake)
 include(packaging/library.cmake)
 add_subdirectory(plugin-api)
 add_subdirectory(kube)

@@ -110,8 +110,7 @@ konductor_library(kondctl_claim
     wait/wait_machine.hpp
     wait/wait_words.hpp
   LINK konductor::core_decision konductor::core_observe
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_terminal
   SOURCES
@@ -186,8 +185,7 @@ konductor_library(kondctl_terminal
     tables/table.hpp
     tables/version_table.hpp
   LINK konductor::kondctl_claim
-  LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_verify
   SOURCES
@@ -201,8 +199,7 @@ konductor_library(kondctl_verify
     verify/tables.hpp
     verify/world.hpp
   LINK konductor::kondctl_terminal konductor::core_loader
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)
 
 # The dashboard's files become pairs of a name and a content.
 file(GLOB dashboard_files CONFIGURE_DEPENDS why/dashboard/*.html why/dashboard/*.css why/dashboard/*.js why/dashboard/*.svg)
@@ -294,8 +291,7 @@ konductor_library(kondctl_views
     why/views/waiting_list.hpp
     why/views/why_answer.hpp
   LINK konductor::kondctl_terminal konductor::core_manifests konductor::jobs_claims
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)
 target_include_directories(konductor_kondctl_views PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/embedded)
 
 konductor_library(kondctl_check
@@ -314,8 +310,7 @@ konductor_library(kondctl_check
     check/permissions.hpp
     check/report.hpp
   LINK konductor::kondctl_views konductor::jobs_manifests
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_history
   SOURCES
@@ -333,8 +328,7 @@ konductor_library(kondctl_history
     history/log_reader.hpp
     history/query.hpp
   LINK konductor::kondctl_terminal konductor::core_history
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)
 
 konductor_library(kondctl_os
   SOURCES
@@ -364,7 +358,7 @@ konductor_library(kondctl_os
     os/signals.hpp
     os/stray_processes.hpp
   LINK konductor::kube_os
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)
 
 konductor_library(kondctl
   SOURCES
@@ -473,7 +467,7 @@ konductor_library(kondctl
     why/survey.hpp
   LINK konductor::kondctl_check konductor::kondctl_history konductor::kondctl_verify konductor::kondctl_os konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)
 konductor_unity_batches(konductor_kondctl 16) # coroutines take the compiler more memory
 target_compile_definitions(konductor_kondctl PRIVATE KONDCTL_VERSION="${PROJECT_VERSION}")
 

@@ -33,21 +33,12 @@ target_include_directories(konductor_test_settings INTERFACE ${PROJECT_SOURCE_DI
 target_link_libraries(konductor_test_settings INTERFACE GTest::gmock nlohmann_json::nlohmann_json konductor_warnings)
 target_compile_options(konductor_test_settings INTERFACE $<$<CONFIG:Release>:-O0>)
 
-# The test programs are compiled with -fPIE, and a precompiled header fits only the same flags.
-function(konductor_test_library name)
-  add_library(${name} STATIC ${ARGN})
-  target_link_libraries(${name} PRIVATE konductor_test_settings)
-  set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-  target_compile_options(${name} PRIVATE -fPIE)
-  konductor_compile_at_once(${name})
-endfunction()
+konductor_precompiled_header(tests LINK konductor_test_settings)
 
-konductor_test_library(konductor_test_pch support/gtest_pch.cpp)
-target_precompile_headers(konductor_test_pch PRIVATE <gtest/gtest.h> <gmock/gmock.h> <nlohmann/json.hpp>)
-
-konductor_test_library(konductor_test_objects support/objects.cpp support/view_events.cpp)
+add_library(konductor_test_objects STATIC support/objects.cpp support/view_events.cpp)
 target_link_libraries(konductor_test_objects PUBLIC konductor::core_model)
-target_precompile_headers(konductor_test_objects REUSE_FROM konductor_test_pch)
+konductor_use_precompiled(konductor_test_objects tests)
+konductor_compile_at_once(konductor_test_objects)
 
 # konductor_test(NAME name SOURCES ... LINK ... [LABEL unit|unit_io|sim|worlds])
 function(konductor_test)
@@ -58,9 +49,8 @@ function(konductor_test)
   add_executable(${arg_NAME} ${arg_SOURCES})
   target_link_libraries(${arg_NAME} PRIVATE ${arg_LINK} GTest::gtest_main konductor_test_settings)
   konductor_compile_at_once(${arg_NAME})
-  # The JSON library would bring unoptimized code along, which the linker takes in place of the product's.
-  if(NOT arg_LABEL STREQUAL "worlds")
-    target_precompile_headers(${arg_NAME} REUSE_FROM konductor_test_pch)
+  if(NOT arg_LABEL STREQUAL "worlds") # the preset sim builds no other suites, and for these two the header does not pay
+    konductor_use_precompiled(${arg_NAME} tests)
   endif()
   add_dependencies(suites ${arg_NAME})
   if((CMAKE_CXX_FLAGS MATCHES "-fsanitize" OR CMAKE_CROSSCOMPILING) AND arg_LABEL STREQUAL "unit")

@@ -28,5 +28,4 @@ konductor_library(core_decision
     running_pods.hpp
     turns.hpp
   LINK konductor::core_model
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -5,7 +5,7 @@ konductor_library(core_watches
     observed_watches.hpp
   LINK konductor::kube_http konductor::core_observe
   LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)
 
 # A library of its own, because kondctl has no log.
 konductor_library(core_process
@@ -30,5 +30,5 @@ konductor_library(core_process
     watch_trouble.hpp
   LINK konductor::kube_http konductor::core_manifests konductor::core_history
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)
 target_compile_definitions(konductor_core_process PRIVATE KONDUCTOR_VERSION="${PROJECT_VERSION}")

@@ -4,5 +4,4 @@ konductor_library(core_history
   HEADERS
     history_line.hpp
   LINK konductor::core_model
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

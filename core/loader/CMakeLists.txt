@@ -48,6 +48,5 @@ konductor_library(core_loader
     wire_input.hpp
     wire_output.hpp
   LINK konductor::core_manifests konductor::plugin_api
-  LINK_PRIVATE nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS}
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
 target_compile_definitions(konductor_core_loader PRIVATE BOOST_DLL_USE_STD_FS)

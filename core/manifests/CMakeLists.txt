@@ -33,5 +33,4 @@ konductor_library(core_manifests
     schema_parts.hpp
     yaml_printer.hpp
   LINK konductor::core_model
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>) # those of kube_values have the flags of simulated code
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -53,5 +53,4 @@ konductor_library(core_model
     user_annotation.hpp
     wait_verdict.hpp
   LINK konductor::kube_client
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -18,5 +18,4 @@ konductor_library(core_observe
     watch_group.hpp
     watch_target.hpp
   LINK konductor::core_model
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -28,5 +28,4 @@ konductor_library(jobs_claims
     watched_primitive.hpp
     work_order.hpp
   LINK konductor::jobs_workloads konductor::core_decision
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

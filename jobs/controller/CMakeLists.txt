@@ -40,5 +40,4 @@ konductor_library(jobs_controller
     termination_check.hpp
     workload_writer.hpp
   LINK konductor::jobs_claims
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

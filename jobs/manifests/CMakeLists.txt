@@ -32,5 +32,4 @@ konductor_library(jobs_manifests
     template_hints.hpp
     workload_cel.hpp
   LINK konductor::jobs_claims konductor::core_manifests
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY core_manifests)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -13,4 +13,4 @@ konductor_library(jobs_program
     workloads.hpp
   LINK konductor::jobs_controller konductor::jobs_manifests konductor::core_process
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)

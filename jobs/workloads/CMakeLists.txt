@@ -15,8 +15,7 @@ konductor_library(jobs_workloads
     workload_table.hpp
     workload_type.hpp
   LINK konductor::core_model
-  LINK_PRIVATE konductor_yaml_cpp nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE konductor_yaml_cpp nlohmann_json::nlohmann_json)
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS workload_types.yaml)
 file(READ workload_types.yaml rows)

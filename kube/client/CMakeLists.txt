@@ -28,5 +28,4 @@ konductor_library(kube_client
     view_event.hpp
     watch_machine.hpp
   LINK konductor::kube_values
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

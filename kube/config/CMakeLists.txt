@@ -19,5 +19,4 @@ konductor_library(kube_config
     server_url.hpp
     yaml_json.hpp
   LINK konductor::kube_values
-  LINK_PRIVATE konductor_yaml_cpp
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE konductor_yaml_cpp)

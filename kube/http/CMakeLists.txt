@@ -39,4 +39,4 @@ konductor_library(kube_http
     watch_driver.hpp
   LINK konductor::kube_os
   LINK_PRIVATE OpenSSL::SSL OpenSSL::Crypto
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)

@@ -41,5 +41,4 @@ konductor_library(kube_values
     watch_event.hpp
     words.hpp
   LINK Boost::headers konductor_fmt nlohmann_json::nlohmann_json
-  LINK_PRIVATE konductor::plugin_api
-  PRECOMPILE <nlohmann/json.hpp> <fmt/format.h>)
+  LINK_PRIVATE konductor::plugin_api)

@@ -10,5 +10,4 @@ konductor_library(operator_claims
     standing.hpp
     statistics.hpp
   LINK konductor::core_decision
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -12,5 +12,4 @@ konductor_library(operator_engine
     kind_machine_impl.hpp
     pod_checker.hpp
   LINK konductor::operator_policies konductor::operator_history
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

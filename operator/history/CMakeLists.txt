@@ -6,5 +6,4 @@ konductor_library(operator_history
     history_log.hpp
     recorder.hpp
   LINK konductor::core_history
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -17,5 +17,4 @@ konductor_library(operator_policies
     serving_policy.hpp
     withholding.hpp
   LINK konductor::operator_primitives
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

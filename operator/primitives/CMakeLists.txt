@@ -38,5 +38,4 @@ konductor_library(operator_primitives
     unknown_fields.hpp
     write_outcome.hpp
   LINK konductor::operator_claims konductor::core_observe
-  LINK_PRIVATE nlohmann_json::nlohmann_json
-  PRECOMPILED_BY kube_values)
+  LINK_PRIVATE nlohmann_json::nlohmann_json)

@@ -25,7 +25,7 @@ konductor_library(operator_program
     staging.hpp
   LINK konductor::operator_engine konductor::jobs_program konductor::jobs_manifests konductor::core_loader konductor::core_watches
   LINK_PRIVATE nlohmann_json::nlohmann_json konductor_spdlog CLI11::CLI11
-  PRECOMPILED_BY kube_os)
+  PRECOMPILED asio)
 target_compile_definitions(konductor_operator_program PUBLIC KONDUCTOR_VERSION="${PROJECT_VERSION}")
 
 add_executable(konductor main.cpp)

@@ -10,7 +10,7 @@ import unittest
 SETUP = pathlib.Path(__file__).resolve().parents[2] / "packaging/setup"
 # More than the packages that it names, which does no harm.
 WORDS = set(re.findall(r"\b[a-z][a-z0-9.+-]*[a-z0-9+]", SETUP.read_text()))
-TOOLS = "bash env grep dirname sed sort tail cut mkdir rm ln touch flock sha256sum apt-get dpkg dpkg-query"
+TOOLS = "bash env grep dirname sed sort tail cut mkdir rm ln touch flock sha256sum apt-get apt-cache dpkg dpkg-query"
 CONDA = 'echo "$*" >>"$HOME/calls"; mkdir -p "$4/bin"'
 
 
@@ -36,7 +36,7 @@ class Setup(unittest.TestCase):
         for name in TOOLS.split():
             os.symlink(shutil.which(name), root / "bin" / name)
 
-    def set_up(self, task, libc="2.36", **programs):
+    def set_up(self, task, libc="2.36", env=None, **programs):
         scripts = {"sudo": '[ "$1" != -n ] || shift; exec "$@"', "true": "", "sleep": "", "go": "echo go1.999", "uname": "echo Linux",
                    "getconf": f"echo glibc {libc}", **programs}
         root = self.root
@@ -44,7 +44,7 @@ class Setup(unittest.TestCase):
             (root / "bin" / name).write_text(f"#!/bin/sh\n{text}\n")
             (root / "bin" / name).chmod(0o755)
         return subprocess.run([root / "packaging/setup", task], check=False, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              env={"PATH": root / "bin", "HOME": root, "APT_CONFIG": root / "apt.conf", "DPKG_ADMINDIR": root})
+                              env={"PATH": root / "bin", "HOME": root, "APT_CONFIG": root / "apt.conf", "DPKG_ADMINDIR": root, **(env or {})})
 
     def changes(self):
         return re.findall(r"^(?:Inst|Remv) \S+", (self.root / ".cache/konductor/setup.log").read_text(), re.MULTILINE)
@@ -52,6 +52,17 @@ class Setup(unittest.TestCase):
     def test_uses_the_program_of_another_package(self):
         done = self.set_up("--node", runc="")
         self.assertEqual((done.returncode, self.changes()), (0, ["Inst curl"]), done.stderr)
+
+    def test_adds_the_faster_compiler_if_apt_has_it_and_no_other_is_chosen(self):
+        status = self.root / "status"
+        status.write_text(status.read_text().replace("Package: clang-19", "Package: a").replace("Package: lld-19", "Package: b"))
+        done = self.set_up("--test")
+        self.assertEqual((done.returncode, self.changes()), (0, ["Inst curl"]), done.stderr)
+        with (self.root / "Packages").open("a") as packages:
+            packages.writelines(stanza(name, f"Filename: {name}.deb", "Size: 1") for name in ("clang-19", "lld-19"))
+        for env, programs, wanted in (({}, {}, ["clang-19", "curl", "lld-19"]), ({"CXX": "g++"}, {}, ["curl"]), ({}, {"curl": ""}, ["clang-19", "lld-19"])):
+            done = self.set_up("--test", env=env, **programs)
+            self.assertEqual((done.returncode, sorted(self.changes())), (0, [f"Inst {name}" for name in wanted]), done.stderr)
 
     def test_names_a_missing_home_and_a_tree_that_is_not_writable(self):
         (self.root / "build").mkdir(0o555)

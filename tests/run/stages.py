@@ -10,6 +10,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import CancelledError, ThreadPoolExecutor
+from dataclasses import dataclass, replace
 from typing import IO
 from xml.etree import ElementTree
 
@@ -19,6 +20,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 CORES = str(os.cpu_count() or 2)
 COMPILERS = os.environ.get("JOBS") or subprocess.check_output([ROOT / "packaging/jobs"], text=True).strip()
 IS_ROOT = os.geteuid() == 0
+REAP = str(ROOT / "tests/run/reap")
 NOTHING_MATCHES = 5  # the exit code of a runner that has no test of that name
 # What the tests on real servers run.
 PROGRAMS = ["plugin-api/all", "operator/all", "plugins/all", "kondctl/all", "tests/plugins/all", "sim_differential_script"]
@@ -28,6 +30,24 @@ JUNITXML = "--junitxml"
 CTEST_JUNIT = "--output-junit"
 # Thousands of passing lines hide the failing one.
 NOISE = re.compile(r"^\s+Start\s+\d+:|^\s*\d+/\d+ Test .*Passed|^\[\d+/\d+\]")
+
+
+@dataclass(frozen=True)
+class Cost:
+    stage: str
+    wall: float  # seconds
+    cpu: float  # seconds, of the stage's command and all its descendants
+    good: bool = True
+
+    def __str__(self) -> str:
+        return f"{self.wall:5.0f} s {self.cpu:5.0f} CPU s  {self.stage}{'' if self.good else ': FAILED'}"
+
+
+def wait_for_exit(process: subprocess.Popen[bytes] | subprocess.Popen[str]) -> tuple[int, float]:
+    """Returns the exit code, and the CPU seconds of the process and the children that it has waited for."""
+    _, status, usage = os.wait4(process.pid, 0)
+    process.returncode = os.waitstatus_to_exitcode(status)
+    return process.returncode, usage.ru_utime + usage.ru_stime
 
 
 def junit_file(stage: str) -> pathlib.Path:
@@ -65,11 +85,8 @@ class Stages:
     def __init__(self, only: str = "") -> None:
         self.only = only
         self.cases: list[junit.Case] = []
-        self.times: list[tuple[str, float, bool]] = []  # of each stage: its name, its seconds, and whether it was good
+        self.costs: list[Cost] = []
         self.prepared: dict[tuple[str, ...], bool] = {}
-        os.environ.setdefault("CCACHE_NOHASHDIR", "1")
-        os.environ.setdefault("CCACHE_BASEDIR", str(ROOT))
-        os.environ.setdefault("CCACHE_SLOPPINESS", "pch_defines,time_macros")
 
     def say(self, line: str) -> None:
         print(line, flush=True)
@@ -83,12 +100,12 @@ class Stages:
                 last = line.strip() or last
         return last[:400]
 
-    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, str]:
-        """Returns the exit code, and the line that the command printed last."""
+    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, float, str]:
+        """Returns the exit code, the CPU seconds, and the line that the command printed last."""
         with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             last = self.show(process.stdout or ())
-        return process.returncode, last
+            return *wait_for_exit(process), last
 
     def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:
         """Counts the tests in junit_file(name) if the command writes it. Any other command is one test, or counts only if it fails."""
@@ -96,7 +113,7 @@ class Stages:
         file.parent.mkdir(parents=True, exist_ok=True)
         file.unlink(missing_ok=True)
         self.say(f"\n=== {name}")
-        code, last = self.execute(command, env)
+        code, cpu, last = self.execute([REAP, *command], env)
         cases = [junit.Case(name)] if is_test and not writes_junit and code == 0 else []
         error = f"exit code {code}: {last}" if code != 0 else ""
         if writes_junit and self.only and code == NOTHING_MATCHES:
@@ -109,9 +126,9 @@ class Stages:
         if error and not any(case.failure for case in cases):
             cases.append(junit.Case(name, failure=error))
         good, took = not any(case.failure for case in cases), time.monotonic() - began
-        self.say(f"=== {name}: {'ok' if good else f'FAILED ({code})'} in {took:.0f} s")
+        self.say(f"=== {name}: {'ok' if good else f'FAILED ({code})'} in {took:.0f} s, {cpu:.0f} CPU s")
         self.cases += cases
-        self.times.append((name, took, good))
+        self.costs.append(Cost(name, took, cpu, good))
         return good
 
     def once(self, name: str, *command: str) -> bool:
@@ -166,15 +183,15 @@ class IdleStages(Stages):
     def say(self, line: str) -> None:
         self.lines.append(line)
 
-    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, str]:
+    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, float, str]:
         with tempfile.TemporaryFile("w+", errors="replace") as output:
             with self.lock:
                 if self.is_cancelled:
                     raise CancelledError
                 self.process = process = start_on_idle_time(command, output, env)
-            code = process.wait()
+            code, cpu = wait_for_exit(process)
             output.seek(0)
-            return code, self.show(output)
+            return code, cpu, self.show(output)
 
     def cancel(self) -> None:
         with self.lock:
@@ -200,4 +217,4 @@ def beside(stages: Stages, work: Callable[[Stages], None]) -> Iterator[None]:
             idle.cancel()
             stages.say("\n".join(idle.lines))
     stages.cases += idle.cases
-    stages.times += [(f"{name}, on idle time", took, good) for name, took, good in idle.times]
+    stages.costs += [replace(cost, stage=f"{cost.stage}, on idle time") for cost in idle.costs]

@@ -6,6 +6,7 @@ target_link_libraries(konductor_sim_model PUBLIC konductor::kube_values nlohmann
 # Writes what tests/integration/test_api_model.py then holds against the real API server.
 add_executable(sim_differential_script differential_script.cpp)
 target_link_libraries(sim_differential_script PRIVATE konductor_sim_model konductor_warnings)
+konductor_use_precompiled(sim_differential_script values)
 
 find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 add_test(NAME fault_proxy COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/support/fault_proxy/fault_proxy_test.py)
@@ -52,7 +53,6 @@ konductor_test(NAME sim_stories LABEL sim
   SOURCES binding_test.cpp first_claims_test.cpp jobs_away_test.cpp lagging_leader_test.cpp needs/needs_test.cpp shrink_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
   LINK konductor_sim_needs konductor_test_objects)
-# Nothing here that includes all of the JSON library: what it brings along unoptimised would be linked in place of ours.
 konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_needs)
 konductor_test(NAME sim_rounds LABEL worlds SOURCES gathering_test.cpp rounds_test.cpp LINK konductor_sim_kinds)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
@@ -60,20 +60,14 @@ if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   set_tests_properties(Simulation.one_world_of_each_case PROPERTIES LABELS sim ENVIRONMENT SIM_SEED=1)
 endif()
 
-# A thousand worlds are to take minutes, also in a build that is made for debugging: CMakePresets.json.
-foreach(target konductor_kube_values konductor_kube_config konductor_kube_client
-    konductor_core_model konductor_core_history konductor_core_observe konductor_core_decision konductor_operator_history
-    konductor_operator_claims konductor_operator_primitives konductor_operator_policies konductor_operator_engine konductor_core_loader
-    konductor_jobs_workloads konductor_jobs_claims konductor_jobs_controller
-    konductor_kondctl_claim konductor_order ${plugin_libraries}
-    konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_needs)
-  target_compile_options(${target} PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
-endforeach()
 foreach(target konductor_sim_model konductor_sim_world konductor_sim_kinds konductor_sim_needs)
-  target_precompile_headers(${target} REUSE_FROM konductor_kube_values)
+  konductor_use_precompiled(${target} values)
   konductor_compile_at_once(${target})
 endforeach()
 
+# The programs that need an optimized build: the preset sim.
+add_custom_target(simulation)
+add_dependencies(simulation sim_seeds sim_rounds sim_soak)
 if(KONDUCTOR_BUILD_FAULTS)
   add_subdirectory(faults)
 endif()

@@ -18,6 +18,7 @@ konductor_bad_plugin(two-names BREAK SYMBOL_NAME="another")
 konductor_bad_plugin(misnamed BREAK NOTE_NAME="another" SYMBOL_NAME="another")
 konductor_bad_plugin(no-note BREAK WITHOUT_NOTE)
 konductor_bad_plugin(no-symbol BREAK WITHOUT_SYMBOL)
+target_link_options(no-symbol PRIVATE LINKER:--undefined-version) # lld would refuse it
 konductor_bad_plugin(small-kind BREAK KIND_SIZE=64)
 konductor_bad_plugin(throws BREAK CONSTRUCTOR_THROWS ALSO constructor.cpp)
 konductor_bad_plugin(exits BREAK CONSTRUCTOR_EXITS ALSO constructor.cpp)

@@ -1,12 +1,13 @@
 # Deliberate faults (README.md): each program is the simulation, with the functions of one source made from a patched copy.
 add_library(konductor_sim_faults_main OBJECT main.cpp worlds.cpp)
 target_link_libraries(konductor_sim_faults_main PUBLIC konductor_sim_needs PRIVATE konductor_warnings)
-target_compile_options(konductor_sim_faults_main PRIVATE ${KONDUCTOR_SIMULATED_CXX_FLAGS})
+konductor_use_precompiled(konductor_sim_faults_main values)
 
 # The control, and what each program is made of but for its fault.
 function(konductor_fault_program program)
   add_executable(${program} ${ARGN})
   target_link_libraries(${program} PRIVATE konductor_sim_faults_main)
+  add_dependencies(simulation ${program})
 endfunction()
 
 konductor_fault_program(sim_fault_none)
@@ -47,14 +48,9 @@ function(konductor_fault)
     COMMAND ${CMAKE_COMMAND} -DFAULT=${arg_NAME} -DSOURCE=${source} -DPATCH=${patch} -DOUT=${faulty}
       -P ${CMAKE_CURRENT_SOURCE_DIR}/apply.cmake
     DEPENDS ${source} ${patch} ${CMAKE_CURRENT_SOURCE_DIR}/apply.cmake COMMENT "Fault ${arg_NAME}" VERBATIM)
-  # An object library of its own is compiled as the one that it comes from is.
   add_library(${program}_object OBJECT ${faulty})
-  target_link_libraries(${program}_object PRIVATE ${owner_of_${folder}} nlohmann_json::nlohmann_json konductor_warnings)
-  target_compile_options(${program}_object PRIVATE $<TARGET_PROPERTY:${owner_of_${folder}},COMPILE_OPTIONS>)
-  get_target_property(precompiler ${owner_of_${folder}} PRECOMPILE_HEADERS_REUSE_FROM)
-  if(precompiler)
-    target_precompile_headers(${program}_object REUSE_FROM ${precompiler})
-  endif()
+  target_link_libraries(${program}_object PRIVATE ${owner_of_${folder}} konductor_warnings)
+  konductor_use_precompiled(${program}_object values)
   konductor_fault_program(${program} $<TARGET_OBJECTS:${program}_object>)
   target_link_options(${program} PRIVATE LINKER:--allow-multiple-definition) # the first one counts
   if(NOT arg_WORLD)

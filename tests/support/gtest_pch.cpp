@@ -1,1 +1,0 @@
-// Carries the precompiled header of GoogleTest that all suites share.
