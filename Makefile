@@ -1,9 +1,6 @@
 # The front door. CMake presets do the building; `make help` lists what there is.
 SHELL := /bin/sh packaging/toolchain bash
 .DEFAULT_GOAL := help
-export CCACHE_NOHASHDIR := 1
-export CCACHE_BASEDIR := $(CURDIR)
-export CCACHE_SLOPPINESS := pch_defines,time_macros
 JOBS ?= $(shell packaging/jobs)
 TESTS := unit test sdks lint faults integration browser e2e short-chaos short-sanitizers sanitizers coverage
 ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage,$(MAKECMDGOALS))
@@ -23,13 +20,13 @@ build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/kondu
 	@packaging/install-tree build/release build
 
 dev: ## development build with all tests, in build/dev; writes compile_commands.json
-	@packaging/setup --unit --faults
+	@packaging/setup --unit
 	@cmake --preset dev --log-level=WARNING >/dev/null
 	@tests/run/compile-commands
 	@cmake --build --preset dev -j $(JOBS)
 
 demo: ## the main job, five at a time: as root thirty pods of a Job on a node, else forty processes (KEEP=1 leaves it up)
-	@packaging/setup --unit --cluster
+	@{ tests/cluster/cluster node-possible >/dev/null && packaging/setup --unit --node --no-go; } 2>/dev/null || packaging/setup --unit --cluster --no-go
 	@tests/cluster/cluster estimate
 	@tests/run/demo
 

@@ -18,7 +18,7 @@ from programs import cache_folder, kubernetes_folder, must_compile_kubernetes, p
 def provide_programs(options):
     if options.store in stores.TOOLS:
         stores.tool(options.store)
-    return programs_folder(options.kubernetes, options.node)
+    return programs_folder(options.kubernetes, options.node, etcd=options.store != stores.PACKAGED)
 
 
 def up(cluster, options):

@@ -9,8 +9,9 @@ from pathlib import Path
 from base import PACKAGING, Failure, last_lines
 
 # By the folder whose go.mod builds the same programs. conda-forge has no Kubernetes from 1.35 on. Its etcd is 3.4, with which
-# the API server behaves otherwise than in production.
-VERSIONS = {"kubernetes": "1.34.3", "kubernetes-1.31": "1.31.4", "helm3": "3.19.0", "helm4": "4.2.0"}
+# the API server behaves otherwise than in production, so only the demo uses it.
+VERSIONS = {"kubernetes": "1.34.3", "kubernetes-1.31": "1.31.4", "helm3": "3.19.0", "helm4": "4.2.0", "etcd": "3.4.16"}
+PACKAGES = {"helm3": ["kubernetes-helm"], "helm4": ["kubernetes-helm"], "etcd": ["etcd"]}
 
 
 @functools.cache
@@ -28,7 +29,7 @@ def version_for(folder: str) -> str | None:
 
 def install(folder: str, prefix: Path, links: dict[str, Path]) -> None:
     """Installs this folder's packages in `prefix`. Then it makes each of `links` lead to the program of that name."""
-    names = ["kubernetes-helm"] if folder.startswith("helm") else ["kubernetes-server", "kubernetes-node", "kubernetes-client"]
+    names = PACKAGES.get(folder, ["kubernetes-server", "kubernetes-node", "kubernetes-client"])
     packages = [f"{name}={VERSIONS[folder]}" for name in names]
     shutil.rmtree(prefix, ignore_errors=True)  # of an installation that was killed
     done = subprocess.run([installer(), "create", "--yes", "--prefix", prefix, "--override-channels", "--channel", "conda-forge", *packages],

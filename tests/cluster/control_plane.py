@@ -145,7 +145,8 @@ class Cluster(Processes):
             "apiserver-2": lambda: {**self.apiserver_flags(), "secure-port": str(self.ports[name])},
             "controller-manager": self.controller_manager_flags, "scheduler": self.scheduler_flags,
         }[name]()
-        return [str(self.programs / PROCESSES[name][0]), *(f"--{flag}={value}" for flag, value in flags.items())]
+        program = stores.tool(self.store) if name == "etcd" and self.store == stores.PACKAGED else self.programs / PROCESSES[name][0]
+        return [str(program), *(f"--{flag}={value}" for flag, value in flags.items())]
 
     def pki_file(self, name):
         return str(self.path("pki", name))
@@ -217,6 +218,8 @@ class Cluster(Processes):
     def controller_manager_flags(self):
         return {
             **self.component_flags("controller-manager"),
+            # Its type checks only write a policy's status, and take longer than all else that our manifests cause.
+            "controllers": "*,-validatingadmissionpolicy-status-controller",
             "use-service-account-credentials": "true",
             "service-account-private-key-file": self.pki_file("service-account.key"),
             "root-ca-file": self.pki_file("ca.crt"),

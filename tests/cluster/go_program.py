@@ -35,7 +35,7 @@ def go_program(sources: pathlib.Path) -> pathlib.Path:
 
 def build(sources: pathlib.Path, program: pathlib.Path) -> None:
     if conda_forge.version_for(sources.name):
-        conda_forge.install(sources.name, program.parent / "conda", {"helm": program})
+        conda_forge.install(sources.name, program.parent / "conda", {sources.name.rstrip("0123456789"): program})
         return
     go = find_go(sources)
     say(f"building {sources.name}: once, up to a few minutes")

@@ -84,9 +84,9 @@ def runnable(path):
     return path.is_file() and os.access(path, os.X_OK)
 
 
-def programs_folder(minor="", node=False):
+def programs_folder(minor="", node=False, etcd=True):
     """The folder with all programs: the user's, or one in the cache, built first if need be. `minor`: see kubernetes_folder()."""
-    wanted = {**PROGRAMS, **(NODE_PROGRAMS if node else {})}
+    wanted = {name: source for name, source in {**PROGRAMS, **(NODE_PROGRAMS if node else {})}.items() if etcd or source[0] != "etcd"}
     given = os.environ.get("KUBEBUILDER_ASSETS", "")
     if given:
         folder = Path(given).absolute()

@@ -1,19 +1,28 @@
 """Where the API server keeps its objects. Each store stands for clusters that users have."""
 
+import os
+import platform
 import shutil
 import subprocess
 from pathlib import Path
 
+import conda_forge
 from base import HERE, Failure, last_lines
 from go_program import go_program
 
-ETCD, LARGE_VERSIONS, KINE = STORES = "etcd", "large-versions", "kine"
-TOOLS = {LARGE_VERSIONS: "etcdutl", KINE: "kine"}
+ETCD, LARGE_VERSIONS, KINE, PACKAGED = STORES = "etcd", "large-versions", "kine", "packaged-etcd"
+TOOLS = {LARGE_VERSIONS: "etcdutl", KINE: "kine", PACKAGED: "etcd"}
 FIRST_LARGE_VERSION = 1_789_445_152_000_000_000  # GKE's resourceVersions look like a time in nanoseconds
+
+
+def has_packaged_etcd() -> bool:
+    return bool(conda_forge.version_for("etcd")) and platform.machine() == "x86_64" and not os.environ.get("KUBEBUILDER_ASSETS")
 
 
 def tool(store: str) -> Path:
     """The program that this store needs. It is built first if it is missing."""
+    if store == PACKAGED and not has_packaged_etcd():
+        raise Failure(f"--store {PACKAGED} needs micromamba, mamba or conda on amd64. Use --store {ETCD}.")
     return go_program(HERE / "tools" / TOOLS[store])
 
 

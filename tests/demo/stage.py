@@ -6,11 +6,15 @@ import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 
 from screen import say
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/cluster"))
+import stores  # noqa: E402
+
 CLUSTER = ROOT / "tests/cluster/cluster"
 NAME, PERMITS = "api-quota", 5
 IMAGE, WORK_IMAGE = "konductor.io/konductor:dev", "example.com/work:1"  # that of Konductor has no shell
@@ -46,7 +50,8 @@ def end_all(processes):
 class Stage:
     def __init__(self, log, node):
         self.log, self.node = log, node
-        self.flags = ["--node"] if node else []
+        self.is_packaged = stores.has_packaged_etcd()
+        self.flags = ["--store", stores.PACKAGED if self.is_packaged else stores.ETCD, *(["--node"] if node else [])]
         self.dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-demo-"))
         self.cluster = self.dir / "cluster"
         self.controllers = []
@@ -68,8 +73,9 @@ class Stage:
     def install(self, build):
         """Copies the programs, because under sudo they would refuse the plugins in a user's clone."""
         self.run(ROOT / "packaging/install-tree", build, self.dir, umask=0o022)
+        self.run("strip", self.dir / "bin/konductor", self.dir / "bin/kondctl")  # symbols are most of what a node would import
         self.log.step("getting etcd and Kubernetes", CLUSTER, "binaries", *self.flags)
-        binaries = self.run(CLUSTER, "binaries").strip()
+        binaries = self.run(CLUSTER, "binaries", *self.flags).strip()
         self.env["KUBECONFIG"] = str(self.cluster / "kubeconfig")
         self.env["PATH"] = f"{self.dir}/bin:{binaries}:{self.env['PATH']}"
         for variable in ("NO_PROXY", "no_proxy"):  # this cluster is on this machine
