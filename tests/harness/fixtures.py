@@ -17,6 +17,7 @@ import time
 
 import pytest
 
+from harness.jobs import policies
 from harness.node import NodeWorld
 from harness.world import World, wait_for
 
@@ -142,6 +143,13 @@ def cluster(request):
     own = run_dir / (request.config.workerinput["workerid"] if is_worker(request.config) else FIRST_WORKER)
     make = world_class(item.nodeid for item in request.session.items)
     return make(own if own.exists() else run_dir / FIRST_WORKER).attach()
+
+
+@pytest.fixture(scope="module")
+def job_policies(cluster):
+    """The role and the policy of `konductor jobs`, for a file in which most tests would install them."""
+    with policies(cluster):
+        yield
 
 
 @pytest.fixture

@@ -81,14 +81,23 @@ class Jobs:
 
 @contextlib.contextmanager
 def policies(world: World, *flags: str) -> Iterator[None]:
-    """The role and the policy, as the program prints them. The API server takes a moment to apply and to forget the policy."""
+    """The role and the policy, as the program prints them. The API server takes a moment to apply and to forget the policy.
+
+    So if they are installed already, as by the fixture `job_policies`, this leaves them as they are.
+    """
+    if world.job_policy_flags == flags:
+        yield
+        return
+    assert world.job_policy_flags is None, f"the policies are installed with other flags: {world.job_policy_flags}"
     printed = world.run(str(BUILD / "bin/konductor"), "manifests", "--jobs", "role", *flags, "--plugin-dir", str(world.plugins)).stdout
     answer = lambda: world.api.request("POST", f"{world.api.path('default', 'jobs')}?dryRun=All", job("early", suspend=False), expect_ok=False)[0]
     world.kubectl("apply", "-f", "-", input=printed)
     try:
         wait_for("the policy is applied", lambda: answer() == 422)
+        world.job_policy_flags = flags
         yield
     finally:
+        world.job_policy_flags = None
         world.kubectl("delete", "-f", "-", input=printed)
         wait_for("the policy is gone", lambda: answer() == 201)
 

@@ -93,6 +93,10 @@ class NodeWorld(World):
                 self.kubectl("-n", ns, "create", "rolebinding", "konductor-user", "--clusterrole=konductor-user", f"--serviceaccount={ns}:default")
             yield ns
 
+    def clean_up(self, ns):
+        """Real Pods get their grace period."""
+        self.api.delete("", "namespaces", ns, expect_ok=False)
+
     # -- pods
 
     def pods(self, ns, **labels):

@@ -88,8 +88,8 @@ def pytest_collection_modifyitems(config, items):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_xdist_auto_num_workers() -> int:
-    """As many as there may be compilers, but at least two."""
-    return min(max(int(subprocess.check_output([ROOT / "packaging/jobs"])), 2), MOST_WORKERS)
+    """One more than there may be compilers, because tests also wait."""
+    return min(int(subprocess.check_output([ROOT / "packaging/jobs"])) + 1, MOST_WORKERS)
 
 
 def pytest_xdist_make_scheduler(config, log):

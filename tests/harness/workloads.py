@@ -254,15 +254,11 @@ def until_guarded(world: World, kinds: Sequence[type[Workload]]) -> None:
 
 @contextlib.contextmanager
 def team(world: World) -> Iterator[Jobs]:
-    """A namespace with semaphore q of one permit. No Pod stays in it, so that no claim does."""
+    """A namespace with semaphore q of one permit."""
     with world.namespace() as ns:
         pod_exists(world, ns)
         world.api.create(ns, "semaphores", semaphore("q", 1))
-        try:
-            yield Jobs(world, ns)
-        finally:
-            for plural in ("jobs", "pods", "permits"):
-                world.api.request("DELETE", world.api.path(ns, plural), {"gracePeriodSeconds": 0, "propagationPolicy": "Background"}, expect_ok=False)
+        yield Jobs(world, ns)
 
 
 def own_semaphore(jobs: Jobs, permits: int = 1, **spec: Any) -> Object:

@@ -34,6 +34,9 @@ GROUP = "/apis/sync.konductor.io/v1"
 OTHER_GROUPS = {**dict.fromkeys(("pods", "events", "namespaces", "serviceaccounts", "configmaps", "services"), "/api/v1"),
                 **dict.fromkeys(("jobs", "cronjobs"), "/apis/batch/v1"), "deployments": "/apis/apps/v1",
                 "endpointslices": "/apis/discovery.k8s.io/v1"}
+# Types that create Pods come before the Pods. Leases tell kondctl where Konductor runs.
+ACTIVE_TYPES = {"/apis/apps/v1": ("deployments", "statefulsets", "daemonsets", "replicasets"), "/apis/batch/v1": ("cronjobs", "jobs"),
+                "/api/v1": ("pods",), "/apis/coordination.k8s.io/v1": ("leases",)}
 POOL = concurrent.futures.ThreadPoolExecutor(8)
 NAMESPACE_NUMBERS = itertools.count(1)  # of the process: a second try of a test can get a new World on the same cluster
 # Started by nohup, or in the background of a script, we would ignore these, and so would all that we start: kondctl promises that.
@@ -266,6 +269,7 @@ class World:
         self.kubeconfig = self.cluster_dir / "kubeconfig"
         self.cluster = str(ROOT / "tests/cluster/cluster")
         self.plugins = self.dir / "plugins"
+        self.job_policy_flags = None  # those of harness.jobs.policies(), while it is in effect
 
     def find_programs(self):
         """The directory of kubectl and the servers. They are built first if they are missing."""
@@ -359,7 +363,14 @@ class World:
         try:
             yield name
         finally:
-            self.api.request("DELETE", f"/api/v1/namespaces/{name}", expect_ok=False)
+            self.clean_up(name)
+
+    def clean_up(self, ns):
+        """Deletes the objects that controllers act on. The namespace stays: Kubernetes would list every type twice, which costs more than most tests."""
+        served = self.api.request("GET", GROUP, expect_ok=False)[1].get("resources", [])
+        for group, plurals in {**ACTIVE_TYPES, GROUP: [one["name"] for one in served if "/" not in one["name"]]}.items():
+            for plural in plurals:
+                self.api.request("DELETE", f"{group}/namespaces/{ns}/{plural}", {"gracePeriodSeconds": 0, "propagationPolicy": "Background"}, expect_ok=False)
 
     @contextlib.contextmanager
     def operator(self, *flags, **options):

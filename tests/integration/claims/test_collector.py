@@ -1,7 +1,6 @@
 """The garbage collector deletes a Pod's claim only after the Pod has ended."""
 from __future__ import annotations
 
-import json
 from typing import Any
 
 import pytest
@@ -9,6 +8,7 @@ from harness.jobs import NODE, node_exists
 from harness.kinds import BOOKSHELF, LEASE, ONCE, POOL, RW_LOCK, SEMAPHORE, Kind, phase
 from harness.pods import collector_knows, pod, pod_exists
 from harness.primitive import Primitive
+from harness.type_checks import type_warnings
 from harness.world import Operator, World, wait_for
 
 Object = dict[str, Any]
@@ -84,6 +84,4 @@ def test_only_claims_that_end_with_their_owner_are_kept_and_never_in_a_deleted_n
         wait_for("controllers that share one name may empty the namespace", lambda: may_delete(world, ns, "permits", "held", COLLECTORS[1]))
     finally:
         world.api.patch(ns, "permits", "held", {"metadata": {"finalizers": None}})
-    for name in ("konductor-held-claims.semaphore", "konductor-keys.semaphore"):
-        status = json.loads(world.kubectl("get", "validatingadmissionpolicy", name, "-o", "json").stdout)["status"]
-        assert not status.get("typeChecking"), status
+    assert not type_warnings(world, "konductor-held-claims.semaphore", "konductor-keys.semaphore")

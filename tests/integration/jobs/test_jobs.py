@@ -63,20 +63,20 @@ def end_by_deadline(jobs: Jobs) -> None:
 ENDS: tuple[Callable[[Jobs], None], ...] = (end_by_deletion, end_by_deletion_in_the_foreground, end_and_orphan, end_by_suspension, end_by_deadline)
 
 
-def test_a_permit_is_free_when_the_pods_have_ended_and_not_before(world: World) -> None:
-    for end in ENDS:
-        with starting_jobs(world) as jobs:
-            jobs.create(job("a"))
-            jobs.pod("a")
-            jobs.create(job("b"))
-            jobs.until_event("b", "Waiting")
-            end(jobs)
-            until = time.monotonic() + 5
-            while time.monotonic() < until:
-                assert (running := jobs.running()) == {"a"}, f"{end.__name__}: {running}"
-                time.sleep(0.05)
-            jobs.kill_pods("a")
-            jobs.pod("b")
+@pytest.mark.parametrize("end", ENDS)
+def test_a_permit_is_free_when_the_pods_have_ended_and_not_before(world: World, end: Callable[[Jobs], None]) -> None:
+    with starting_jobs(world) as jobs:
+        jobs.create(job("a"))
+        jobs.pod("a")
+        jobs.create(job("b"))
+        jobs.until_event("b", "Waiting")
+        end(jobs)
+        until = time.monotonic() + 5
+        while time.monotonic() < until:
+            assert (running := jobs.running()) == {"a"}, f"{end.__name__}: {running}"
+            time.sleep(0.05)
+        jobs.kill_pods("a")
+        jobs.pod("b")
 
 
 def test_a_running_job_keeps_its_permit_while_nobody_takes_care_of_it(world: World) -> None:
@@ -213,6 +213,7 @@ def test_jobs_start_together_at_a_barrier_and_after_a_gate(world: World, operato
         assert not [event for name in "abc" for event in jobs.events(name) if "Surplus" in event]
 
 
+@pytest.mark.waits
 def test_jobs_of_two_namespaces_share_a_limit(world: World) -> None:
     with starting_jobs(world) as jobs, world.namespace() as shared:
         pod_exists(world, shared)

@@ -1,8 +1,11 @@
 """What GitOps tools send while Jobs wait and run, with the settings of docs/jobs.md; and CronJobs."""
 from datetime import UTC, datetime, timedelta
 
+import pytest
 from harness.jobs import job, starting_jobs
 from harness.world import wait_for
+
+pytestmark = pytest.mark.usefixtures("job_policies")
 
 TOKEN = "sync.konductor.io/token"
 

@@ -12,6 +12,8 @@ from harness.pods import pod_exists
 from harness.slowness import in_time
 from harness.world import World, wait_for
 
+pytestmark = pytest.mark.usefixtures("job_policies")
+
 ALL = {"from": "All"}
 OPEN = {"job": "load", "missing": "Pass"}  # a Gate with this condition opens at once
 

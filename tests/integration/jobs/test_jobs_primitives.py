@@ -1,11 +1,14 @@
 """`konductor jobs`: Jobs that wait for a Once, a Pool, an RWLock, a RateLimit, or a key of a Semaphore."""
 from __future__ import annotations
 
+import pytest
 from harness.jobs import FOR_JOB, STOP, Jobs, Object, job, starting_jobs
 from harness.kinds import ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE, phase
 from harness.primitive import Primitive
 from harness.transitions import watched
 from harness.world import World, wait_for
+
+pytestmark = pytest.mark.usefixtures("job_policies")
 
 PREFIX = "sync.konductor.io/"
 

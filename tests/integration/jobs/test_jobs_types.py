@@ -8,6 +8,8 @@ import pytest
 from harness.jobs import LABEL, job, starting_jobs
 from harness.world import World, wait_for
 
+pytestmark = pytest.mark.usefixtures("job_policies")
+
 GROUP = "jobset.x-k8s.io"
 # Only what `konductor jobs` reads. The tests play JobSet's controller.
 DEFINITION: dict[str, Any] = {

@@ -20,7 +20,7 @@ from harness.pipelines import (
 from harness.transitions import watched
 from harness.world import World, create_all, wait_for
 
-pytestmark = pytest.mark.main
+pytestmark = [pytest.mark.main, pytest.mark.usefixtures("job_policies")]
 
 
 def test_each_night_has_its_own_order_and_a_failure_travels_down(world: World) -> None:

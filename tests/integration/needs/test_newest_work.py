@@ -9,6 +9,8 @@ from harness.pods import pod_exists
 from harness.primitive import Primitive, end_with, variables
 from harness.world import wait_for
 
+pytestmark = pytest.mark.usefixtures("job_policies")
+
 
 def keyed(world, ns, name, when_busy):
     return Primitive(world, ns, SEMAPHORE, name).create(permits=10, perKey={"whenBusy": when_busy})

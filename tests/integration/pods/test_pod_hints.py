@@ -7,6 +7,7 @@ from harness.credentials import default_token
 from harness.gated_pods import gated_pod, pods_account
 from harness.jobs import LABEL, Object
 from harness.pipelines import PREFIX
+from harness.type_checks import type_warnings
 from harness.workloads import merged, nested
 from harness.world import World, wait_for
 
@@ -91,6 +92,4 @@ def test_kubectl_warns_of_a_pod_that_would_not_wait_as_meant(world: World, ns: s
         for body, words in WRONG:
             said = warnings(body)
             assert len(said) == 1 and words in said[0], (body, said)
-        for name in ("pods", "pod-hints", "job-hints", "template-hints"):
-            policy = world.api.request("GET", f"/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/konductor-{name}")
-            assert not policy["status"].get("typeChecking"), name
+        assert not type_warnings(world, "konductor-pods", "konductor-pod-hints", "konductor-job-hints", "konductor-template-hints")
