@@ -37,7 +37,10 @@ void Crew::disturb(Rng& rng) {
     case 0:
     case 1: return crash(one, rng);
     case 2: return one.pause(rng.between(milliseconds{200}, seconds{25}));
-    case 3: return world_.cut_off(one.name(), rng.between(milliseconds{200}, seconds{20}), rng.chance(500));
+    case 3: {
+      const bool silent = rng.chance(500);
+      return world_.cut_off(one.name(), rng.between(milliseconds{200}, seconds{20}), silent);
+    }
     case 4:
       one.lead(true);
       return world_.after(rng.between(milliseconds{500}, seconds{10}), [&one] { one.lead_as_elected(); });

@@ -83,8 +83,9 @@ void Simulation::asked_back(const Commit& commit) {
   if (!turbulent_ || !scenario_.allows(Trouble::partitions) || !deafness_.chance(400)) return;
   const auto uid = commit.after->at("metadata").at("uid").get<std::string>();
   for (const auto& client : clients_) {
-    if (client->believes(uid))
-      world_.cut_off(client->actor(), deafness_.between(seconds{1}, seconds{25}), deafness_.chance(500));
+    if (!client->believes(uid)) continue;
+    const bool silent = deafness_.chance(500);
+    world_.cut_off(client->actor(), deafness_.between(seconds{1}, seconds{25}), silent);
   }
 }
 

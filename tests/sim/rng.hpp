@@ -6,6 +6,7 @@
 namespace konductor::sim {
 
 /// Splitmix64: the same numbers for the same seed on every machine and standard library.
+/// Compilers evaluate a call's arguments in different orders, so only one argument may draw.
 class Rng {
  public:
   // The seed is mixed first: neighbouring ones would else give the same numbers, one draw apart.

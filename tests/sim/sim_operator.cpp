@@ -55,8 +55,8 @@ void SimOperator::start() {
   settings.keep_terminal = seconds{60};
   settings.first_claims = 2;  // so that most lines are longer
   Rng& rng = world_.rng();
-  clock_ = std::make_unique<SimClock>(world_, rng.between(seconds{1}, seconds{100000}),
-                                      rng.between(-seconds{3600}, seconds{3600}));
+  const Duration offset = rng.between(-seconds{3600}, seconds{3600});
+  clock_ = std::make_unique<SimClock>(world_, rng.between(seconds{1}, seconds{100000}), offset);
   machine_ = std::make_unique<KindMachine>(kind_, settings);
   claims_seen_ = 0;
   leading_ = false;
