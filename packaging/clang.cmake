@@ -1,8 +1,14 @@
 # The toolchain of the development builds: clang 19 and lld, which take half the time of g++. If one of them is missing,
 # or CXX names a compiler, this file changes nothing.
-find_program(KONDUCTOR_CLANG clang++-19)
-find_program(KONDUCTOR_LLD ld.lld-19)
-if(KONDUCTOR_CLANG AND KONDUCTOR_LLD AND NOT DEFINED ENV{CXX})
+if(NOT DEFINED KONDUCTOR_USE_CLANG) # CMake reads this file at each run, but a build directory keeps its compiler
+  find_program(clang clang++-19 NO_CACHE)
+  find_program(lld ld.lld-19 NO_CACHE)
+  set(KONDUCTOR_USE_CLANG OFF CACHE INTERNAL "")
+  if(clang AND lld AND "$ENV{CXX}" STREQUAL "")
+    set(KONDUCTOR_USE_CLANG ON CACHE INTERNAL "")
+  endif()
+endif()
+if(KONDUCTOR_USE_CLANG)
   set(CMAKE_C_COMPILER clang-19)
   set(CMAKE_CXX_COMPILER clang++-19)
   foreach(type EXE MODULE SHARED)
@@ -12,3 +18,4 @@ if(KONDUCTOR_CLANG AND KONDUCTOR_LLD AND NOT DEFINED ENV{CXX})
   # This compiler is that of CI. With the same command lines, a developer's build fills the cache for CI.
   set(CMAKE_COMPILE_WARNING_AS_ERROR ON)
 endif()
+set(konductor_toolchain "${CMAKE_TOOLCHAIN_FILE}") # or each later run of CMake warns that it is unused

@@ -13,13 +13,19 @@ function(konductor_precompiled_header name)
   target_link_libraries(${target} PUBLIC ${arg_LINK} Boost::headers konductor_fmt nlohmann_json::nlohmann_json)
   target_precompile_headers(${target} PRIVATE ${PROJECT_SOURCE_DIR}/packaging/precompiled/${name}.hpp)
   target_compile_options(${target} INTERFACE -fPIC) # programs would get -fPIE, which does not fit the header
+  target_link_libraries(${target} PRIVATE konductor_warnings) # for g++, -Wpedantic changes a macro
 
   set(pch ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.pch)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # This file names its build directory, so ccache must not give it to another clone. For the sources ccache hashes
     # the .sum in its place, and the header's text.
     set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "")
-    file(CONFIGURE OUTPUT ${pch}.sum CONTENT "shared instances: ${KONDUCTOR_SHARED_INSTANCES}")
+    file(CONFIGURE OUTPUT ${pch}.sum CONTENT "KONDUCTOR_SHARED_INSTANCES=${KONDUCTOR_SHARED_INSTANCES}")
+    # An upgraded package's headers keep their old times. Clang must refuse the stale file, or ccache would keep stale objects.
+    target_compile_options(${target} INTERFACE "SHELL:-Xclang -fmodules-validate-system-headers")
+    file(GLOB packages /var/lib/dpkg/info/*-dev*.list)
+    cmake_path(REPLACE_EXTENSION pch LAST_ONLY cxx OUTPUT_VARIABLE source)
+    set_property(SOURCE ${source} APPEND PROPERTY OBJECT_DEPENDS ${packages})
   endif()
   if(KONDUCTOR_SHARED_INSTANCES)
     set(object ${PROJECT_BINARY_DIR}/precompiled_${name}.o)
