@@ -287,7 +287,7 @@ def releases_while_a_starting_server_refuses(stage: Stage) -> None:
     holder = stage.holds(server=proxy.url)
     holder.goes_on_until("it watches its claim", lambda: proxy.forwarded["GET"])
     proxy.restart(network.NO_ROLE)
-    holder.goes_on_until("it is refused", proxy.refused.total)
+    holder.goes_on_until("it has read a refusal, and tries again", lambda: proxy.refused.total() >= 2)
     proxy.refusals = {"DELETE": iter([network.NO_ROLE] * 2)}
     holder.finish()
     assert not stage.claims(), f"{holder} leaves its claim behind"
