@@ -173,7 +173,6 @@ def test_rounds_open_and_fail_once_wherever_the_operator_or_its_connection_dies(
     side_by_side(world, lane_of(rounds_run, "barrier-rounds", WAYS))
 
 
-@pytest.mark.long
 def test_a_barrier_opens_once_wherever_the_leader_dies(world):
     side_by_side(world, lane_of(takeover_run, "barrier-standby", STANDBY_WAYS, True))
 

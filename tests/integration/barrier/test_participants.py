@@ -118,7 +118,6 @@ def test_who_names_itself_is_not_looked_up(world, operator, ns):
     shown(world, ns, "meetings", "m", present=2, phase="Begun")
 
 
-@pytest.mark.long
 def test_a_participant_stays_who_it_was_for_the_next_operator(world, ns):
     pod_exists(world, ns)
     world.api.create(ns, "meetings", meeting("m", 2))

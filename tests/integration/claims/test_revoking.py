@@ -138,7 +138,6 @@ def test_nothing_is_asked_back_that_is_not_recalled(world, operator, ns):
         command.end(0)
 
 
-@pytest.mark.long
 def test_a_holder_that_is_cut_off_works_beside_nobody(world):
     """It does not hear that it is asked back, and ends at its own deadline. The next one starts after that, whatever the grace."""
     ttl = 12

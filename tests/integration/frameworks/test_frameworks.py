@@ -87,7 +87,6 @@ def test_all_types_share_one_semaphore_in_their_order(world, jobs):
         wait_for("the watch has shown each grant", lambda: len(holders_over_time(list(permits.events), one_at_a_time)) == len(line))
 
 
-@pytest.mark.long
 def test_the_manifests_of_the_manual_wait_and_start(world, jobs):
     for page, kinds in (("spark", [SparkApplication]), ("kubeflow", [TrainJob, PyTorchJob, MPIJob])):
         text = "---\n".join(block for language, block in BLOCK.findall((ROOT / f"docs/frameworks/{page}.md").read_text()) if language == "yaml")

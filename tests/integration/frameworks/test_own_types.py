@@ -99,7 +99,6 @@ def test_a_made_up_type_is_installed_later_and_then_turned_off(world, jobs, flag
         last.run()
 
 
-@pytest.mark.long
 def test_a_place_is_free_when_the_crd_is_gone_and_not_while_it_is_only_not_served(world, jobs, flags, program):
     install(world, *MADE_UP)
     with program(*flags):

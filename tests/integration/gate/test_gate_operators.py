@@ -50,7 +50,6 @@ def verdicts_depend_on_the_deadline_alone(world: World, ns: str, away: Callable[
 
 
 @pytest.mark.waits
-@pytest.mark.long
 def test_a_restart_around_the_deadline_changes_no_verdict(world: World, operator: Operator, ns: str) -> None:
     @contextlib.contextmanager
     def killed() -> Iterator[None]:

@@ -101,7 +101,6 @@ def test_history_knows_every_kind(world, ns, operator):
         wait_for(lambda rows=rows: str(rows()), lambda rows=rows, facts=facts: [facts.items() <= row.items() for row in rows()] == [True])
 
 
-@pytest.mark.long
 def test_history_reads_all_replicas_through_the_api_server(world, ns):
     world.api.create(ns, "semaphores", kinds.semaphore("db", 2))
     with world.operator():

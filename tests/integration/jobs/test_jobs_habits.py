@@ -56,7 +56,6 @@ def test_priorities_order_the_jobs_and_can_be_changed(world: World) -> None:
             jobs.succeed(name)
 
 
-@pytest.mark.long
 def test_a_team_at_its_own_limit_does_not_hold_up_another(world: World) -> None:
     with starting_jobs(world, permits=2) as jobs:
         for team in ("team-a", "team-b"):

@@ -40,7 +40,6 @@ def test_jobs_of_two_namespaces_start_together_at_a_barrier_of_a_third_one(world
 
 
 @pytest.mark.waits
-@pytest.mark.long
 def test_a_job_whose_namespace_is_deleted_keeps_its_place_until_its_pod_is_gone(world: World) -> None:
     with starting_jobs(world) as home, world.namespace() as other:
         pod_exists(world, other)

@@ -233,7 +233,6 @@ def test_a_login_has_the_time_that_it_needs_and_shows_its_code_at_once(world):
 
 
 @pytest.mark.alone
-@pytest.mark.long
 def test_a_timeout_is_kept_while_a_plugin_hangs(world):
     plugin = Plugin(world, "sleep 1000 & sleep 1000")
     config = Kubeconfig(world).with_exec(plugin.file)

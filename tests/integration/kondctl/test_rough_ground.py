@@ -216,7 +216,6 @@ def test_a_token_that_ends_stops_the_command_in_time(world, operator, ns):
 
 
 @pytest.mark.waits
-@pytest.mark.long
 def test_a_wall_clock_that_is_an_hour_off_changes_nothing(world):
     moves = world.dir / "moved_clock.so"
     world.run("cc", "-shared", "-fPIC", "-O1", "-o", str(moves), str(ROOT / "tests/harness/moved_clock.c"))

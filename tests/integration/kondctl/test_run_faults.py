@@ -53,7 +53,6 @@ def replaced_guard(command, guard):
     return new
 
 
-@pytest.mark.long
 def test_a_frozen_guard_is_replaced_and_the_new_one_does_the_same(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     for end in (signal.SIGKILL, signal.SIGSTOP):

@@ -81,7 +81,6 @@ def test_from_all_lets_every_namespace_in(world):
     assert let_in(world, ALL) == [0, 1, 2]
 
 
-@pytest.mark.long
 def test_a_selector_lets_in_the_namespaces_with_its_labels(world):
     chosen = {"from": "Selector", "selector": {"matchLabels": {"example.com/quota": "shared"}}}
     assert let_in(world, chosen, labels=("example.com/quota=shared",)) == [0, 1]

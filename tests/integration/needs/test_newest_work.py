@@ -67,7 +67,6 @@ def test_no_older_job_starts_after_the_hotfix(world):
         assert "Do not create it again" in said, said
 
 
-@pytest.mark.long
 def test_a_job_behind_its_tests_does_not_undo_a_hotfix_by_hand(world):
     with starting_jobs(world) as jobs:
         deploy = keyed(world, jobs.ns, "deploy", "KeepNewest")
@@ -80,7 +79,6 @@ def test_a_job_behind_its_tests_does_not_undo_a_hotfix_by_hand(world):
         jobs.pod("v2")
 
 
-@pytest.mark.long
 def test_an_old_command_does_not_undo_a_job_that_has_ended(world):
     with starting_jobs(world) as jobs:
         deploy = keyed(world, jobs.ns, "deploy", "KeepNewest")

@@ -34,7 +34,6 @@ def test_a_timeout_names_the_rate_that_was_lacking(world, ns, operator):
     first.kondctl("take")
 
 
-@pytest.mark.long
 def test_a_job_keeps_only_its_own_units_from_others(world):
     with starting_jobs(world) as jobs:
         first, second = slow_rate(world, jobs.ns, "a", 3), slow_rate(world, jobs.ns, "b", 1, limit=0)

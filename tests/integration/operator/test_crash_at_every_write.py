@@ -115,7 +115,6 @@ def test_a_standby_takes_over_wherever_the_leader_dies(world):
 
 
 @pytest.mark.waits
-@pytest.mark.long
 def test_a_standby_takes_over_wherever_a_write_of_the_election_is_lost(world, ns):
     """The leader's renewal; and besides the write by which the next one takes the lock."""
     with contextlib.closing(ElectionLane(world, ns, SEMAPHORE, "semaphore.so", "election", True)) as lane:

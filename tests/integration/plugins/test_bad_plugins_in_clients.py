@@ -160,7 +160,6 @@ def test_run_is_not_disturbed_by_the_process_of_a_plugin(scene, world, operator)
         assert not any(Path("/proc", pid).exists() for pid in done.stdout.split())
 
 
-@pytest.mark.long
 def test_a_process_that_leaks_is_replaced_and_its_kind_goes_on(scene, world):
     """Each decision loses 2 MiB."""
     scene.load("leaks")

@@ -33,7 +33,6 @@ def scene(plugins, world):
         yield made
 
 
-@pytest.mark.long
 def test_why_does_not_blame_a_correct_job(scene, world, plugins):
     scene.create(job("label", {PREFIX + "budget": "b"}), job("typo", {PREFIX + "budgte": "b"}),
                  job("list", {PREFIX + "wait": "true"}, {PREFIX + "for": "semaphore/q, budget.finance.example.com/b=2"}))
@@ -46,7 +45,6 @@ def test_why_does_not_blame_a_correct_job(scene, world, plugins):
         scene.why("job/typo", "InvalidRequest")
 
 
-@pytest.mark.long
 def test_lists_and_commands_name_the_plugin(scene, world):
     assert LACK in scene.kondctl("top", "--once").stdout and LACK in scene.kondctl("status", "--waiting").stderr
     done = scene.kondctl("status", "-o", "json")
@@ -75,7 +73,6 @@ def test_a_wait_does_not_end_because_a_plugin_is_missing(world, ns, plugins):
         assert done.returncode != 0 and "this kondctl lacks its plugin. Install it" in done.stderr, done
 
 
-@pytest.mark.long
 def test_a_user_who_may_read_no_crd_gets_the_name_from_the_operator(scene, world, plugins):
     name = f"ann-{scene.ns}"
     allow(world, scene.ns, name, {"verb": "get", "resource": "leases.coordination.k8s.io"})

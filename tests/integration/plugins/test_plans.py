@@ -217,7 +217,6 @@ def behind_a_proxy(world, name):
             yield operator, proxy, role, set_rules
 
 
-@pytest.mark.long
 def test_a_right_that_comes_back_is_used(world):
     with behind_a_proxy(world, "operator-in-doubt") as (operator, _, role, set_rules), world.namespace() as ns:
         world.api.create(ns, "configmaps", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "switch"}, "data": {"lit": "yes"}})
@@ -259,7 +258,6 @@ def test_what_cannot_be_read_is_not_taken_for_absent(world):
         wait_for("it is granted", lambda: phase(world.api.get(ns, "permits", "p")) == "Granted")
 
 
-@pytest.mark.long
 def test_a_short_outage_is_over_for_readyz_when_it_is_over(world):
     with behind_a_proxy(world, "operator-cut-off") as (operator, proxy, _, _):
         proxy.refuses = True

@@ -120,7 +120,6 @@ def test_a_pod_holds_until_it_is_ready_or_its_time_is_over(world, ns, pods):
     assert pods.holders() == ["pod/last"]
 
 
-@pytest.mark.long
 def test_each_bad_input_has_its_cause_on_the_pod_which_goes_on_after_the_cure(world, ns, pods):
     pods.primitive(kinds.SEMAPHORE, "ttl", lifetime="TTL")
     pods.primitive(kinds.SEMAPHORE, "small")
@@ -209,7 +208,6 @@ def test_a_pod_that_may_not_start_asks_for_nothing(world, ns, pods):
     pods.opens("full")
 
 
-@pytest.mark.long
 def test_a_refused_pod_that_cannot_be_marked_holds_until_it_is_gone(world, ns, pods):
     pods.primitive(kinds.SEMAPHORE, "q")
     pods.create("first", "semaphore/q")

@@ -196,7 +196,6 @@ def test_killed_kondctl_stops_the_work_at_once(lease, text):
 
 
 @pytest.mark.waits
-@pytest.mark.long
 def test_c_call_that_keeps_the_gil_for_longer_than_the_ttl_keeps_the_claim_also_with_a_full_pipe(lease):
     with Program("""
         with kondctl.lease("l", ttl=6, stop_grace=0.1) as held:

@@ -124,7 +124,6 @@ def test_names_a_failed_job_once_with_the_jobs_that_it_stops(scene):
     scene.pod("transform")
 
 
-@pytest.mark.long
 def test_names_what_does_not_exist(scene):
     scene.create(job("typo", {LABEL: "qq"}), follower("report", "job/laod"), plain("load"))
     scene.succeed("load")
@@ -262,7 +261,6 @@ def test_names_all_in_a_deadlock_of_two_pods(scene):
 
 
 @pytest.mark.parametrize(("wanted", "is_deadlock"), [(1, False), (2, True)])
-@pytest.mark.long
 def test_a_circle_is_a_deadlock_only_if_the_holder_outside_cannot_free_enough(scene, wanted, is_deadlock):
     lock, db = scene.primitive("lock", LEASE), scene.primitive("db", permits=2)
     one, two = scene.running_pod("one"), scene.running_pod("two")
@@ -326,7 +324,6 @@ def test_names_a_limit_that_is_paused_or_too_low(scene):
     scene.cure(greedy, edit='s/permits: "3"/permits: "1"/')
 
 
-@pytest.mark.long
 def test_names_a_job_that_asks_wrongly_or_not_at_all(scene):
     scene.create(job("wrong", annotations={PREFIX + "permits": "two"}), job("misspelled", {PREFIX + "semaphor": "q"}), job("parked", {}))
     scene.q.edit(permits=3)
@@ -337,7 +334,6 @@ def test_names_a_job_that_asks_wrongly_or_not_at_all(scene):
     scene.cure(scene.why("job/patient", "Suspended"), edit="s/suspend: true/suspend: false/", then=lambda: scene.succeed("parked"))
 
 
-@pytest.mark.long
 def test_follows_the_chain_into_another_namespace(scene):
     with scene_in(scene.world, scene.system) as home:
         home.holds(home.primitive("shared", allowedNamespaces=ALL), home.running_pod("owner"))

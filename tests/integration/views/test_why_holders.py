@@ -170,7 +170,6 @@ def test_names_a_holder_whose_image_is_missing(scene):
     scene.cure(scene.why("job/next", "PodNotRunning").says("ImagePullBackOff"))
 
 
-@pytest.mark.long
 def test_names_a_holder_whose_service_account_is_missing(scene):
     holder = job("holder")
     holder["spec"]["template"]["spec"]["serviceAccountName"] = "gone"

@@ -38,7 +38,6 @@ def until_open(scene, name):
     wait_for(f"the gates of {name} are open", lambda: name in open_pods(scene))
 
 
-@pytest.mark.long
 def test_all_views_show_gated_pods_without_a_claim(world, scene):
     scene.primitive("short", lifetime="TTL")
     scene.create(plain("migrate"))
@@ -98,7 +97,6 @@ def test_a_rollout_at_a_full_limit_goes_on_after_the_cure(world, scene, replicas
 @pytest.mark.parametrize(("reason", "spec", "asked", "edit"), [
     ("CannotBeDisplaced", {"perKey": {"permits": 1, "whenBusy": "KeepNewest"}}, {"key": "main"}, "s/KeepNewest/Queue/"),
     ("ExceedsLimit", {}, {"permits": "2"}, "s/permits:.1/&0/")], ids=["newest", "limit"])
-@pytest.mark.long
 def test_a_refused_pod_goes_on_after_the_cure(scene, reason, spec, asked, edit):
     scene.q.edit(**spec)
     create(scene, "p", Q, **asked)
