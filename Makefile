@@ -11,7 +11,7 @@ help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 18
 
 setup: ## install all that development needs (Debian packages, Go); the other targets install only what they need
-	@packaging/setup --test --faults --lint --clang --coverage
+	@packaging/setup --test --sanitizers --faults --lint --clang --coverage
 
 build: ## release build: build/bin/konductor, build/bin/kondctl, build/lib/konductor/1/*.so
 	@packaging/setup

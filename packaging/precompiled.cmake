@@ -30,8 +30,9 @@ function(konductor_precompiled_header name)
   if(KONDUCTOR_SHARED_INSTANCES)
     set(object ${PROJECT_BINARY_DIR}/precompiled_${name}.o)
     target_compile_options(${target} PRIVATE -fpch-codegen)
+    separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${arg_OPTIMIZE}")
     add_custom_command(OUTPUT ${object}
-      COMMAND ${CMAKE_CXX_COMPILER} -c ${pch} -o ${object} -fPIC -ffunction-sections -g1 ${arg_OPTIMIZE}
+      COMMAND ${CMAKE_CXX_COMPILER} -c ${pch} -o ${object} -fPIC -ffunction-sections -Qunused-arguments ${flags}
       DEPENDS ${pch}
       VERBATIM)
     add_custom_target(${target}_object DEPENDS ${object})
@@ -47,8 +48,11 @@ function(konductor_use_precompiled target name)
   target_link_libraries(${target} PUBLIC konductor_precompiled_${name})
 endfunction()
 
-# Optimized also in a development build: the programs spend most of their time in this code.
-konductor_precompiled_header(values OPTIMIZE -O1)
+# Optimized also in a development build: the programs spend most of their time in this code. With sanitizers that takes too long.
+if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  set(optimize OPTIMIZE -O1)
+endif()
+konductor_precompiled_header(values ${optimize})
 
 konductor_precompiled_header(asio LINK Threads::Threads)
 # Every target that includes Asio must agree on these, or two versions of its inline code meet in one program.

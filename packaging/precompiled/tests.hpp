@@ -15,7 +15,8 @@ void use_assertions(const Left& left, const Right& right) {
   EXPECT_NE(left, right);
 }
 
-inline void use_gtest(const std::string& text, std::string_view view, const json& value, const std::vector<std::string>& texts) {
+inline void use_gtest(const std::string& text, std::string_view view, const json& value,
+                      const std::vector<std::string>& texts) {
   use_assertions(text, text);
   use_assertions(text, view);
   use_assertions(text, text.c_str());

@@ -51,6 +51,9 @@ function(konductor_fault)
   add_library(${program}_object OBJECT ${faulty})
   target_link_libraries(${program}_object PRIVATE ${owner_of_${folder}} konductor_warnings)
   konductor_use_precompiled(${program}_object values)
+  if(KONDUCTOR_SHARED_INSTANCES) # to optimize a fault takes longer than to find it; the header serves both levels
+    target_compile_options(${program}_object PRIVATE -O0 "SHELL:-Xclang -fno-validate-pch")
+  endif()
   konductor_fault_program(${program} $<TARGET_OBJECTS:${program}_object>)
   target_link_options(${program} PRIVATE LINKER:--allow-multiple-definition) # the first one counts
   if(NOT arg_WORLD)
