@@ -300,6 +300,7 @@ konductor_library(kondctl_check
     check/evidence.cpp
     check/installed.cpp
     check/judge.cpp
+    check/objects.cpp
     check/permissions.cpp
     check/report.cpp
   HEADERS
@@ -307,6 +308,7 @@ konductor_library(kondctl_check
     check/evidence.hpp
     check/installed.hpp
     check/judge.hpp
+    check/objects.hpp
     check/permissions.hpp
     check/report.hpp
   LINK konductor::kondctl_views konductor::jobs_manifests

@@ -174,7 +174,7 @@ std::string ControllerProcess::restore_problem() const {
   return fmt::format(
       "etcd was restored from a backup: its resourceVersions went back. This process grants and starts nothing, "
       "because work that etcd has forgotten may still run. Stop that work, wait for the longest TTL in use, and then "
-      "{}. See docs/troubleshooting.md#etcd-was-restored",
+      "{}. If the data was only migrated to another store, stop no work. See docs/troubleshooting.md#etcd-was-restored",
       resume);
 }
 

@@ -48,6 +48,7 @@ konductor_library(core_model
     reservation.hpp
     reserved_words.hpp
     unknown_field.hpp
+    stall.hpp
     tokens.hpp
     upkeep.hpp
     user_annotation.hpp

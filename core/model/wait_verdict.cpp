@@ -38,7 +38,7 @@ bool has_former_phase(const json& primitive, const WaitDeclaration& wait) {
   if (!wait.follows_spec || kube::text_at(primitive, "status.phase").empty()) return false;
   const auto changed = kube::integer_at(primitive, "metadata.generation");
   const auto seen = kube::integer_at(primitive, "status.observedGeneration");
-  return changed && seen && *seen < *changed;
+  return changed && seen && *seen != *changed;  // a restored object begins with generation 1 again
 }
 
 bool has_rounds(const json& primitive, const WaitDeclaration& wait) {

@@ -28,6 +28,13 @@ struct TriedClaim {
   [[nodiscard]] bool is_answered() const { return outcome.grant || outcome.code == ExitCode::not_available; }
 };
 
+/// The objects of one kind.
+struct ObjectLists {
+  core::KindDeclaration kind;
+  Reply primitives;
+  Reply unanswered;  // claims without a status; an empty list unless the kind grants
+};
+
 /// All that `kondctl check` has found out, before it judges.
 struct Evidence {
   std::string own_version;
@@ -53,6 +60,9 @@ struct Evidence {
   kube::NamespacedName account;          // without a name: the caller's permissions are checked
   Reply subject = Error{};               // the service account, or else the namespace
   std::map<jobs::Right, Reply> reviews;  // ends with the first error
+
+  std::string objects_ns;  // empty: all namespaces
+  std::vector<ObjectLists> objects;
 
   std::optional<TriedClaim> tried;
 };

@@ -3,6 +3,7 @@
 #include "core/model/plugin_origin.hpp"
 #include "kondctl/check/controllers.hpp"
 #include "kondctl/check/judge.hpp"
+#include "kondctl/check/objects.hpp"
 #include "kondctl/check/permissions.hpp"
 #include "kondctl/claim/claim_name.hpp"
 #include "kondctl/claim/claim_owner.hpp"
@@ -30,11 +31,23 @@ class EvidenceReader {
     if (outage_) return *outage_;
     auto answer = session_.ask(request, what, kube::mono_now() + Session::for_objects);
     if (answer) return std::make_shared<const nlohmann::json>(std::move(*answer));
-    if (is_retryable(answer.error().code)) outage_ = answer.error();
-    return answer.error();
+    return fail(answer.error());
+  }
+
+  /// Reads all pages.
+  Reply list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
+    if (outage_) return *outage_;
+    auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::for_objects);
+    if (!items) return fail(items.error());
+    return std::make_shared<const nlohmann::json>(nlohmann::json::object({{"items", std::move(*items)}}));
   }
 
  private:
+  Error fail(const Error& error) {
+    if (is_retryable(error.code)) outage_ = error;
+    return error;
+  }
+
   Session& session_;
   std::optional<Error> outage_;
 };
@@ -73,6 +86,21 @@ void read_permissions(EvidenceReader& read, const Session& session, Evidence& se
     const Reply review = read(access_review(seen, right), "review a permission");
     seen.reviews.emplace(right, review);
     if (!review) break;
+  }
+}
+
+/// Looks into all namespaces, unless the user has named one or may not.
+void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) {
+  seen.objects_ns = session.invocation.global.ns;
+  for (const core::KindDeclaration& kind : served_kinds(seen)) {
+    const auto list = [&](const kube::Resource& resource, const std::string& field_selector) {
+      Reply objects = read.list(resource, seen.objects_ns, field_selector);
+      if (objects || objects.error().code != Errc::forbidden || !seen.objects_ns.empty()) return objects;
+      seen.objects_ns = session.ns();
+      return read.list(resource, seen.objects_ns, field_selector);
+    };
+    seen.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
+    if (kind.mode == core::Mode::granted) seen.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
   }
 }
 
@@ -130,6 +158,7 @@ void gather_evidence(Session& session, Evidence& seen) {
   read_installed(read, seen);
   read_controllers(read, session, seen);
   read_permissions(read, session, seen);
+  read_objects(read, session, seen);
   if (!session.invocation.with.empty()) seen.tried = try_claim(session, session.invocation.with.front());
 }
 

@@ -36,7 +36,7 @@ std::string how_old(const json& object, bool has_conditions) {
   if (!has_conditions) return "  no operator has looked at it yet\n";
   const auto changed = kube::integer_at(object, "metadata.generation");
   const auto seen = kube::integer_at(object, "status.observedGeneration");
-  return changed && seen && *seen < *changed ? "  no operator has seen its last change yet\n" : "";
+  return changed && seen && *seen != *changed ? "  no operator has seen its last change yet\n" : "";
 }
 
 /// Returns what is left of units that are used up. No column has that, because it changes with time alone.

@@ -4,6 +4,7 @@ konductor_library(operator_engine
     claim_keeper.cpp
     kind_machine.cpp
     kind_machine_answers.cpp
+    kind_machine_stalls.cpp
     pod_checker.cpp
   HEADERS
     access_keeper.hpp

@@ -183,6 +183,7 @@ void KindMachine::Impl::lead(bool leading, kube::Now now) {
   for (auto& [name, known] : primitives_.entries()) {
     known.review();
     if (!begins) continue;
+    known.stall.stop();
     status_.forget_refusal(known);
     for (auto* claim : claims_.of(name)) claim->notes.reach.forget_result();
   }
@@ -220,6 +221,7 @@ std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
     for (auto at = first; at != entries.end(); ++at) serve(at->second, now);
     for (auto at = entries.begin(); at != first; ++at) serve(at->second, now);
   }
+  if (leading_ && !outbox.paused_until()) report_stalls(now);
   drop_unused();
   return outbox.take();
 }
@@ -243,6 +245,7 @@ void KindMachine::Impl::reconcile(Entry& entry, kube::Now now) {
   } else {
     decider_.retire(entry);
   }
+  expect_decision(entry, now);
   policy_->serve(entry, now);
 }
 
@@ -260,10 +263,11 @@ void KindMachine::Impl::drop_unused() {
 
 std::optional<kube::MonoTime> KindMachine::Impl::wake_at() const {
   auto earliest = withholding_.announced() ? withholding_.end() : kube::MonoTime::max();
-  if (leading_ && can_decide()) {
+  if (leading_) {
     if (const auto until = outbox_.paused_until()) return until;
+    const bool has_turns = can_decide();
     for (const auto& [name, known] : primitives_.entries()) {
-      earliest = std::min(earliest, known.next_turn());
+      earliest = std::min({earliest, known.stall.deadline(), has_turns ? known.next_turn() : kube::MonoTime::max()});
       if (earliest == kube::MonoTime::min()) break;
     }
   }

@@ -133,7 +133,7 @@ std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now)
     return kind_.mode == core::Mode::granted && known->notes.last_write.in_vain();
   };
   for (const auto& [name, known] : primitives_.entries()) {
-    if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) ||
+    if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) || known.stall.has_fired() ||
         (known.had_write_in_vain && std::ranges::any_of(claims_.index(name).open_claims(), is_refused)))
       names.insert(name);
   }

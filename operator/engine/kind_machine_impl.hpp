@@ -58,6 +58,11 @@ class KindMachine::Impl {
   void on_claim_write(const SentClaimWrite& about, const Result<kube::Response>& answer, kube::Now now);
   [[nodiscard]] std::string missing_right_for(const Entry& entry) const;
 
+  // In kind_machine_stalls.cpp.
+  void expect_decision(Entry& entry, kube::Now now) const;
+  void report_stalls(kube::Now now);
+  [[nodiscard]] std::string stall_cause(const Entry& entry, kube::Now now) const;
+
   // Each member uses only members above it.
   const core::KindDeclaration kind_;
   const KindSettings settings_;

@@ -5,6 +5,7 @@ konductor_library(operator_policies
     counted_policy.cpp
     granted_policy.cpp
     granted_policy_undecided.cpp
+    ledger_rebase.cpp
     namespace_keeper.cpp
     participant_finder.cpp
   HEADERS
@@ -12,6 +13,7 @@ konductor_library(operator_policies
     binding.hpp
     counted_policy.hpp
     granted_policy.hpp
+    ledger_rebase.hpp
     namespace_keeper.hpp
     participant_finder.hpp
     serving_policy.hpp

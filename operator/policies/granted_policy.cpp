@@ -5,8 +5,10 @@
 #include "core/decision/turns.hpp"
 #include "core/model/claim_writes.hpp"
 #include "core/model/readiness.hpp"
+#include "core/model/stall.hpp"
 #include "core/model/tokens.hpp"
 #include "operator/policies/binding.hpp"
+#include "operator/policies/ledger_rebase.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -105,7 +107,7 @@ void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now n
   const auto& primitive = *entry.primitive;
   auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
   if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);
-  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry));
+  auto shown = use_.status.shown_of(entry, *decision, why_not_ready(entry, now));
   show_holders(entry, next, shown);
   const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
   answer(entry, *decision, now);
@@ -146,11 +148,14 @@ core::Ledger GrantedPolicy::ledger_of(const Entry& entry) const {
 /// The view rule. `ledger` counts if the API server has none yet.
 bool GrantedPolicy::covers_ledger(const Entry& entry, const core::Ledger& ledger) const {
   const auto rv = use_.reader.ledger_view(entry).rv;
+  if (is_ledger_ahead(*entry.primitive, rv)) return false;
   const auto& stored = entry.primitive->ledger;
   return stored ? core::covers(rv, *stored, use_.status.own_ledger(entry)) : core::covers(rv, ledger, std::nullopt);
 }
 
 void GrantedPolicy::renew_view(Entry& entry, kube::Now now) {
+  if (const auto rebased = rebased_ledger(*entry.primitive, use_.reader.list_version(entry)))
+    return use_.status.replace_ledger(entry, *rebased, rebase_event(*entry.primitive->ledger, *rebased));
   entry.wait_for_newer_view();
   auto& since = blocked_since_[entry];
   if (!since) since = now.mono;
@@ -217,11 +222,32 @@ bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now
 }
 
 /// Returns a condition if the primitive is not ready for a reason that the plugin does not know.
-std::optional<core::PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry) const {
+std::optional<core::PlanCondition> GrantedPolicy::why_not_ready(const Entry& entry, kube::Now now) const {
   if (const auto& until = use_.withholding.announced())
     return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grants_withheld,
                                core::withheld_message(*until)};
+  if (auto why = why_not_published(entry, now); !why.empty())
+    return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::grant_not_published, std::move(why)};
   return namespaces_.why_unknown(entry);
+}
+
+/// A recorded grant takes its share although its claim still waits, so the counts look healthy.
+std::string GrantedPolicy::why_not_published(const Entry& entry, kube::Now now) const {
+  if (!entry.primitive->ledger) return {};
+  for (const auto& grant : entry.primitive->ledger->pending) {
+    const auto* known = use_.claims.known(grant.claim, grant.uid);
+    if (known == nullptr || known->claim.status.phase != core::Phase::pending) continue;
+    if (now.mono < known->notes.first_seen + core::stall_timeout) continue;
+    if (const auto why = use_.writer.why_unwritten(*known); !why.empty())
+      return fmt::format("the operator cannot write the grant of {}: {}", grant.claim, why);
+  }
+  return {};
+}
+
+std::string GrantedPolicy::why_undecided(const Entry& entry, kube::Now now) const {
+  if (covers_ledger(entry, ledger_of(entry))) return why_not_published(entry, now);
+  return fmt::format("the API server shows the claims at resourceVersion {}, which is too old for status.ledger",
+                     use_.reader.ledger_view(entry).rv);
 }
 
 void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger, core::ShownStatus& shown) const {

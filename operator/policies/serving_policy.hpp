@@ -4,6 +4,8 @@
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/in_flight.hpp"
 
+#include <string>
+
 namespace konductor::engine {
 
 /// How a kind serves its claims: it grants them one by one, or only counts them (`Mode`). A KindMachine has one policy,
@@ -20,6 +22,8 @@ class ServingPolicy {
   virtual void serve(Entry& entry, kube::Now now) = 0;
   /// Returns the decision that a leader would make. The primitive must exist.
   [[nodiscard]] virtual Result<core::Decision> preview(const Entry& entry, kube::Now now) const = 0;
+  /// Returns what the next decision on the primitive, which must exist, waits for. Empty: this policy does not know.
+  [[nodiscard]] virtual std::string why_undecided(const Entry& /*entry*/, kube::Now /*now*/) const { return {}; }
   /// Takes the answer to a question that this policy has sent.
   virtual void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) = 0;
   /// Call this when the Entry is dropped.

@@ -34,6 +34,7 @@ konductor_library(operator_primitives
     outbox.hpp
     primitive_view.hpp
     refusals.hpp
+    stall_timer.hpp
     status_writer.hpp
     unknown_fields.hpp
     write_outcome.hpp

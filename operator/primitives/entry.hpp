@@ -4,6 +4,7 @@
 #include "core/model/primitive.hpp"
 #include "operator/primitives/due_queue.hpp"
 #include "operator/primitives/outbox.hpp"
+#include "operator/primitives/stall_timer.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -65,6 +66,7 @@ class Entry {
   std::string gone_uid;                      // UID of the last primitive of this name that was deleted
   kube::MonoTime last_claim{};               // when one of the primitive's claims last changed
   DueQueue due;                              // deadlines of the primitive's claims
+  StallTimer stall;                          // KindMachine starts it, and StatusWriter stops it
   bool had_write_in_vain = false;            // of a claim; until then a scrape need not look at each claim
 
  private:

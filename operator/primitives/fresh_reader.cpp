@@ -86,6 +86,7 @@ void FreshReader::ask_for_page(const Entry& entry, SentPage page) {
   if (!page.list.has_more()) {
     state.listed.clear();
     page.everywhere = entry.primitive && core::may_be_held_elsewhere(*entry.primitive);
+    page.primitive_rv = entry.primitive ? entry.primitive->rv : 0;
   }
   kube::ListOptions options;
   options.field_selector = "spec." + use_.kind.primitive_field + "=" + entry.name.name;
@@ -126,6 +127,7 @@ void FreshReader::on_answer(SentPage page, const Result<kube::Response>& answer,
 void FreshReader::finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const Changed& changed) {
   auto& state = states_[entry];
   state.unlisted.clear();
+  state.last_error.clear();
   const auto listed = std::exchange(state.listed, {});
   std::vector<std::pair<std::string, std::string>> gone;
   for (const auto* one : use_.claims.of(entry.name)) {
@@ -139,6 +141,7 @@ void FreshReader::finish_list(const Entry& entry, const SentPage& page, std::uin
   state.local_rv = std::max(state.local_rv, rv);
   if (page.everywhere) state.everywhere_rv = std::max(state.everywhere_rv, rv);
   state.listed_at = page.time;
+  state.listed_for_rv = page.primitive_rv;
 }
 
 kube::MonoTime FreshReader::next_write(const Entry& entry) const {
@@ -150,6 +153,11 @@ core::LedgerView FreshReader::ledger_view(const Entry& entry) const {
   const auto& state = states_[entry];
   const auto listed = core::may_be_held_elsewhere(*entry.primitive) ? state.everywhere_rv : state.local_rv;
   return {std::max(use_.claims.rv(), listed), [this](const std::string& key) { return use_.claims.find(key); }};
+}
+
+std::uint64_t FreshReader::list_version(const Entry& entry) const {
+  const auto& state = states_[entry];
+  return state.listed_for_rv == entry.primitive->rv ? state.local_rv : 0;
 }
 
 std::uint64_t FreshReader::confirmed(const Entry& entry) const {

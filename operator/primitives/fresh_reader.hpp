@@ -33,11 +33,15 @@ class FreshReader {
   explicit FreshReader(const Uses& uses) : use_(uses) {}
 
   /// Call this when a write of the primitive has succeeded.
-  void on_stored(const Entry& entry) { states_[entry].retry = {}; }
+  void on_stored(const Entry& entry) {
+    states_[entry].retry = {};
+    states_[entry].last_error.clear();
+  }
   /// Call this when a write of the primitive has failed or met a conflict. The primitive must then be read again.
   void on_write_failed(const Entry& entry) { states_[entry].reread = true; }
   /// Delays the next request about the primitive.
   void back_off(const Entry& entry, const Error& error, kube::Now now) {
+    states_[entry].last_error = error.detail;
     use_.back_off.after(states_[entry].retry, error, now);
   }
 
@@ -68,6 +72,10 @@ class FreshReader {
   [[nodiscard]] core::LedgerView ledger_view(const Entry& entry) const;
   /// Returns the newest claim's resourceVersion when the last GET was sent that found the primitive's present UID.
   [[nodiscard]] std::uint64_t confirmed(const Entry& entry) const;
+  /// Returns the version of the last list if it was sent after the primitive's present version was read. Otherwise 0.
+  [[nodiscard]] std::uint64_t list_version(const Entry& entry) const;
+  /// Returns why the last read or write of the primitive failed. Empty if a list or a write has succeeded since.
+  [[nodiscard]] const std::string& last_error(const Entry& entry) const { return states_[entry].last_error; }
   /// Returns a time before which the last consistent list has all claims.
   [[nodiscard]] kube::WallTime listed_at(const Entry& entry) const { return states_[entry].listed_at; }
   /// Returns why the claims cannot be listed, if that fails again and again. Otherwise returns an empty text.
@@ -78,12 +86,14 @@ class FreshReader {
     bool reread = false;  // the primitive must be read again
     bool asking = false;  // a GET of the primitive, or a list of its claims, is in flight
     kube::Retry retry;
+    std::string last_error;
     std::optional<kube::MonoTime> asked_at;   // when the last GET of the primitive was sent
     std::optional<kube::MonoTime> absent_at;  // when a GET was sent that did not find the primitive
     std::string confirmed_uid;                // the UID that `confirmed` is about
     std::uint64_t confirmed = 0;
     std::uint64_t local_rv = 0;       // resourceVersion of the last list that has the primitive's own namespace
     std::uint64_t everywhere_rv = 0;  // resourceVersion of the last list that has all namespaces
+    std::uint64_t listed_for_rv = 0;  // resourceVersion of the primitive when the last list was sent
     kube::WallTime listed_at{};
     std::string unlisted;          // why the last list of the claims failed; empty: it did not
     std::set<std::string> listed;  // UIDs of the claims on the received pages of a list in progress

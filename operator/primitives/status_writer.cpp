@@ -78,11 +78,19 @@ bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::
   }
   core::show_problem(content.shown, use_.kind, primitive);
   write(entry, ledger, content, now);
+  if (!is_writing(entry)) entry.stall.stop();
   return content.state.has_value();
 }
 
 void StatusWriter::store_ledger(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   write(entry, &ledger, {}, now);
+}
+
+void StatusWriter::replace_ledger(const Entry& entry, const core::Ledger& ledger, core::PlanEvent event) {
+  use_.journal.log(Journal::Level::warning, kube::to_string(entry.name) + ": " + event.message);
+  core::StatusDifference differs;
+  differs.events.push_back(std::move(event));
+  send(entry, &ledger, {}, differs);
 }
 
 void StatusWriter::refuse(Entry& entry, const core::Ledger* ledger, const Refusal& why, kube::Now now) {
@@ -92,7 +100,7 @@ void StatusWriter::refuse(Entry& entry, const core::Ledger* ledger, const Refusa
   content.shown.conditions.push_back({"Ready", core::ConditionStatus::false_, why.reason, why.message});
   core::explain_readiness(content.shown, use_.kind, primitive, nullptr);
   const auto differs = core::difference(primitive, content.shown, now.server);
-  if (!differs.urgent) return;
+  if (!differs.urgent) return entry.stall.stop();
   if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
   const auto& quiet_until = states_[entry].quiet_until;
@@ -198,6 +206,7 @@ std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const SentReco
   auto& status = states_[entry];
   const auto again = now.mono + use_.settings.retry_most;
   use_.reader.on_stored(entry);
+  entry.stall.stop();
   if (std::exchange(status.uid, about.primitive_uid) != about.primitive_uid) {
     status.own.reset();
     status.events.clear();

@@ -53,6 +53,8 @@ class StatusWriter {
               kube::Now now);
   /// Records a ledger without new grants.
   void store_ledger(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  /// Writes nothing but this ledger, and then the Event. There must be room for a request.
+  void replace_ledger(const Entry& entry, const core::Ledger& ledger, core::PlanEvent event);
   /// Says in the condition Ready why nothing is decided.
   void refuse(Entry& entry, const core::Ledger* ledger, const Refusal& why, kube::Now now);
 

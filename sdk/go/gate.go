@@ -27,7 +27,7 @@ func (g Gate) Wait(ctx context.Context) error {
 }
 
 func judgeGate(s *state) verdict {
-	if s.Status.Phase != "" && s.Status.ObservedGeneration < s.Metadata.Generation {
+	if s.Status.Phase != "" && s.Status.ObservedGeneration != s.Metadata.Generation {
 		return waiting(errors.New("no operator has seen its last change yet"))
 	}
 	return judgePhase(s, s.Status.Phase == phaseOpen)

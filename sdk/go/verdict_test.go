@@ -97,6 +97,7 @@ func TestVerdictOnAGate(t *testing.T) {
 		"open":              {gate(`"observedGeneration": 2, "phase": "Open"`), over(nil)},
 		"failed":            {gate(`"observedGeneration": 2, "phase": "Failed"`), over(ErrFailed)},
 		"open before":       {gate(`"observedGeneration": 1, "phase": "Open"`), waiting(says("last change"))},
+		"restored":          {gate(`"observedGeneration": 7, "phase": "Open"`), waiting(says("last change"))},
 		"failed before":     {gate(`"observedGeneration": 1, "phase": "Failed"`), waiting(says("last change"))},
 		"somebody must act": {gate(`"observedGeneration": 2, "conditions": [{"type": "Ready", "status": "False", "reason": "Typo"}]`), waiting(says("Typo"))},
 	})

@@ -17,6 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* name : jobs::checked_roles) seen.roles.emplace(name, answer);
   for (const char* name : kondctl::controller_names) seen.elections.emplace(name, answer);
   seen.reviews.emplace(jobs::Right{}, answer);
+  seen.objects.push_back({seen.kinds.front(), answer, answer});
   const kondctl::CheckLines lines = kondctl::judge_cluster(seen);
   for (const auto& line : lines)
     fuzz::expect(line.status != kondctl::Grade::failed || !line.fix.empty(), "a failure has a fix");

@@ -364,6 +364,20 @@ void ApiModel::use_large_revisions(bool are_nanoseconds) {
   counts_nanoseconds_ = are_nanoseconds;
 }
 
+void ApiModel::move_to_empty_store() {
+  revision_ = compacted_ = 0;
+  counts_nanoseconds_ = false;
+  pages_.clear();
+  for (auto& [resource, store] : stores_) {
+    store.log.clear();
+    for (auto& [name, object] : store.objects) {
+      Json moved = *object;
+      moved["metadata"]["resourceVersion"] = std::to_string(next_revision());
+      object = std::make_shared<const Json>(std::move(moved));
+    }
+  }
+}
+
 std::uint64_t ApiModel::next_revision() {
   const auto nanoseconds = static_cast<std::uint64_t>(std::chrono::nanoseconds{elapsed_}.count());
   revision_ = std::max(revision_ + 1, counts_nanoseconds_ ? first_large_revision + nanoseconds : 0);

@@ -85,6 +85,8 @@ class ApiModel {
   }
   /// From now on revisions have 19 digits. They grow by 1 for each write, or with the nanoseconds of `elapsed`.
   void use_large_revisions(bool are_nanoseconds);
+  /// Moves all objects to an empty store, in the order of their keys, as k3s does. No watch may be open.
+  void move_to_empty_store();
   /// Called after each write, in the order of revisions.
   void observe(std::function<void(const Commit&)> observer) { observers_.push_back(std::move(observer)); }
 

@@ -41,7 +41,8 @@ def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist) -
     assert programs_after(commands_below("operate/upgrade.md", "Roll back")[0]) == before
     later = programs_after(f"{reuse} --set 'pods.laterGates={{example.com/a,b}},commonLabels.team=a,metrics.dashboard.enabled=true'")
     assert later == {**before, "konductor-pods": [*before["konductor-pods"], "--later-gates=example.com/a,b"]}
-    assert programs_after(*(one for one in commands_below("backup.md", "Restore with Velero") if "velero" not in one)) == later
+    restore = [one for one in commands_below("backup.md", "Restore with Velero") if "velero" not in one]
+    assert programs_after(*restore, commands_below("backup.md", "Restore etcd")[-1]) == later
     assert programs_after(upgrade, restart) == later
 
 

@@ -1,17 +1,21 @@
-"""etcd is restored from a backup while the programs run."""
+"""etcd is restored from a backup, or replaced, while the programs run."""
+import base64
 import contextlib
+import json
+import os
 import re
 import shlex
 import signal
+import subprocess
 
 import pytest
 import stores
 from harness.command import Command
 from harness.gated_pods import gated_pod
 from harness.jobs import job
-from harness.kinds import SEMAPHORE, phase
+from harness.kinds import RATE_LIMIT, SEMAPHORE, phase
 from harness.pods import pod_exists
-from harness.primitive import Primitive
+from harness.primitive import Primitive, end_with, variables
 from harness.world import create_all, wait_for
 
 pytestmark = [pytest.mark.long, pytest.mark.waits]
@@ -61,6 +65,19 @@ class Provider:
                                "--skip-hash-check", f"--data-dir={self.world.cluster_dir}/etcd", *etcdutl_flags)
             else:
                 self.world.run("cp", "-a", *map(str, self.backup.iterdir()), str(self.world.cluster_dir))
+
+    def move_keys(self):
+        """Puts each key into an empty etcd, as k3s does when it leaves SQLite."""
+        env = {**os.environ, **self.world.etcd_environment()}
+        self.control("stop", "apiserver", "--kill")
+        stored = json.loads(self.world.run("etcdctl", "get", "--prefix", "/registry/", "-w", "json", env=env).stdout)["kvs"]
+        self.control("stop", "etcd")
+        self.world.run("rm", "-r", str(self.world.cluster_dir / "etcd"))
+        self.control("start", "etcd")
+        for one in stored:
+            subprocess.run(["etcdctl", "put", base64.b64decode(one["key"])], input=base64.b64decode(one["value"]), env=env, check=True, capture_output=True)
+        self.control("start", "apiserver")
+        self.world.wait_until_served()
 
     def write(self, times):
         create_all(self.world, NS, "configmaps", [{"metadata": {"generateName": "filler-"}}] * times)
@@ -144,3 +161,30 @@ def test_only_the_operator_halts_after_the_documented_bump(provider):
     resume(provider.world, operator)
     provider.until_served()
     assert not any(one.metrics()["konductor_etcd_restored"] for one in others)
+
+
+@pytest.mark.parametrize("store", [stores.LARGE_VERSIONS])
+def test_holders_keep_their_claims_when_all_keys_move_to_an_empty_etcd(provider):
+    quota = provider.quota
+    programs = [provider.start(*words, *ELECTED) for words in PROGRAMS]
+    paused, _ = (Primitive(provider.world, NS, RATE_LIMIT, name).create(limit=limit) for name, limit in (("a", 0), ("b", 1)))
+    with (quota.run("holder", "--permits=3", "--ttl=5m") as holder,
+          paused.run("reserver", "--with=ratelimit/b", "--wait", script="true") as reserver):
+        reserver.says("paused")
+        token = int(variables(holder)["KONDUCTOR_TOKEN"])
+        with quota.run("waiter", "--permits=3", "--ttl=5m", "--wait") as waiter:
+            waiter.says("waiting")
+            provider.ask()
+            wait_for("all have asked", lambda: len(quota.claims()) == 5)
+            provider.move_keys()
+            until_halted(*programs)
+            resume(provider.world, *programs)
+            wait_for("the ledger is rebased", lambda: len(quota.get()["status"]["ledger"]["seen"]) < 19, 60)
+            assert [one["spec"]["holder"] for one in quota.claims() if phase(one) == "Granted"] == ["holder"]
+            end_with(holder, 0)
+            assert int(variables(waiter)["KONDUCTOR_TOKEN"]) > token
+            assert not any(provider.served())
+            end_with(waiter, 0)
+        paused.edit(limit=1000)
+        reserver.end(0)
+    provider.until_served()

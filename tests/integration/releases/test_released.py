@@ -53,13 +53,6 @@ def place(one: Object) -> tuple[str, str, str]:
     return one["metadata"]["namespace"], one["kind"].lower() + "s", one["metadata"]["name"]
 
 
-def raise_revision(world: World, revision: int) -> None:
-    """Writes until etcd has this revision. A new etcd is behind the stored ledgers, as if it had been restored from a backup."""
-    now = 0
-    while now < revision:
-        now = int(world.api.patch("", "namespaces", NS, {"metadata": {"annotations": {"revision": str(now)}}})["metadata"]["resourceVersion"])
-
-
 @contextlib.contextmanager
 def restored(world: World, commit: str) -> Iterator[list[Object]]:
     """The objects are written into etcd, past the API server: their UIDs, times and ledgers are what that release knew."""
@@ -69,7 +62,6 @@ def restored(world: World, commit: str) -> Iterator[list[Object]]:
     try:
         for ns in namespaces:
             world.kubectl("create", "namespace", ns)
-        raise_revision(world, max(int(one.get("status", {}).get("ledger", {}).get("seen", 0)) for one in objects))
         etcd = world.etcd_environment()
         for one in objects:
             ns, plural, name = place(one)

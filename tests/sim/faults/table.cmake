@@ -20,6 +20,11 @@ konductor_fault(NAME large_version_capped SOURCE core/model/tokens.cpp WORLD ver
   MEANS "the same, where resourceVersions have 19 digits")
 konductor_fault(NAME batch_outruns_versions SOURCE core/model/tokens.cpp WORLD versions BOUND 100 FINDS "is ahead of"
   MEANS "the same, if the semaphore is deleted while a batch of grants is half published")
+konductor_fault(NAME rebase_skips_pending SOURCE operator/policies/ledger_rebase.cpp WORLD move BOUND 40 FINDS "still wait"
+  MEANS "a semaphore that was copied to another cluster with a recorded grant grants nothing there")
+konductor_fault(NAME rebase_resets_ledger SOURCE operator/policies/ledger_rebase.cpp WORLD move BOUND 20
+  FINDS "does not grow|never published"
+  MEANS "fencing tokens start again in the new cluster")
 konductor_fault(NAME proxy_believed SOURCE kube/client/proxy_outage.cpp WORLD proxy BOUND 10 FINDS "404 of a proxy"
   MEANS "a short outage of an access proxy ends waits with the advice to install the CRDs")
 konductor_fault(NAME record_without_cas SOURCE core/model/primitive_status.cpp BOUND 20

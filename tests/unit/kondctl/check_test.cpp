@@ -110,6 +110,7 @@ Evidence healthy() {
   for (const char* name : controller_names) seen.elections.emplace(name, absent);
   lead(seen, "konductor");
   seen.ns = "team";
+  seen.objects.push_back({kind, list_of({}), list_of({})});
   for (const auto& right : needed_permissions(seen, {}))
     seen.reviews.emplace(right, reply({{"status", {{"allowed", true}}}}));
   return seen;
@@ -142,6 +143,30 @@ void expect_reports(std::initializer_list<Case> cases) {
   }
 }
 
+void add_not_ready(Evidence& seen, const char* name, const char* reason) {
+  const json ready = {{"type", "Ready"}, {"status", "False"}, {"reason", reason}, {"message", "the cause"}};
+  put(seen.objects[0].primitives, "/items/-",
+      {{"metadata", {{"namespace", "team"}, {"name", name}}}, {"status", {{"conditions", json::array({ready})}}}});
+}
+
+void add_unanswered(Evidence& seen, kube::Duration age) {
+  put(seen.objects[0].unanswered, "/items/-",
+      {{"metadata",
+        {{"namespace", "team"}, {"name", "c"}, {"uid", "u"}, {"resourceVersion", "1"}, {"creationTimestamp", kube::to_rfc3339(seen.now - age)}}},
+       {"spec", {{seen.kinds[0].primitive_field, "a"}}}});
+}
+
+TEST(Check, fails_for_a_stall_and_warns_of_other_objects_that_are_not_ready) {
+  expect_reports({{[](Evidence& e) { add_not_ready(e, "a", "DecisionStalled"); }, "objects=Failed", "lamp team/a: the cause"},
+                  {[](Evidence& e) { add_unanswered(e, 29s); }, "", "none is stalled in any namespace"},
+                  {[](Evidence& e) { add_unanswered(e, 31s); }, "objects=Failed", "kondctl why lamp/a -n team"},
+                  {[](Evidence& e) {
+                     for (const char* name : {"a", "b"}) add_not_ready(e, name, "InvalidSpec");
+                     add_unanswered(e, 1h);
+                   }, "objects=Warning", "2 objects have InvalidSpec"},
+                  {[](Evidence& e) { e.objects[0].unanswered = forbidden(); }, "objects=NotChecked", "you may not list"}});
+}
+
 TEST(Check, reads_the_versions_of_providers) {
   Evidence seen;
   for (const auto& [version, grade] : {std::pair("v1.31.4-gke.100", Grade::ok),
@@ -159,7 +184,7 @@ TEST(Check, reads_the_versions_of_providers) {
 
 TEST(Check, never_passes_what_it_could_not_read) {
   expect_reports(
-      {{[](Evidence&) {}, "", "\n9 ok, 2 off\n"},
+      {{[](Evidence&) {}, "", "\n10 ok, 2 off\n"},
        {[](Evidence& e) { e.version = e.caller = Error{Errc::unavailable, "cut\x1b"}; },
         "kubernetes=Failed others=NotChecked", "cut\\x1b"},
        {[](Evidence& e) { e.caller = forbidden("system:anonymous"); }, "kubernetes=Failed others=NotChecked", "log in"},
@@ -197,7 +222,7 @@ TEST(Check, finds_missing_manifests_but_accepts_those_that_are_turned_off) {
         },
         "policies=Warning", "may not need it"},
        {[](Evidence& e) { lead(e, "konductor-pods"); }, "policies=Failed", "binding konductor-pods"},
-       {[](Evidence& e) { drop(e.bindings, "konductor-keys"); }, "", "9 ok"},
+       {[](Evidence& e) { drop(e.bindings, "konductor-keys"); }, "", "10 ok"},
        {[](Evidence& e) { drop(e.bindings, "konductor-claims"); }, "", "off          guards"},
        {[](Evidence& e) { drop(e.policies, "konductor-status"); }, "guards=Failed guards=Warning",
         "without konductor-status"},

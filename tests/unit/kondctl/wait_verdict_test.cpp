@@ -86,6 +86,8 @@ TEST(WaitVerdict, ends_no_wait_by_the_phase_of_a_former_spec) {
     EXPECT_NE(wait_verdict(primitive, wait, {}).kind, Kind::waiting) << "this phase is final";
     wait.follows_spec = true;
     EXPECT_EQ(wait_verdict(primitive, wait, {}).kind, Kind::waiting);
+    primitive["status"]["observedGeneration"] = 7;
+    EXPECT_EQ(wait_verdict(primitive, wait, {}).kind, Kind::waiting) << "it was restored, and then edited";
     primitive["status"]["observedGeneration"] = 2;
     EXPECT_NE(wait_verdict(primitive, wait, {}).kind, Kind::waiting);
   }

@@ -21,11 +21,13 @@ konductor_test(NAME unit_engine
     engine/kind_machine_participants_test.cpp
     engine/kind_machine_plan_test.cpp
     engine/kind_machine_refusals_test.cpp
+    engine/kind_machine_stalls_test.cpp
     engine/kind_machine_start_test.cpp
     engine/kind_machine_upkeep_test.cpp
     engine/shared_objects_test.cpp
     engine/turns_test.cpp
     policies/binding_test.cpp
+    policies/ledger_rebase_test.cpp
     primitives/breaches_test.cpp
     primitives/due_queue_test.cpp
     primitives/endless_changes_test.cpp

@@ -140,7 +140,7 @@ spec:
       # The reasons in the list come from the installation, and stop many objects. Each gets one alert, which names one object.
       expr: |-
         max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady",
-          reason!~"PluginQuarantined|PluginUnavailable|LedgerNotStored|StatusRefused|NamespaceUnknown|GrantsWithheld|TokensExhausted"}[1m]))
+          reason!~"PluginQuarantined|PluginUnavailable|LedgerNotStored|StatusRefused|NamespaceUnknown|GrantsWithheld|TokensExhausted|DecisionStalled|GrantNotPublished"}[1m]))
         or max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m]))
           and on (cluster, kind, namespace, name, reason) ALERTS{alertname="KonductorObjectNotReady"}
         or on (cluster, reason) topk by (cluster, reason) (1, max by (cluster, kind, namespace, name, reason) (max_over_time(konductor_object_blocked{cause="NotReady"}[1m])))

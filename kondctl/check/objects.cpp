@@ -1,0 +1,77 @@
+#include "kondctl/check/objects.hpp"
+
+#include "core/model/stall.hpp"
+#include "core/model/wait_verdict.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
+#include "kondctl/why/graph/wording.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fmt/format.h>
+#include <map>
+#include <utility>
+
+namespace konductor::kondctl {
+namespace {
+
+constexpr const char* objects_check = "objects";
+
+struct ObjectProblem {
+  Grade grade;
+  std::string reason;
+  std::string message;
+};
+
+std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lists, kube::WallTime now) {
+  std::map<kube::NamespacedName, ObjectProblem> problems;
+  for (const nlohmann::json& primitive : items_of(lists.primitives)) {
+    const nlohmann::json* ready = condition_with(primitive, "Ready", "False");
+    if (ready == nullptr || core::wait_verdict(primitive, lists.kind.wait, {}).kind != core::WaitVerdict::Kind::waiting)
+      continue;
+    const std::string& reason = kube::text_at(*ready, "reason");
+    const bool is_stalled = reason == core::decision_stalled || reason == core::grant_not_published;
+    problems.insert({{kube::text_at(primitive, "metadata.namespace"), kube::text_at(primitive, "metadata.name")},
+                     {is_stalled ? Grade::failed : Grade::warning, reason, kube::text_at(*ready, "message")}});
+  }
+  // An operator that cannot write the status, or does not see the claims, cannot report its stall.
+  for (const nlohmann::json& object : items_of(lists.unanswered)) {
+    const auto claim = core::parse_claim(object, lists.kind);
+    if (!claim || claim->metadata.deleting) continue;
+    if (now < kube::WallTime{kube::Duration{claim->metadata.created}} + core::stall_timeout) continue;
+    problems.insert({claim->spec.primitive,
+                     {Grade::failed, "NoOperator",
+                      fmt::format("no operator has answered {} {} for more than {} s", lists.kind.claim.singular,
+                                  claim->metadata.key, core::stall_timeout.count())}});
+  }
+  return problems;
+}
+
+}  // namespace
+
+CheckLines check_objects(const Evidence& seen) {
+  std::map<std::string, CheckLines> by_reason;
+  std::optional<Error> error;
+  for (const ObjectLists& lists : seen.objects) {
+    for (const Reply* list : {&lists.primitives, &lists.unanswered})
+      if (!*list && !error) error = list->error();
+    for (const auto& [name, problem] : problems_in(lists, seen.now)) {
+      const std::string word = lists.kind.word();
+      by_reason[problem.reason].push_back(
+          {objects_check, problem.grade, fmt::format("{} {}: {}", word, kube::to_string(name), problem.message),
+           fmt::format("kondctl why {} -n {}", shell_word(word + "/" + name.name), shell_word(name.ns))});
+    }
+  }
+  CheckLines lines;
+  for (auto& [reason, same] : by_reason) {
+    lines.push_back(std::move(same.front()));
+    if (same.size() > 1) lines.back().message += fmt::format(" ({} objects have {})", same.size(), reason);
+  }
+  if (error) lines.push_back(line_for_error(objects_check, *error));
+  if (!lines.empty()) return lines;
+  return {{objects_check, Grade::ok,
+           seen.objects_ns.empty() ? "none is stalled in any namespace"
+                                   : fmt::format("none is stalled in namespace {}", seen.objects_ns)}};
+}
+
+}  // namespace konductor::kondctl

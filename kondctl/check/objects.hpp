@@ -1,0 +1,14 @@
+#pragma once
+
+#include "kondctl/check/evidence.hpp"
+#include "kondctl/check/report.hpp"
+
+namespace konductor::kondctl {
+
+/// Selects the claims whose status no operator has written.
+inline constexpr const char* unanswered_claims = "status.phase=";
+
+/// Fails if a primitive is stalled, and warns if one is not ready for another reason. Each reason has one line.
+[[nodiscard]] CheckLines check_objects(const Evidence& seen);
+
+}  // namespace konductor::kondctl

@@ -1,0 +1,41 @@
+// Finds and reports primitives whose claims wait, and on which the leader cannot decide.
+#include "core/model/stall.hpp"
+#include "operator/claims/standing.hpp"
+#include "operator/engine/kind_machine_impl.hpp"
+
+#include <fmt/format.h>
+#include <string>
+
+namespace konductor::engine {
+
+void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
+  if (entry.is_served() && !claims_.index(entry.name).waiting().empty() &&
+      !has_verdict(kind_, *entry.primitive->object)) {
+    entry.stall.start(now.mono);
+  } else {
+    entry.stall.stop();
+  }
+}
+
+void KindMachine::Impl::report_stalls(kube::Now now) {
+  const bool has_turns = can_decide();
+  for (auto& [name, entry] : primitives_.entries()) {
+    if (!has_turns) expect_decision(entry, now);
+    if (!entry.stall.fire(now.mono) || !entry.is_served()) continue;
+    const auto message = fmt::format("claims wait, but the operator could not decide for {} s: {}",
+                                     core::stall_timeout.count(), stall_cause(entry, now));
+    journal_.log(Journal::Level::warning, kube::to_string(name) + ": " + message);
+    if (!status_.is_writing(entry)) status_.refuse(entry, nullptr, {core::decision_stalled, message}, now);
+  }
+}
+
+std::string KindMachine::Impl::stall_cause(const Entry& entry, kube::Now now) const {
+  if (!can_decide())
+    return fmt::format("its list of {} is not complete. Its /readyz and its log say why",
+                       pods_.is_synced() ? kind_.names.plural : "pods");
+  if (const auto& error = reader_.last_error(entry); !error.empty()) return error;
+  if (auto cause = policy_->why_undecided(entry, now); !cause.empty()) return cause;
+  return "its requests are slow or meet conflicts. Check the API server, its webhooks, and the operator's log";
+}
+
+}  // namespace konductor::engine

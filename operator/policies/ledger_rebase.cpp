@@ -1,0 +1,42 @@
+#include "operator/policies/ledger_rebase.hpp"
+
+#include "kube/values/resource_version.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <string>
+
+namespace konductor::engine {
+namespace {
+
+std::uint64_t newest_version(const core::Ledger& ledger) {
+  auto newest = kube::parse_resource_version(ledger.seen).value_or(0);
+  for (const auto& grant : ledger.pending)
+    newest = std::max(newest, kube::parse_resource_version(grant.rv).value_or(0));
+  return newest;
+}
+
+}  // namespace
+
+bool is_ledger_ahead(const core::Primitive& primitive, std::uint64_t claims_rv) {
+  return primitive.ledger && primitive.rv != 0 && newest_version(*primitive.ledger) > std::max(primitive.rv, claims_rv);
+}
+
+std::optional<core::Ledger> rebased_ledger(const core::Primitive& primitive, std::uint64_t list_rv) {
+  // kine can answer with a list that lags. It may lack a grant that the last write of the ledger has dropped.
+  if (list_rv < primitive.rv || !is_ledger_ahead(primitive, list_rv)) return std::nullopt;
+  core::Ledger ledger = *primitive.ledger;
+  ledger.seen = std::to_string(list_rv);
+  for (auto& grant : ledger.pending) grant.rv = ledger.seen;
+  return ledger;
+}
+
+core::PlanEvent rebase_event(const core::Ledger& stored, const core::Ledger& rebased) {
+  return {true, "LedgerRebased",
+          fmt::format("this object was copied from another store, so the operator lowered the resourceVersion in "
+                      "status.ledger from {} to {}. Fencing tokens continue above {}. A copy from a backup has "
+                      "forgotten holders and later tokens, and needs --withhold-grants: see docs/backup.md",
+                      newest_version(stored), rebased.seen, rebased.last_token)};
+}
+
+}  // namespace konductor::engine
