@@ -69,8 +69,9 @@ bool Check::may_mean_job_end() const {
 }
 
 bool Check::may_mean_success() const {
-  if (of == Of::condition) return same_word(type, "Succeeded") && value == "True";
-  return of == Of::phase && same_word(value, "Succeeded");
+  constexpr std::string_view successes = "Succeeded Completed Complete";
+  if (of == Of::condition) return !plugin::one_of(successes, type).empty() && value == "True";
+  return of == Of::phase && !plugin::one_of(successes, value).empty();
 }
 
 bool Check::asks_for_an_end() const {

@@ -14,7 +14,7 @@ struct Check {
     availability,  // only the object's own kind can say whether a wait for `value` is over
     state,         // of a Job or one of Konductor's kinds: `value` is a state or a number of permits
     condition,     // the status condition `type` is `value`
-    phase,         // status.phase is `value`, in any letter case
+    phase,         // the phase is `value`, in any letter case
     field          // all values at `path` compare with `value` by `op`
   };
   Of of = Of::existence;
@@ -35,7 +35,7 @@ struct Check {
   [[nodiscard]] bool may_mean_ready() const;
   /// Returns whether this asks for the condition Complete or Failed, which are the ends of a Job.
   [[nodiscard]] bool may_mean_job_end() const;
-  /// Returns whether this asks for a condition or phase Succeeded, which not every type of run has.
+  /// Returns whether this asks for a condition or phase Succeeded, Completed or Complete.
   [[nodiscard]] bool may_mean_success() const;
   /// Returns whether this names a state at the end of an object's life: Complete, Terminating, DisruptionTarget.
   [[nodiscard]] bool asks_for_an_end() const;

@@ -31,7 +31,7 @@ inline void from_json(const json& from, Finding& finding) {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Verdict, phase, reason, message)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(State, generation, changed, opened, verdict, reached, met_in_time, uids,
-                                                since, guesses)
+                                                since, guesses, created)
 
 namespace {
 
@@ -108,10 +108,10 @@ Condition read_condition(const json& entry, const json& spec) {
     if (condition.check.of == Check::Of::deletion)
       condition.trouble = "Deleted waits until no object has the labels: leave out count";
   }
-  if (entry.contains("failOn")) condition.fail_on = read_status_check(entry.at("failOn"));
-  if (condition.fail_on) {
-    condition.fail_on->is_fail_on = true;
-    condition.text += " failOn" + short_text(*condition.fail_on);
+  if (auto failure = read_status_check(entry.value("failOn", json::object()))) {
+    failure->is_fail_on = true;
+    condition.text += " failOn" + short_text(*failure);
+    condition.fail_on.push_back(std::move(*failure));
   }
   refuse_secret_values(condition);
   join_dotted_keys(condition);

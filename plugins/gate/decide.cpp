@@ -34,6 +34,17 @@ State renewed(const Spec& spec, const State& before, const plugin::Input& input)
   return state;
 }
 
+/// A Gate that is restored from a backup begins with generation 1 again, and the objects around it have new UIDs.
+State adapted_to_copy(const Spec& spec, State state, const plugin::Input& input) {
+  const std::int64_t generation = input.raw().generation;
+  if (generation >= state.generation && (state.created == 0 || state.created == input.created())) return state;
+  if (generation == 1) state.generation = 1;  // otherwise the copy has been edited
+  state.changed = 0;
+  for (const Condition& condition : spec.conditions)
+    if (condition.check.of == Check::Of::deletion) state.uids.erase(condition.text);
+  return state;
+}
+
 /// Returns whether another condition reads a field of the same Job. Both must then be met by one Job, and the result of
 /// an earlier Job with that name must not be kept.
 bool is_read_elsewhere(const Condition& job, const Spec& spec) {
@@ -206,7 +217,8 @@ Decision judge_conditions(const Spec& spec, const State& before, const plugin::I
 }  // namespace
 
 Decision decide(const Spec& spec, const State& before, const plugin::Input& input) {
-  Decision decision = judge_conditions(spec, before, input);
+  Decision decision = judge_conditions(spec, adapted_to_copy(spec, before, input), input);
+  decision.state.created = decision.state.uids.empty() ? 0 : input.created();
   doubt_memory(spec, input, decision);
   return decision;
 }

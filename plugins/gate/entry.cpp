@@ -23,7 +23,8 @@ constexpr konductor_flag flags[] = {
     string_flag(
         "for", "CONDITION",
         "Condition to wait for: job/load, cronjob/load@2h, deployment/api, service/db, pod/web:Ready, pvc/data=Bound, "
-        "once/schema=KEY, pod/old=Deleted, KIND/NAME:{PATH}=VALUE",
+        "once/schema=KEY, pod/old=Deleted, KIND/NAME:{PATH}=VALUE. To name a failure, append +failOn=PHASE or "
+        "+failOn:CONDITION",
         "spec.conditions[].for"),
     string_flag("selector", "LABELS", "Label selector for each --for without a name, as in --for pod:Ready -l app=web",
                 "spec.selector"),
@@ -165,4 +166,4 @@ constexpr konductor_kind gate = Kind(KONDUCTOR_MODE_OBSERVED)
 }  // namespace
 }  // namespace konductor::gate
 
-KONDUCTOR_PLUGIN("gate", "0.5.0", 4, &konductor::gate::gate);
+KONDUCTOR_PLUGIN("gate", "0.6.0", 4, &konductor::gate::gate);

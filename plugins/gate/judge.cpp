@@ -48,7 +48,7 @@ class ObjectJudge {
   }
 
   [[nodiscard]] Finding operator()(const Object& object) const {
-    if (object.row() != nullptr && wanted_.check.reads_status()) {
+    if (object.row() != nullptr && wanted_.reads_status()) {
       if (!has_row_fields(object)) return {Standing::unknown, name_of(object.seen()) + " is not known yet"};
       if (const auto old = why_status_is_old(*object.row(), object))
         return {Standing::unmet, name_of(object.seen()) + old->why};
@@ -56,12 +56,7 @@ class ObjectJudge {
     Finding finding = by_check(wanted_.check, object);
     doubt_without_kind(wanted_.check, object, !input_.name().empty(), finding);
     if (finding.standing == Standing::unmet && finding.trouble.empty()) note_final(object, finding);
-    // An object that is being deleted may be of a former run.
-    if (wanted_.fail_on && !object.is_deleting()) {
-      Finding failure = by_check(*wanted_.fail_on, object);
-      if (failure.standing == Standing::met) finding = {Standing::never, " has failed" + failure.why, failure.since};
-      if (!failure.trouble.empty()) finding = std::move(failure);
-    }
+    if (auto failure = by_fail_on(object)) finding = std::move(*failure);
     finding.why = name_of(object.seen()) + finding.why;
     if (wanted_.is_selection()) finding.object = plugin::view(object.seen().object_name);
     return finding;
@@ -98,6 +93,18 @@ class ObjectJudge {
         return object.is_deleting() ? being_deleted() : Finding{Standing::unmet, " still exists"};
       default: return {Standing::met, " exists"};
     }
+  }
+
+  /// Returns the first failure that the object has, or that cannot be judged.
+  [[nodiscard]] std::optional<Finding> by_fail_on(const Object& object) const {
+    if (object.is_deleting()) return std::nullopt;  // it may be of a previous run
+    for (const Check& check : wanted_.fail_on) {
+      Finding failure = by_check(check, object);
+      if (!failure.trouble.empty()) return failure;
+      if (failure.standing == Standing::met)
+        return Finding{Standing::never, " has failed" + failure.why, failure.since};
+    }
+    return std::nullopt;
   }
 
   /// Ordinary rollouts of some types pass through a state that fails a Gate.

@@ -44,23 +44,30 @@ void join_dotted_keys(Condition& condition) {
     join_key("binaryData", false, path);
   };
   join(condition.check.path);
-  if (condition.fail_on) join(condition.fail_on->path);
+  for (Check& failure : condition.fail_on) join(failure.path);
 }
 
 void refuse_secret_values(Condition& condition) {
-  const Check& check = condition.check;
-  if (!is_of_a_secret(condition) || check.of != Check::Of::field) return;
-  const std::string path = check.plain_path() + ".";
-  if (path.starts_with(".metadata.") || path == ".type." || path == ".immutable.") return;
-  const bool compares =
-      check.op != "Exists" && check.op != "DoesNotExist" && (check.op != "!=" || !check.value.empty());
-  if (compares) {
-    condition.trouble = "a Gate compares no value of a Secret: write the path alone, to wait until that key is filled";
-  } else if (path.starts_with(".stringData.")) {
-    condition.trouble = "the API server stores stringData as data: write {.data.KEY}";
-  }
-  if (!condition.trouble.empty())
-    condition.text = condition.kind + after("/", condition.full_name()) + ":" + check.path;
+  if (!is_of_a_secret(condition)) return;
+  std::string path;
+  const auto refuse = [&](const Check& check) {
+    if (check.of != Check::Of::field) return;
+    const std::string plain = check.plain_path() + ".";
+    if (plain.starts_with(".metadata.") || plain == ".type." || plain == ".immutable.") return;
+    const bool compares =
+        check.op != "Exists" && check.op != "DoesNotExist" && (check.op != "!=" || !check.value.empty());
+    if (compares) {
+      condition.trouble =
+          "a Gate compares no value of a Secret: write the path alone, to wait until that key is filled";
+    } else if (plain.starts_with(".stringData.")) {
+      condition.trouble = "the API server stores stringData as data: write {.data.KEY}";
+    }
+    if (compares || path.empty()) path = check.path;
+  };
+  refuse(condition.check);
+  std::ranges::for_each(condition.fail_on, refuse);
+  if (!condition.trouble.empty() && !path.empty())
+    condition.text = condition.kind + after("/", condition.full_name()) + ":" + path;
 }
 
 }  // namespace konductor::gate

@@ -34,8 +34,9 @@ class Fields {
   std::vector<std::string> all_;
 };
 
-/// The type is not known before the first answer. So a check asks for what it reads of any type.
-void add_fields(const Check& check, const Condition& condition, Fields& fields) {
+/// The type is not known before the first answer. So a check asks for what it reads of any type. The fields of a row
+/// replace those for readiness, because a need has at most 64.
+void add_fields(const Check& check, const Condition& condition, const TypeRow* row, Fields& fields) {
   const bool is_job = names_type(condition.kind, "job jobs", "batch");
   if (check.may_mean_ready() || check.may_mean_job_end() || (is_job && check.reads_status()))
     fields.add({"status.conditions", "status.succeeded", "status.failed", "spec.completions", "spec.suspend"});
@@ -57,18 +58,21 @@ void add_fields(const Check& check, const Condition& condition, Fields& fields) 
   if (check.of == Check::Of::field) fields.add({check.generations_path()});
   if (check.of == Check::Of::condition || check.may_mean_ready())
     for (const std::string_view field : part_fields) fields.add({field});
-  if (!check.may_mean_ready()) return;
+  if (!check.may_mean_ready() || row != nullptr) return;
   fields.add({"spec.type", "status.waitsFor"});
   for (const std::string_view field : readiness_fields) fields.add({field});
+  for (const std::string_view field : state_fields) fields.add({field});
 }
 
-void add_row_fields(const std::vector<const konductor_observed*>& answers, Fields& fields) {
-  if (answers.empty()) return;
-  const TypeRow* row = row_of(plugin::view(answers.front()->type_group), plugin::view(answers.front()->type_kind));
-  if (row == nullptr) return;
+const TypeRow* row_in(const std::vector<const konductor_observed*>& answers) {
+  if (answers.empty()) return nullptr;
+  return row_of(plugin::view(answers.front()->type_group), plugin::view(answers.front()->type_kind));
+}
+
+void add_row_fields(const TypeRow& row, Fields& fields) {
   fields.add({"status.conditions"});
   for (const std::string_view field : part_fields) fields.add({field});
-  for (const std::string_view field : fields_of(*row)) fields.add({field});
+  for (const std::string_view field : fields_of(row)) fields.add({field});
 }
 
 }  // namespace
@@ -76,12 +80,13 @@ void add_row_fields(const std::vector<const konductor_observed*>& answers, Field
 void ask_for(const Condition& condition, const std::string& id, const plugin::Input& input, const plugin::Sink& sink) {
   using plugin::str;
   Fields fields;
-  add_fields(condition.check, condition, fields);
-  if (condition.fail_on) {
+  const TypeRow* row = row_in(answers_to(id, input));
+  add_fields(condition.check, condition, row, fields);
+  for (const Check& failure : condition.fail_on) {
     fields.add({"metadata.deletionTimestamp"});
-    add_fields(*condition.fail_on, condition, fields);
+    add_fields(failure, condition, row, fields);
   }
-  if (condition.check.reads_status()) add_row_fields(answers_to(id, input), fields);
+  if (row != nullptr && condition.reads_status()) add_row_fields(*row, fields);
   const bool known = !condition.plural.empty();
   konductor_need need{};
   need.id = str(id);

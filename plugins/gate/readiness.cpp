@@ -7,6 +7,8 @@
 
 #include <konductor/text.hpp>
 
+#include <algorithm>
+#include <cctype>
 #include <cstdint>
 #include <initializer_list>
 #include <limits>
@@ -121,11 +123,30 @@ bool is_built_in(const Object& object) {
   return object.group().find('.') == std::string_view::npos || !plugin::one_of(dotted_groups, object.group()).empty();
 }
 
+/// Returns whether a state clearly means unfinished or failed: InProgress, in_progress or CreateFailed. Running does
+/// not, because many services mean "ready" by it.
+bool denies_readiness(std::string_view state) {
+  constexpr std::string_view states =
+      "New Queued Submitted Scheduling Initializing Starting Preparing Creating Provisioning Installing Deploying "
+      "Progressing Processing Reconciling Updating Upgrading Restarting Restoring Retrying Suspended Completing "
+      "Finalizing Aborting Cancelling Terminating Deleting Unknown NotReady Unavailable Unhealthy Degraded Failing "
+      "Aborted Canceled Cancelled Terminated TimedOut Invalid Rejected";
+  constexpr std::string_view affixes[] = {"pending", "waiting", "inprogress", "failed", "failure", "error"};
+  std::string letters;
+  for (const char c : state)
+    if (const auto code = static_cast<unsigned char>(c); std::isalpha(code) != 0)
+      letters += static_cast<char>(std::tolower(code));
+  if (letters == "noerror" || letters == "failedover") return false;
+  const auto has = [&](std::string_view affix) { return letters.starts_with(affix) || letters.ends_with(affix); };
+  return !plugin::one_of(states, letters).empty() || std::ranges::any_of(affixes, has);
+}
+
 /// Returns why an object without the condition Ready does not look ready.
 std::optional<Finding> why_not_ready(const Object& object) {
-  if (const StatusCondition one = object.condition("NotReady"); one.is_true())
-    return Finding{Standing::unmet, ": NotReady is True" + object.because(one)};
-  for (const char* type : {"Available", "Healthy", "Succeeded", "Accepted", "Programmed"}) {
+  for (const char* type : {"NotReady", "Failed", "Error"})
+    if (const StatusCondition one = object.condition(type); one.is_true())
+      return Finding{Standing::unmet, ": " + one.type + " is True" + object.because(one)};
+  for (const char* type : {"Available", "Healthy", "Succeeded", "Complete", "Completed", "Accepted", "Programmed"}) {
     const Check check{.of = Check::Of::condition, .type = type, .value = "True"};
     const StatusCondition one = object.condition(type);
     if (one.is_stale) return of_a_former_spec(object);
@@ -134,10 +155,12 @@ std::optional<Finding> why_not_ready(const Object& object) {
     auto parts = one.type.empty() ? judge_parts(check, object) : std::nullopt;
     if (parts && parts->standing != Standing::met) return parts;
   }
-  const std::string phase = object.text("status.phase");
-  if (is_built_in(object) || plugin::one_of("Pending Progressing Degraded Failed Error", phase).empty())
-    return std::nullopt;
-  return Finding{Standing::unmet, ": its phase says that it is not ready" + object.if_shown(": " + phase)};
+  if (is_built_in(object)) return std::nullopt;
+  for (const std::string_view field : state_fields)
+    if (const std::string state = object.text(field); denies_readiness(state))
+      return Finding{Standing::unmet,
+                     after(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
+  return std::nullopt;
 }
 
 /// kstatus calls each such object ready.
@@ -178,8 +201,11 @@ std::optional<Finding> judge_in_general(const Object& object) {
 }  // namespace
 
 bool means_readiness(const Check& check, const Object& object) {
-  if (check.of == Check::Of::readiness || (object.is_run() && check.may_mean_success() && !check.is_fail_on))
-    return true;
+  if (check.of == Check::Of::readiness) return true;
+  if (object.is_run() && !check.is_fail_on) {
+    const bool means_any_end = !check.type.empty() && same_word(check.type, object.row()->any_end);
+    return check.may_mean_ready() || (check.may_mean_success() && !means_any_end);
+  }
   const bool has_no_ready = object.row() != nullptr && !check.is_fail_on && object.condition("Ready").type.empty();
   return check.may_mean_ready() && (is_built_in(object) || has_no_ready);
 }

@@ -25,8 +25,18 @@ inline constexpr std::string_view readiness_fields[] = {"spec.replicas",
                                                         "status.numberAvailable",
                                                         "status.numberReady"};
 
+/// The fields in which controllers usually put the state of a custom resource.
+inline constexpr std::string_view state_fields[] = {"status.phase",
+                                                    "status.state",
+                                                    "status.status",
+                                                    "status.state.phase",
+                                                    "status.jobStatus",
+                                                    "status.jobStatus.state",
+                                                    "status.applicationState.state",
+                                                    "status.health.status"};
+
 /// Returns whether `check` asks this object for its readiness. For a built-in or well-known type, a condition or
-/// phase Ready means that too. So does Succeeded for a run.
+/// phase Ready means that too. So do Succeeded, Completed and Complete for a run.
 [[nodiscard]] bool means_readiness(const Check& check, const Object& object);
 
 /// Judges an object by the row of its type, or by the rules of kstatus (sigs.k8s.io/cli-utils). The manual lists

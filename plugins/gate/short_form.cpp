@@ -13,6 +13,9 @@ using plugin::take_until;
 
 constexpr auto nowhere = std::string_view::npos;
 constexpr std::string_view cron_job_names = "cronjob cronjobs cj";
+/// A shell leaves "+" alone. After an unquoted "|" or ";" it would assign a variable, and exit with 0.
+constexpr std::string_view fail_on_mark = "+failOn";
+constexpr std::size_t max_failures = 8;  // each takes up to two of the 64 fields of a need
 constexpr const char* several_conditions =
     "this is more than one condition: add an entry to conditions for each (kondctl: repeat --for)";
 
@@ -162,6 +165,33 @@ void note_within(const std::string& typed, std::string_view check, Condition& co
   if (condition.check.of == Check::Of::deletion) condition.trouble = "=Deleted takes no duration: leave out @" + typed;
 }
 
+/// Returns the position of the first "+failOn" in any letter case, or the size of `text`.
+std::size_t start_of_failure(std::string_view text) {
+  std::size_t at = 0;
+  while (at < text.size() && !same_word(text.substr(at, fail_on_mark.size()), fail_on_mark)) ++at;
+  return at;
+}
+
+/// Reads each "+failOn" and its check. Returns what is wrong with them, or an empty text.
+std::string read_failures(std::string_view text, Condition& condition) {
+  while (!text.empty()) {
+    text.remove_prefix(fail_on_mark.size());
+    const std::string_view typed = text.substr(0, start_of_failure(text));
+    text.remove_prefix(typed.size());
+    Check& check = condition.fail_on.emplace_back();
+    if (typed.size() > 1 && typed.find_first_of(":=") == 0)
+      if (const std::string error = read_check(typed, check); !error.empty()) return "in +failOn: " + error;
+    check.is_fail_on = true;
+    check.asks_kind = false;
+    if (check.of == Check::Of::existence || check.of == Check::Of::deletion)
+      return "after +failOn write =PHASE, :CONDITION or :{PATH}=VALUE";
+    if (check.of != Check::Of::field && typed.find(',') != nowhere) return "repeat +failOn for each failure";
+    if (check.of == Check::Of::phase && names_type(condition.kind, "job jobs", "batch"))
+      return "a Job has no phase: write +failOn:" + check.value + " for its condition";
+  }
+  return condition.fail_on.size() > max_failures ? "a condition takes +failOn at most 8 times" : "";
+}
+
 }  // namespace
 
 bool names_type(std::string_view typed, std::string_view names, std::string_view group) {
@@ -173,6 +203,8 @@ bool names_type(std::string_view typed, std::string_view names, std::string_view
 Condition parse_condition(std::string_view text, std::string_view selector) {
   text = trimmed(text);
   Condition condition;
+  const std::string_view failures = text.substr(start_of_failure(text));
+  text = trimmed(text.substr(0, text.size() - failures.size()));
   condition.text = text;
   const std::string_view head = text.substr(0, text.find_first_of(":="));
   std::string_view name = head;
@@ -193,7 +225,8 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   const Check& check = condition.check;
   const bool means_its_job = check.may_mean_ready() || check.may_mean_job_end() || check.of == Check::Of::phase;
   if (means_its_job && names_type(condition.kind, cron_job_names, "batch")) condition.trouble = cron_job_never_ends;
-  condition.text += after(" -l ", condition.selector);
+  if (std::string error = read_failures(failures, condition); !error.empty()) condition.trouble = std::move(error);
+  condition.text += std::string(failures) + after(" -l ", condition.selector);
   return condition;
 }
 

@@ -145,7 +145,7 @@ Finding judge_phase(const Check& check, const Object& object) {
     return {Standing::unmet, why + conditions(), {}, invalid_condition};
   }
   if (auto finding = why_status_is_void(check, object)) return std::move(*finding);
-  const std::string phase = object.text("status.phase");
+  const std::string phase = object.text(object.row() == nullptr ? "status.phase" : object.row()->phase);
   if (same_word(phase, check.value)) return {Standing::met, ": its phase is " + check.value};
   if (phase.empty()) return {Standing::unmet, " has no phase" + conditions()};
   const std::string why = ": its phase is not " + check.value + object.if_shown(" but " + phase);

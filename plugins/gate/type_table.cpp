@@ -34,12 +34,14 @@ std::vector<TypeRow> run_rows() {
            .ready = {{value, "status.phase", "Succeeded"}},
            .failed = {{value, "status.phase", "Failed Error"},
                       {value, "{.metadata.labels['workflows.argoproj.io/completed']}", "true"}},
+           .any_end = "Completed",
            .message = "status.message"},
           {.group = "sparkoperator.k8s.io",
            .kinds = "SparkApplication",
            .is_run = true,
            .ready = {{value, "status.applicationState.state", "COMPLETED"}},
            .failed = {{value, "status.applicationState.state", "FAILED"}},  // SUBMISSION_FAILED is retried
+           .phase = "status.applicationState.state",
            .message = "status.applicationState.errorMessage"},
           {.group = "trainer.kubeflow.org",
            .kinds = "TrainJob",
@@ -58,6 +60,42 @@ std::vector<TypeRow> run_rows() {
            .is_run = true,
            .ready = {has_condition("Succeeded")},
            .failed = {has_condition("Failed")}}};
+}
+
+/// Runs that `konductor jobs` does not start.
+std::vector<TypeRow> other_run_rows() {
+  using enum Sign::Is;
+  // FinalizingPartiallyFailed and similar phases are no end yet: PartiallyFailed follows.
+  return {{.group = "velero.io",
+           .kinds = "Backup Restore",
+           .is_run = true,
+           .ready = {{value, "status.phase", "Completed"}},
+           .failed = {{value, "status.phase", "Failed PartiallyFailed FailedValidation"}},
+           .message = "status.failureReason"},
+          // Ready is True from the start, and Completed after either end. K8up retries other errors of a PreBackupPod.
+          {.group = "k8up.io",
+           .kinds = "Backup Restore Archive Check Prune",
+           .is_run = true,
+           .ready = {has_condition("Completed"), {reason, "Completed", "Succeeded"}},
+           .failed = {has_condition("Completed"), {reason, "PreBackupPodReady", "Failed"}}},
+          // Aborted is how Volcano suspends a Job, which can then be resumed.
+          {.group = "batch.volcano.sh",
+           .kinds = "Job",
+           .is_run = true,
+           .ready = {{value, "status.state.phase", "Completed"}},
+           .failed = {{value, "status.state.phase", "Failed Terminated"}},
+           .phase = "status.state.phase",
+           .message = "status.state.message"},
+          // jobStatus is that of one attempt, which may be retried. A job that was stopped is Complete too.
+          {.group = "ray.io",
+           .kinds = "RayJob",
+           .is_run = true,
+           .busy = {{value, "status.jobDeploymentStatus", "Running Retrying Suspending"}},
+           .ready = {{value, "status.jobDeploymentStatus", "Complete"}, {value, "status.jobStatus", "SUCCEEDED"}},
+           .failed = {{value, "status.jobStatus", "FAILED STOPPED"},
+                      {value, "status.jobDeploymentStatus", "Failed ValidationFailed Complete"}},
+           .phase = "status.jobDeploymentStatus",
+           .message = "status.message"}};
 }
 
 /// These never fail: a refusal ends when the Gateway, the Service or the certificate is created.
@@ -86,7 +124,8 @@ std::vector<TypeRow> gateway_rows() {
 
 std::vector<TypeRow> all_rows() {
   std::vector<TypeRow> all;
-  for (const auto& rows : {run_rows(), argo_rows(), gateway_rows()}) all.insert(all.end(), rows.begin(), rows.end());
+  for (const auto& rows : {run_rows(), other_run_rows(), argo_rows(), gateway_rows()})
+    all.insert(all.end(), rows.begin(), rows.end());
   return all;
 }
 

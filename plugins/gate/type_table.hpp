@@ -13,6 +13,7 @@ struct Sign {
   enum class Is {
     condition,  // the status condition `subject` has the status `words`; see status_parts.hpp for nested conditions
     part,       // the same, for the condition of some parent, ancestor or listener
+    reason,     // the status condition `subject` has one of the reasons `words`
     value       // the field is one of `words`
   };
   Is is = Is::value;
@@ -26,15 +27,17 @@ using Rule = std::string (*)(const Object&);
 /// Says when the objects of a well-known custom type are ready. Rules and signs apply in this order.
 struct TypeRow {
   std::string_view group;
-  std::string_view kinds;                     // with blanks between them
-  bool is_run = false;                        // it runs to an end, and `ready` means that it has succeeded
-  Rule why_old = nullptr;                     // the status is of a previous spec, whatever its observedGeneration says
-  Rule why_busy = nullptr;                    // it is neither ready nor has it failed
-  std::vector<Sign> busy = {};                // any of these: the same
-  std::vector<Sign> ready = {};               // all of these
-  std::vector<Sign> failed = {};              // any of these
-  bool failure_wins = false;                  // `failed` applies before `ready`
-  std::string_view recovered = {};            // a wait for this phase means `ready`, and continues after a failure
+  std::string_view kinds;           // with blanks between them
+  bool is_run = false;              // it runs to an end, and `ready` means that it has succeeded
+  Rule why_old = nullptr;           // the status is of a previous spec, whatever its observedGeneration says
+  Rule why_busy = nullptr;          // it is neither ready nor has it failed
+  std::vector<Sign> busy = {};      // any of these: the same
+  std::vector<Sign> ready = {};     // all of these
+  std::vector<Sign> failed = {};    // any of these
+  bool failure_wins = false;        // `failed` applies before `ready`
+  std::string_view recovered = {};  // a wait for this phase means `ready`, and continues after a failure
+  std::string_view any_end = {};    // this condition is also True after a failure, and a wait for it means either end
+  std::string_view phase = "status.phase";    // the field that =PHASE reads
   std::string_view message = {};              // the field in which its controller explains the state
   std::vector<std::string_view> fields = {};  // that the rules read
 };

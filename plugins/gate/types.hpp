@@ -2,6 +2,7 @@
 
 #include "gate/check.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -31,7 +32,7 @@ struct Condition {
   std::string selector;   // labels
   std::size_t count = 0;  // so many of the selected objects are enough; 0: all must meet the check
   Check check;
-  std::optional<Check> fail_on;  // if an object meets this, it never meets the condition
+  std::vector<Check> fail_on;    // if an object meets one of these, it never meets the condition
   std::string missing = "Wait";  // Wait, Fail or Pass: the meaning of an absent object
   std::string trouble;           // why nobody can judge it; empty: it can be judged
   bool of_cron_job = false;      // `name` is that of a CronJob, and its newest Job is judged
@@ -39,6 +40,9 @@ struct Condition {
   std::int64_t since = 0;        // spec.since; 0: the creation of the Gate
 
   [[nodiscard]] bool is_selection() const { return of_cron_job || !selector.empty(); }
+  [[nodiscard]] bool reads_status() const {
+    return check.reads_status() || std::ranges::any_of(fail_on, &Check::reads_status);
+  }
   /// Returns the name as people write it: "api-quota", or "team-a/api-quota" in another namespace.
   [[nodiscard]] std::string full_name() const { return ns.empty() ? name : ns + "/" + name; }
 };
@@ -114,6 +118,7 @@ struct State {
   std::map<std::string, Uids> uids = {};   // by Condition::text
   std::string since = {};                  // spec.since of that spec
   std::string guesses = {};                // why conditions are met only by a guess; an open Gate goes on saying it
+  std::int64_t created = 0;                // of the Gate that has seen `uids`; 0: it has seen none
   bool operator==(const State&) const = default;
 };
 

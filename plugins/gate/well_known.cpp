@@ -24,6 +24,12 @@ Finding judge_sign(const Sign& sign, const Object& object) {
     case Sign::Is::condition:
       return judge_status_condition({.of = Check::Of::condition, .type = subject, .value = words}, object);
     case Sign::Is::part: return judge_any_part(sign.subject, sign.words, object);
+    case Sign::Is::reason: {
+      const StatusCondition found = object.condition(subject);
+      if (plugin::one_of(words, found.reason).empty())
+        return {Standing::unmet, ": the reason of " + subject + " is not " + words};
+      return {Standing::met, ": " + subject + " is " + found.status + object.because(found), found.since};
+    }
     case Sign::Is::value: break;
   }
   const nlohmann::json& value = object.value(subject);
@@ -42,7 +48,7 @@ Finding first_sign(const std::vector<Sign>& signs, Standing standing, const Obje
 }  // namespace
 
 std::vector<std::string_view> fields_of(const TypeRow& row) {
-  std::vector<std::string_view> fields{row_marker, row.message};
+  std::vector<std::string_view> fields{row_marker, row.phase, row.message};
   fields.insert(fields.end(), row.fields.begin(), row.fields.end());
   for (const auto* signs : {&row.busy, &row.ready, &row.failed})
     for (const Sign& sign : *signs)

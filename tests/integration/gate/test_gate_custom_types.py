@@ -5,7 +5,7 @@ from contextlib import contextmanager
 import pytest
 from harness.client import end_of, kondctl, until_said
 from harness.jobs import starting_jobs
-from harness.pipelines import follower
+from harness.pipelines import failure, follower
 from harness.world import World, wait_for
 
 MERGE = "application/merge-patch+json"
@@ -40,6 +40,19 @@ def test_a_well_known_type_opens_and_fails_a_gate_by_its_row(world: World, ns: s
                 until_said(process, "status.phase is not Healthy")
             world.api.request("PATCH", status, {"status": {"phase": phase}}, MERGE)
             assert [end_of(process)[0] for process in waiters] == [code, code]
+
+
+def test_a_named_failure_ends_a_command_and_a_waiting_job(world: World) -> None:
+    with starting_jobs(world) as jobs, one_object(world, jobs.ns, f"{jobs.ns}.example.com", "Export") as status:
+        ns, kind, fails = jobs.ns, f"export.{jobs.ns}.example.com", "+failOn=Lost+failOn:{.status.state}='Gave up'"
+        world.api.request("PATCH", status, {"status": {"state": "InProgress"}}, MERGE)
+        jobs.create(follower("load", f"{kind}/x{fails}, {kind}/x=Exists"))
+        kondctl(world, ns, "gate", "create", "selected", f"--for={kind}+failOn=Lost", "-l", "app=export")
+        waiter = world.start_kondctl("gate", "wait", f"--for={kind}/x{fails}", "-n", ns, "--timeout=2m")
+        until_said(waiter, "status.state says that it is not ready")
+        world.api.request("PATCH", status, {"status": {"state": "Gave up"}}, MERGE)
+        assert end_of(waiter)[0] == 7
+        assert "has failed: {.status.state} = Gave up holds" in failure(jobs, "load")["message"]
 
 
 @pytest.mark.long

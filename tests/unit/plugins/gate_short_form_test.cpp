@@ -31,6 +31,7 @@ TEST(GateShortForm, reads_what_people_write) {
       {"cm/a:{data.x}=='a, b'", "cm", "a", "{.data.x}=a, b"},
       {"cm/a:{.data['}=']}=a=b", "cm", "a", "{.data['}=']}=a=b"},
       {"deploy/a: Available = true", "deploy", "a", "Available=True"},
+      {"cm/a:{.data.x}=v1+b+failOn:{.data.y}", "cm", "a", "{.data.x}=v1+b"},
       {"job/a=Exists", "Job", "a", "Exists"},
       {"semaphore/api-quota=2", "Semaphore", "api-quota", "2"},
       {"sem/api-quota", "Semaphore", "api-quota", "1"},
@@ -112,6 +113,15 @@ TEST(GateShortForm, says_what_is_wrong) {
       {"job/a=Complete,job/b=Complete", "more than one condition"},
       {"pvc/a=Bound, pvc/b=Bound", "more than one condition"},
       {"a,b", "more than one condition"},
+      {"+failOn=Lost", "neither"},
+      {"widget/w+failOn", "after +failOn write =PHASE"},
+      {"widget/w+failOn=", "after +failOn write =PHASE"},
+      {"widget/w+failOnLost", "after +failOn write =PHASE"},
+      {"widget/w+failOn=Deleted", "after +failOn write =PHASE"},
+      {"widget/w+failOn:Synced=No", "in +failOn: a condition is True, False or Unknown"},
+      {"widget/w:{.a}+failOn=Lost,Failed", "repeat +failOn"},
+      {"job/a=Finished+failOn=Failed", "a Job has no phase: write +failOn:Failed"},
+      {"w/w+failOn=1+failOn=2+failOn=3+failOn=4+failOn=5+failOn=6+failOn=7+failOn=8+failOn=9", "at most 8 times"},
   };
   for (const auto& [text, words] : cases) EXPECT_THAT(parse_condition(text).trouble, testing::HasSubstr(words)) << text;
 }
@@ -119,6 +129,8 @@ TEST(GateShortForm, says_what_is_wrong) {
 TEST(GateShortForm, results_name_each_condition_once) {
   for (const char* text : {"Job/a", "jobs/a=complete", "job.batch/a:Complete"})
     EXPECT_EQ(parse_condition(text).text, "job/a=Complete") << text;
+  EXPECT_EQ(parse_condition("Job/a+failOn:Suspended").text, "job/a=Complete+failOn:Suspended");
+  EXPECT_EQ(parse_condition("widget+failOn=Lost", "a=b").text, "widget+failOn=Lost -l a=b");
   const auto spec = parse_spec(R"({"conditions": [{"job": "a"}, {"semaphore": "q", "permits": 2}, {"lease": "l"},
     {"object": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "db"}, "field": {"path": "status.n", "op": ">=", "value": 2}},
     {"object": {"kind": "Secret", "name": "db"}, "field": {"path": "data.x", "op": "Exists"}}]})");

@@ -124,6 +124,107 @@ TEST(GateWellKnown, the_end_of_a_run_ends_each_wait_that_it_does_not_meet) {
   EXPECT_THAT(decided("Workflow.argoproj.io/x", error, "g").message(), Not(HasSubstr("no image")));
 }
 
+json status_of(const std::string& status) {
+  return {{"status", json::parse(status)}};
+}
+
+TEST(GateWellKnown, backups_and_batch_jobs_end_as_their_controllers_say) {
+  const auto velero = [](const char* phase) { return json{{"status", {{"phase", phase}}}}; };
+  const auto volcano = [](const char* phase) { return json{{"status", {{"state", {{"phase", phase}}}}}}; };
+  const auto ray = [](const char* deployment, const char* job) {
+    return json{{"status", {{"jobDeploymentStatus", deployment}, {"jobStatus", job}}}};
+  };
+  const auto k8up = [](const char* type, const char* status, const char* reason) {
+    return json{{"type", type}, {"status", status}, {"reason", reason}};
+  };
+  const json completed = k8up("Completed", "True", "Succeeded");
+  struct Type {
+    std::vector<std::string> names;
+    std::vector<json> unfinished;
+    std::vector<json> succeeded;
+    std::vector<json> failed;
+  };
+  const std::vector<Type> types{
+      {{"Backup.velero.io", "Restore.velero.io"},
+       {json::object(), velero("New"), velero("InProgress"), velero("Finalizing"), velero("FinalizingPartiallyFailed"),
+        velero("Deleting")},
+       {velero("Completed")},
+       {velero("Failed"), velero("PartiallyFailed"), velero("FailedValidation")}},
+      {{"Backup.k8up.io", "Restore.k8up.io", "Archive.k8up.io", "Check.k8up.io", "Prune.k8up.io"},
+       {with({is("Ready"), is("Progressing")}), with({k8up("PreBackupPodReady", "False", "RetrievalFailed")})},
+       {with({completed}), with({completed, k8up("PreBackupPodReady", "False", "DeletionFailed")})},
+       {with({k8up("Completed", "True", "Failed")}),
+        with({is("Ready"), k8up("PreBackupPodReady", "False", "Failed")})}},
+      {{"Job.batch.volcano.sh"},
+       {volcano("Pending"), volcano("Running"), volcano("Restarting"), volcano("Completing"), volcano("Aborted")},
+       {volcano("Completed")},
+       {volcano("Failed"), volcano("Terminated")}},
+      {{"RayJob.ray.io"},
+       {ray("Initializing", ""), ray("Running", "SUCCEEDED"), ray("Running", "FAILED"), ray("Retrying", "FAILED"),
+        ray("Suspended", "")},
+       {ray("Complete", "SUCCEEDED")},
+       {ray("Failed", "FAILED"), ray("Failed", "SUCCEEDED"), ray("Complete", "STOPPED"), ray("ValidationFailed", "")}}};
+  for (const Type& type : types) {
+    for (const std::string& name : type.names) {
+      for (const char* check : {"/x", "/x=Completed", "/x:Completed", "/x=Complete", "/x=Succeeded", "/x:Ready"}) {
+        for (const json& object : type.unfinished) expect({{name + check, object, "Waiting", ""}});
+        for (const json& object : type.succeeded) expect({{name + check, object, "Open", "has succeeded"}});
+        for (const json& object : type.failed) expect({{name + check, object, "Failed", "has failed"}});
+      }
+    }
+  }
+  expect({{"Job.batch.volcano.sh/x=Running", volcano("Running"), "Open", "its phase is Running"},
+          {"Job.batch.volcano.sh/x+failOn=Aborted", volcano("Aborted"), "Failed", "its phase is Aborted"},
+          {"Job.batch.volcano.sh/x=Exists+failOn=Aborted", volcano("Aborted"), "Failed", "its phase is Aborted"},
+          {"RayJob.ray.io/x=Failed", ray("Failed", "FAILED"), "Open", "its phase is Failed"},
+          {"Backup.velero.io/x=PartiallyFailed", velero("PartiallyFailed"), "Open", ""},
+          {"Workflow.argoproj.io/x:Completed", patched(with({is("Completed")}), R"({"status": {"phase": "Failed"}})"),
+           "Open", "Completed is True"}});
+}
+
+TEST(GateWellKnown, a_guess_waits_in_a_state_that_is_clearly_unfinished_or_failed) {
+  for (const std::string place : {"phase", "state", "status", "state/phase", "jobStatus", "jobStatus/state",
+                                  "applicationState/state", "health/status"}) {
+    const auto in_state = [&](const char* state) {
+      json object;
+      object[json::json_pointer("/status/" + place)] = state;
+      return object;
+    };
+    for (const char* state : {"InProgress", "IN_PROGRESS", "in progress", "New", "creating", "WaitingForNodes",
+                              "PartiallyFailed", "FailedValidation", "Errored", "Cancelled"})
+      expect({{"widget/x", in_state(state), "Waiting", state}});
+    for (const char* state : {"Running", "Completed", "Active", "NoError", "FailedOver", "Renewed", ""})
+      EXPECT_EQ(decided("widget/x", in_state(state)).conditions.at("Guessed")["status"], true) << place << state;
+  }
+  expect({{"widget/x", with({is("Failed")}), "Waiting", "Failed is True"},
+          {"widget/x", with({is("Completed", "False")}), "Waiting", "Completed is False"},
+          {"widget/x", patched(with({is("Ready")}), R"({"status": {"state": "Updating"}})"), "Open", "Ready is True"}});
+  EXPECT_EQ(decided("widget/x", with({is("Failed", "False")})).phase(), "Open");
+  EXPECT_THAT(decided("widget/x", status_of(R"({"state": "Creating"})"), "g").message(),
+              testing::EndsWith("status.state says that it is not ready"));
+}
+
+TEST(GateWellKnown, each_failure_of_the_short_form_fails_it) {
+  const std::string form = "widget/x=Done+failOn=Lost+failon:Synced=False+failOn:{.status.errors}>0";
+  expect({{form, status_of(R"({"phase": "Working", "errors": 0})"), "Waiting", "is not Done"},
+          {form, status_of(R"({"phase": "Done"})"), "Open", "is Done"},
+          {form, status_of(R"({"phase": "lost"})"), "Failed", "has failed: its phase is Lost"},
+          {form, status_of(R"({"phase": "Lost", "observedGeneration": 1})"), "Waiting", old},
+          {form, with({is("Synced", "False")}), "Failed", "has failed: Synced is False"},
+          {form, status_of(R"({"phase": "Done", "errors": 1})"), "Failed", "> 0 holds"},
+          {"widget/x+failOn=Failed", status_of(R"({"phase": "Failed"})"), "Failed", "its phase is Failed"},
+          {"job/x@2h+failOn:Suspended",
+           patched(with({is("Suspended")}), R"({"metadata": {"creationTimestamp": "2023-11-14T22:13:20Z"}})"), "Failed",
+           "Suspended is True"}});
+  std::string most;
+  for (const char type : std::string("12345678"))
+    most += std::string("+failOn:{.status.conditions[?(@.type=='") + type + "')].reason}=Why";
+  for (const std::string name : {"widget/x", "Application.argoproj.io/x"}) {
+    const json both = {{"for", name + most}, {"failOn", {{"condition", {{"type", "Broken"}}}}}};
+    for (const char* type : {"8", "Broken"}) EXPECT_EQ(decided(both, with({is(type)})).phase(), "Failed") << name;
+  }
+}
+
 TEST(GateWellKnown, an_answer_without_the_fields_of_the_type_decides_nothing) {
   World world = waiting_for("Rollout.argoproj.io/x");
   world.objects["Rollout.argoproj.io/x"] = {{.fields = {{"status.phase", "Healthy"}}}};
@@ -417,7 +518,8 @@ TEST(GateKeys, a_key_may_have_dots) {
 }
 
 TEST(GateKeys, no_message_has_a_value_of_a_secret) {
-  for (const char* condition : {"secret/x:{.data.a}=4711", "Secrets.v1/x:{..a}!=4711", "secret/x:{.*.a}>4711"}) {
+  for (const char* condition : {"secret/x:{.data.a}=4711", "Secrets.v1/x:{..a}!=4711", "secret/x:{.*.a}>4711",
+                                "secret/x:{.data.a}+failOn:{.data.b}=4711"}) {
     const Shown shown = decided(condition, json::object());
     EXPECT_THAT(shown.conditions.at("Ready")["message"].get<std::string>(),
                 testing::AllOf(HasSubstr("compares no value"), Not(HasSubstr("4711"))));

@@ -570,7 +570,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: gate
-    sync.konductor.io/plugin-version: "0.5.0"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: gates.sync.konductor.io
@@ -794,7 +794,7 @@ spec:
                       - message: field has a value to compare with, unless op is Exists or DoesNotExist
                         rule: "has(self.value) != (has(self.op) && self.op in ['Exists', 'DoesNotExist'])"
                     for:
-                      description: "for is a condition in short: job/load, cronjob/load@2h, deployment/api, pod/db-0:Ready, pvc/data=Bound, service/edge:{.spec.clusterIP}. Without /NAME it takes spec.selector."
+                      description: "for is a condition in short: job/load, cronjob/load@2h, deployment/api, pod/db-0:Ready, pvc/data=Bound, service/edge:{.spec.clusterIP}. Without /NAME it takes spec.selector. To name a failure, append +failOn=PHASE, +failOn:CONDITION or +failOn:{PATH}=VALUE."
                       maxLength: 512
                       type: string
                       x-kubernetes-validations:
@@ -803,7 +803,7 @@ spec:
                       - message: "the path in for has a { without a }"
                         rule: "!self.matches(':[{][^}]*$')"
                       - message: "for is KIND/NAME=STATE or KIND/NAME:CONDITION, such as job/data-loader=Complete or deployment/db:Available"
-                        rule: "self.matches('^[^{]*,|^[A-Za-z][A-Za-z0-9.-]*(/([^/:= ]+/)?[^/:= ]+)?([:=][^ ]+|:[{].*)?$')"
+                        rule: "self.matches('^[^{]*,|^[A-Za-z][A-Za-z0-9.+-]*(/([^/:= ]+/)?[^/:= ]+)?([:=][^ ]+)?(:[{].*)?$')"
                     gate:
                       description: gate is the name of another Gate that must be open.
                       maxLength: 253
