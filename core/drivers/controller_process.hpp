@@ -16,6 +16,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -72,6 +73,8 @@ class ControllerProcess {
   /// Returns what is known of a restore, why requests are delayed, and why the last request of the election failed.
   /// Empty if all is well.
   [[nodiscard]] std::vector<std::string> connection_problems() const;
+  /// Returns how many requests of the whole process were answered with 429.
+  [[nodiscard]] std::uint64_t throttled() const { return client_->throttled() + election_client_->throttled(); }
   /// Shuts down, and lets run() return this error.
   void refuse_start(Error error);
 

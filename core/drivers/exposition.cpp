@@ -1,5 +1,7 @@
 #include "core/drivers/exposition.hpp"
 
+#include <algorithm>
+
 namespace konductor::core {
 
 std::string escaped(std::string_view text) {
@@ -18,6 +20,19 @@ std::string escaped(std::string_view text) {
 void append_head(std::string& out, std::string_view name, std::string_view type, std::string_view help) {
   out.append("# HELP ").append(name).append(" ").append(help).append("\n");
   out.append("# TYPE ").append(name).append(" ").append(type).append("\n");
+}
+
+void append_throttled(std::string& out, std::uint64_t total, const std::map<std::string, std::uint64_t>& by_kind) {
+  append_head(out, "konductor_throttled_total", "counter",
+              "Requests that were answered with 429; kind is empty for lists, watches, the election and workloads");
+  const auto add = [&out](std::string_view kind, std::uint64_t count) {
+    out += "konductor_throttled_total{kind=\"" + escaped(kind) + "\"} " + std::to_string(count) + "\n";
+  };
+  for (const auto& [kind, count] : by_kind) {
+    add(kind, count);
+    total -= std::min(total, count);
+  }
+  add("", total);
 }
 
 }  // namespace konductor::core

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -12,5 +14,9 @@ namespace konductor::core {
 /// Appends the lines HELP and TYPE, which come before the series of a metric. `help` must contain no backslash and no
 /// line break.
 void append_head(std::string& out, std::string_view name, std::string_view type, std::string_view help);
+
+/// Appends konductor_throttled_total. `total` counts all 429s of the process, and includes those of `by_kind`. The rest
+/// gets the series with an empty `kind`.
+void append_throttled(std::string& out, std::uint64_t total, const std::map<std::string, std::uint64_t>& by_kind = {});
 
 }  // namespace konductor::core

@@ -2,6 +2,7 @@
 
 #include "core/drivers/changed_files.hpp"
 #include "core/drivers/controller_process.hpp"
+#include "core/drivers/exposition.hpp"
 #include "core/manifests/rbac.hpp"
 #include "jobs/program/confinement_check.hpp"
 #include "jobs/program/job_metrics.hpp"
@@ -71,8 +72,10 @@ class JobsApp final : public core::ControllerProcess {
   }
 
   [[nodiscard]] std::string metrics() const override {
-    return render(configuration_.types.front(), job_numbers(runner_->machine(), client().now().server), may_lead(),
-                  why_not_ready().empty());
+    std::string text = render(configuration_.types.front(), job_numbers(runner_->machine(), client().now().server),
+                              may_lead(), why_not_ready().empty());
+    core::append_throttled(text, throttled());
+    return text;
   }
 
   const Configuration configuration_;

@@ -1,22 +1,26 @@
 #include "kube/client/concurrency_limit.hpp"
 
 #include "kube/client/retry.hpp"
+#include "kube/values/json_fields.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <string>
 
 namespace konductor::kube {
-namespace {
 
-/// A webhook that refuses one object, and the cache of a new CRD, answer with 429 too. Fewer requests help neither.
 bool is_overload(const Response& answer) {
-  const auto says = [&answer](const char* words) { return answer.body.find(words) != std::string::npos; };
-  return errc_of(answer.status, {}) == Errc::too_many_requests && !says("admission webhook") &&
-         !says("storage is (re)initializing");
+  if (errc_of(answer.status, {}) != Errc::too_many_requests) return false;
+  // The API server's limits of its load always send Retry-After. Admission plugins such as EventRateLimit do not.
+  if (answer.retry_after_s == 0 && text_at(nlohmann::json::parse(answer.body, nullptr, false), "kind") == "Status")
+    return false;
+  constexpr std::array other_causes{"admission webhook", "storage is (re)initializing", "apiserver is shutting down"};
+  return std::ranges::none_of(other_causes,
+                              [&answer](const char* words) { return answer.body.find(words) != std::string::npos; });
 }
-
-}  // namespace
 
 void ConcurrencyLimit::on_answer(const Response& answer, std::size_t others, MonoTime now) {
   if (!is_overload(answer)) return;

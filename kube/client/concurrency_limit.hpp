@@ -7,6 +7,10 @@
 
 namespace konductor::kube {
 
+/// Returns whether the answer is a 429 that fewer requests would avoid. Admission, the cache of a new CRD, and an API
+/// server that shuts down answer with 429 too, whatever the load is.
+[[nodiscard]] bool is_overload(const Response& answer);
+
 /// How many requests may be in flight. Each 429 of an overloaded server halves the number. After the pause that the
 /// server has asked for, it grows by one each second, up to `most`.
 class ConcurrencyLimit {

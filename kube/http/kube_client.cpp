@@ -15,6 +15,7 @@ namespace {
 
 constexpr int status_opened = 200;
 constexpr int unauthorized = 401;
+constexpr int status_throttled = 429;
 
 }  // namespace
 
@@ -57,6 +58,7 @@ bool KubeClient::renew(const Credentials::Pass& used, const Error& error) {
 /// Takes from an answer what is not for the caller alone: the server's time, its load and its warnings.
 void KubeClient::learn(const Response& response, MonoTime sent) {
   clock_.learn(response.date, sent, mono_now());
+  if (response.status == status_throttled) ++throttled_;
   if (adapting_ != nullptr) adapting_->adapt_to(response);
   if (!hear_warning_) return;
   for (const std::string& warning : response.warnings) hear_warning_(warning);

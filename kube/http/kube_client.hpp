@@ -15,6 +15,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -65,6 +66,9 @@ class KubeClient {
   /// must not wait, and other requests make room for them.
   void take_precedence_over(KubeClient& other) { adapting_ = other.transport_.get(); }
 
+  /// Returns how many of this client's requests and streams were answered with 429.
+  [[nodiscard]] std::uint64_t throttled() const { return throttled_; }
+
   /// Reads both clocks.
   [[nodiscard]] Now now();
   /// Like now(), for those who create claims: see kube::with_exact_time().
@@ -88,6 +92,7 @@ class KubeClient {
   std::unique_ptr<HttpTransport> transport_;
   std::shared_ptr<Credentials> credentials_;  // shared by all siblings
   HttpTransport* adapting_ = nullptr;         // slows down after a 429; may be null
+  std::uint64_t throttled_ = 0;
   ServerClock clock_;
   std::optional<TransientRefusals> refusals_;
   std::function<void(const std::string& text)> hear_warning_;  // may be empty

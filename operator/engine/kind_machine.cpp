@@ -278,7 +278,7 @@ KindMachine::Counters KindMachine::Impl::counters() const {
   auto result = journal_.counters;
   result.claims = claims_.size();
   result.in_flight = outbox_.in_flight();
-  result.throttled = outbox_.pauses();
+  result.throttled = outbox_.throttled();
   result.quarantined = breaches_.any();
   result.withholds_grants = withholding_.announced().has_value();
   std::set<std::string> unwritable;

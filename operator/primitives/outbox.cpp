@@ -1,5 +1,6 @@
 #include "operator/primitives/outbox.hpp"
 
+#include "kube/client/concurrency_limit.hpp"
 #include "kube/client/retry.hpp"
 
 #include <algorithm>
@@ -34,6 +35,7 @@ std::optional<InFlight> Outbox::take_answered(std::uint64_t id, const Result<kub
   if (found.empty()) return std::nullopt;
   InFlight about = std::move(found.mapped());
   if (counts_as_end(about)) --ends_;
+  if (answer && answer->status == too_many_requests) ++throttled_;
   if (std::holds_alternative<SentEvent>(about)) {
     --events_;
   } else {
@@ -43,11 +45,9 @@ std::optional<InFlight> Outbox::take_answered(std::uint64_t id, const Result<kub
 }
 
 /// An overloaded server would refuse other requests too, so all of them wait. But they do not wait long. The 429 may
-/// come from a webhook that refuses only this object, each time it is sent again.
+/// come from a proxy that refuses only this object, each time it is sent again.
 void Outbox::respect_pause(const Result<kube::Response>& answer, kube::MonoTime now) {
-  if (!answer || answer->status != too_many_requests) return;
-  ++pauses_;
-  if (answer->retry_after_s <= 0) return;
+  if (!answer || !kube::is_overload(*answer) || answer->retry_after_s <= 0) return;
   const auto until = now + std::min<kube::Duration>(kube::requested_pause(answer->retry_after_s), longest_pause);
   paused_until_ = std::max(paused_until_.value_or(until), until);
 }

@@ -94,8 +94,8 @@ class Outbox {
   [[nodiscard]] std::size_t in_flight() const noexcept { return in_flight_.size(); }
   /// Returns a number that grows with each request.
   [[nodiscard]] std::uint64_t sent() const noexcept { return next_id_; }
-  /// Returns how many requests the server has answered with 429. Events do not count.
-  [[nodiscard]] std::uint64_t pauses() const noexcept { return pauses_; }
+  /// Returns how many requests the server has answered with 429.
+  [[nodiscard]] std::uint64_t throttled() const noexcept { return throttled_; }
 
  private:
   void write(core::KnownClaim& known, bool removes, ClaimWrite write);
@@ -110,7 +110,7 @@ class Outbox {
   std::size_t events_ = 0;  // Events in flight
   std::optional<kube::MonoTime> ends_first_until_;
   std::optional<kube::MonoTime> paused_until_;
-  std::uint64_t pauses_ = 0;
+  std::uint64_t throttled_ = 0;
   std::optional<kube::NamespacedName> turn_;
   Refusals writes_refused_;
 };

@@ -225,6 +225,7 @@ class App final : public core::ControllerProcess {
     Metrics numbers;
     numbers.leading = may_lead();
     numbers.synced = why_not_ready().empty();
+    numbers.throttled = throttled();
     for (const auto& runner : runners_) {
       const auto& machine = runner->machine();
       const auto& kind = machine.kind();

@@ -4,6 +4,7 @@
 #include "operator/program/object_metrics.hpp"
 
 #include <cstdint>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -33,8 +34,6 @@ constexpr Series series[] = {
      [](const Counters& c) { return c.failed_writes; }},
     {"konductor_failed_events_total", "counter", "Events that the API server did not accept",
      [](const Counters& c) { return c.failed_events; }},
-    {"konductor_throttled_total", "counter", "Answers 429: the API server asked for a pause",
-     [](const Counters& c) { return c.throttled; }},
     {"konductor_claims", "gauge", "Claims known", [](const Counters& c) { return c.claims; }},
     {"konductor_primitives", "gauge", "Primitives known", [](const Counters& c) { return c.primitives; }},
     {"konductor_holding", "gauge", "Claims that are held; 0 if another replica leads",
@@ -87,6 +86,9 @@ std::string render(const Metrics& metrics) {
       out.append(std::to_string(line.value(kind.counters))).append("\n");
     }
   }
+  std::map<std::string, std::uint64_t> throttled;
+  for (const auto& kind : metrics.kinds) throttled[kind.kind] = kind.counters.throttled;
+  core::append_throttled(out, metrics.throttled, throttled);
   append_object_metrics(out, metrics.kinds);
   core::append_head(out, "konductor_plugin_info", "gauge", "Plugins that are loaded");
   for (const auto& kind : metrics.kinds) {

@@ -3,6 +3,7 @@
 #include "operator/claims/statistics.hpp"
 #include "operator/engine/kind_machine.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct KindMetrics {
 struct Metrics {
   bool leading = false;
   bool synced = false;
+  std::uint64_t throttled = 0;  // all 429s of the process, including those of `kinds`
   std::vector<KindMetrics> kinds;
   std::vector<std::string> refused_plugins;  // paths of their files
 };

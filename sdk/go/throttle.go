@@ -3,9 +3,11 @@ package konductor
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"io"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -89,6 +91,18 @@ func (t *throttle) slowDown(retryAfter int) {
 	t.limit = t.limit.halved(t.inFlight, retryAfter, time.Now())
 }
 
+// isOverload says whether fewer requests would avoid this 429. Admission, the cache of a new CRD, and an API server
+// that shuts down answer with 429 too, whatever the load is.
+func isOverload(body []byte, retryAfter int) bool {
+	// The API server's limits of its load always send Retry-After. Admission plugins do not.
+	var object struct{ Kind string }
+	if retryAfter == 0 && json.Unmarshal(body, &object) == nil && object.Kind == "Status" {
+		return false
+	}
+	otherCauses := []string{"admission webhook", "storage is (re)initializing", "apiserver is shutting down"}
+	return !slices.ContainsFunc(otherCauses, func(words string) bool { return bytes.Contains(body, []byte(words)) })
+}
+
 // A throttledTransport lies below client-go, which repeats a request after a 429 without telling its caller.
 // Renewals never wait in it, but their 429s slow down all other requests.
 type throttledTransport struct {
@@ -112,9 +126,7 @@ func (t throttledTransport) RoundTrip(request *http.Request) (*http.Response, er
 		return nil, err
 	}
 	response.Body = io.NopCloser(bytes.NewReader(body))
-	// A webhook that refuses one object, and the cache of a new CRD, answer with 429 too. Fewer requests help neither.
-	if !bytes.Contains(body, []byte("admission webhook")) && !bytes.Contains(body, []byte("storage is (re)initializing")) {
-		retryAfter, _ := strconv.Atoi(response.Header.Get("Retry-After"))
+	if retryAfter, _ := strconv.Atoi(response.Header.Get("Retry-After")); isOverload(body, retryAfter) {
 		t.throttle.slowDown(retryAfter)
 	}
 	// client-go would sleep past the deadline of a renewal, a report or a release. These have their own back-off.

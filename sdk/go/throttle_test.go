@@ -39,6 +39,8 @@ func TestConcurrencyFallsOnlyIfTheServerIsOverloaded(t *testing.T) {
 		"Too many requests, please try again later.":   true,
 		"storage is (re)initializing":                  false,
 		`admission webhook "quota" denied the request`: false,
+		"The apiserver is shutting down":               false,
+		`{"kind":"Status","message":"limit reached"}`:  false,
 	} {
 		transport := throttledTransport{next: tooManyRequests(words), throttle: newThrottle()}
 		response, err := transport.RoundTrip(&http.Request{})

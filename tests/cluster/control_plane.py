@@ -175,6 +175,7 @@ class Cluster(Processes):
         }
 
     def apiserver_flags(self):
+        of_test = self.path("apiserver-flags.json")
         return {
             "etcd-servers": f"https://127.0.0.1:{self.ports['etcd']}",
             "etcd-cafile": self.pki_file("etcd-ca.crt"),
@@ -196,6 +197,7 @@ class Cluster(Processes):
             "audit-policy-file": str(HERE / "audit.yaml"),
             "audit-log-path": str(self.path("logs", "audit.log")),
             **(self.node.apiserver_flags() if self.node else {}),
+            **(json.loads(of_test.read_text()) if of_test.exists() else {}),
         }
 
     def component_flags(self, name):

@@ -2,16 +2,22 @@
 import contextlib
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
-from harness.world import World, wait_for
+from harness.world import Operator, World, wait_for
 
 FLOW_CONTROL = "/apis/flowcontrol.apiserver.k8s.io/v1"
 
 
+def throttled(program: Operator) -> float:
+    """How many 429s the program has counted."""
+    return sum(count for name, count in program.metrics().items() if name.startswith("konductor_throttled_total"))
+
+
 @contextlib.contextmanager
-def three_seats(world: World) -> Iterator[None]:
-    """All but the administrator and Kubernetes itself share three seats without a queue. Fails if nothing was rejected."""
+def three_seats(world: World) -> Iterator[Callable[[], float]]:
+    """All but the administrator and Kubernetes itself share three seats without a queue. Fails if nothing was rejected.
+    Gives a function that returns the number of rejected requests."""
     name = f"three-seats-{time.time_ns()}"  # the API server keeps its counters and its Retry-After by name
     everything = {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"], "namespaces": ["*"], "clusterScope": True}
     specs = {
@@ -30,7 +36,7 @@ def three_seats(world: World) -> Iterator[None]:
             stack.callback(world.api.request, "DELETE", f"{FLOW_CONTROL}/{plural}/{name}")
         wait_for("the schema is in force", lambda: world.api.request("GET", f"{FLOW_CONTROL}/flowschemas/{name}").get("status"))
         wait_for("the level has three seats", lambda: metric("current_limit_seats") == 3, every=1)
-        yield
+        yield lambda: metric("rejected_requests_total")
         rejected = metric("rejected_requests_total")
         print(f"{rejected:.0f} requests were rejected, and {metric('dispatched_requests_total'):.0f} served")
         assert rejected > 0

@@ -9,7 +9,7 @@ from harness.jobs import job
 from harness.kinds import permit, phase, semaphore
 from harness.pods import pod_exists
 from harness.python_sdk import Program, Stage
-from harness.seats import three_seats
+from harness.seats import three_seats, throttled
 from harness.world import create_all, wait_for
 
 pytestmark = [pytest.mark.long, pytest.mark.alone]
@@ -37,7 +37,8 @@ def test_a_controller_serves_all_and_keeps_its_lease(world, ns, limited, request
     pod_exists(world, ns)
     world.api.create(ns, "semaphores", semaphore("q", len(NAMES)))
     create_all(world, ns, plural, map(make, NAMES))
-    with three_seats(world), world.operator(*words, "--leader-elect", "--leader-elect-namespace", ns, kubeconfig=limited):
+    elected = "--leader-elect", "--leader-elect-namespace", ns
+    with three_seats(world) as rejected, world.operator(*words, *elected, kubeconfig=limited) as program:
         began = time.monotonic()
 
         def served():
@@ -47,6 +48,8 @@ def test_a_controller_serves_all_and_keeps_its_lease(world, ns, limited, request
         leases = world.api.request("GET", f"/apis/coordination.k8s.io/v1/namespaces/{ns}/leases")["items"]
         acquired, created = map(datetime.fromisoformat, (leases[0]["spec"]["acquireTime"], leases[0]["metadata"]["creationTimestamp"]))
         assert (acquired - created).total_seconds() < 4, "it lost its Lease, and acquired it again"
+        at_least = rejected()
+        wait_for(lambda: f"it counts {at_least} 429s, not only {throttled(program)}", lambda: throttled(program) >= at_least)
 
 
 def test_holders_of_one_kondctl_serve_get_keep_and_release_their_permits(world, ns, operator, limited, monkeypatch):

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <utility>
+#include <vector>
 
 namespace konductor::kube {
 namespace {
@@ -15,13 +17,22 @@ Response no_seat(int retry_after_s) {
   return {429, "Too many requests, please try again later.\n", retry_after_s, {}};
 }
 
-TEST(ConcurrencyLimit, stays_at_its_most_without_an_overload) {
-  ConcurrencyLimit limit(32);
-  for (const Response& answer : {Response{200, "{}", 0, {}}, Response{503, "", 1, {}},
-                                 Response{429, R"({"message":"admission webhook \"x\" denied the request"})", 1, {}},
-                                 Response{429, R"({"message":"storage is (re)initializing"})", 1, {}}}) {
+TEST(ConcurrencyLimit, falls_only_if_the_server_is_overloaded) {
+  const std::vector<std::pair<Response, bool>> cases{
+      {no_seat(1), true},
+      {{429, "<html>rate limit of a proxy</html>", 0, {}}, true},
+      {{429, R"({"kind":"Status","message":"rate limit of a gateway"})", 1, {}}, true},
+      {{200, "{}", 0, {}}, false},
+      {{503, "", 1, {}}, false},
+      {{429, R"({"kind":"Status","message":"Too many requests: limit reached on type Server for key "})", 0, {}},
+       false},
+      {{429, R"({"kind":"Status","message":"admission webhook \"x\" denied the request"})", 1, {}}, false},
+      {{429, R"({"kind":"Status","message":"storage is (re)initializing"})", 1, {}}, false},
+      {{429, "The apiserver is shutting down, please try again later.\n", 5, {}}, false}};
+  for (const auto& [answer, falls] : cases) {
+    ConcurrencyLimit limit(32);
     limit.on_answer(answer, 7, refused_at);
-    EXPECT_EQ(limit.at(refused_at), 32U) << answer.body;
+    EXPECT_EQ(limit.at(refused_at), falls ? 4U : 32U) << answer.body;
   }
 }
 

@@ -79,6 +79,15 @@ TEST_F(Client, tells_each_warning_of_answers_refusals_and_streams) {
   EXPECT_EQ(heard, (std::vector<std::string>{"a", "b", "c"}));
 }
 
+TEST_F(Client, counts_the_429s_of_requests_and_streams) {
+  connect_to(
+      {{ReadRequest{}, answer(429, "busy"), ReadRequest{}, answer(503, "down")}, {ReadRequest{}, answer(429, "busy")}});
+  EXPECT_TRUE(get());
+  EXPECT_TRUE(get());
+  EXPECT_TRUE(stream());
+  EXPECT_EQ(client_->throttled(), 2U);
+}
+
 TEST_F(Client, gives_the_second_401) {
   connect_to({{ReadRequest{}, answer(401, "no"), ReadRequest{}, answer(401, "still no")}}, "/token");
   EXPECT_EQ(get().value().body, "still no");

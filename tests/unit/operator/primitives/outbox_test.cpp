@@ -119,7 +119,19 @@ TEST(Outbox, pauses_for_as_long_as_the_server_asks_within_bounds) {
   EXPECT_FALSE(outbox.has_room(Urgency::best_effort));
   outbox.begin_round(now + seconds{2}, std::nullopt);
   EXPECT_FALSE(outbox.paused_until());
-  EXPECT_EQ(outbox.pauses(), 3U);
+  EXPECT_EQ(outbox.throttled(), 3U);
+}
+
+TEST(Outbox, counts_but_does_not_pause_for_a_429_of_an_event_or_a_webhook) {
+  Outbox outbox(16, Mode::granted);
+  outbox.send(SentEvent{}, {});
+  outbox.send(SentRecord{}, {});
+  const auto sent = outbox.take();
+  const kube::Response of_webhook{429, "admission webhook denied the request", 1, {}};
+  outbox.take_answered(sent[0].id, answer(429, 1), now);
+  outbox.take_answered(sent[1].id, of_webhook, now);
+  EXPECT_FALSE(outbox.paused_until());
+  EXPECT_EQ(outbox.throttled(), 2U);
 }
 
 }  // namespace

@@ -50,6 +50,14 @@ TEST_F(MetricsTest, of_kinds_have_no_other_label_as_before) {
             "konductor_grants_total{kind=\"Widget\"} 12\nkonductor_grants_total{kind=\"Gadget\"} 0\n");
 }
 
+TEST_F(MetricsTest, count_each_429_once) {
+  Metrics metrics;
+  metrics.throttled = 7;
+  metrics.kinds.push_back({"Widget", "widget", "1.0.0", {.throttled = 2}});
+  EXPECT_EQ(lines_of(render(metrics), "konductor_throttled_total"),
+            "konductor_throttled_total{kind=\"Widget\"} 2\nkonductor_throttled_total{kind=\"\"} 5\n");
+}
+
 TEST_F(MetricsTest, of_objects_have_their_kind_namespace_and_name) {
   const std::string of_one = "{kind=\"Widget\",namespace=\"team-a\",name=\"api\"} ";
   const std::string of_rest = "{kind=\"Widget\",namespace=\"\",name=\"\"} ";
