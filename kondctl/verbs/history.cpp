@@ -19,6 +19,10 @@
 namespace konductor::kondctl {
 namespace {
 
+constexpr const char* causes_of_empty_log =
+    "Usually the log was just rotated, and only a log store has the older lines. Otherwise the operator's --log-level "
+    "hides info, or its release is 0.3 or older";
+
 struct PresentState {
   PresentClaims claims;
   bool is_absent = false;  // the API server says that the object does not exist
@@ -95,9 +99,8 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
   if (collector.has_lines()) return unread;
   if (!unread.empty()) return Error{Errc::bad_config, "--from: " + unread.front()};
   return Error{Errc::bad_config,
-               fmt::format("--from: no readable line has the member {}: export whole lines of the operator's "
-                           "log, which has them at the log level info",
-                           core::history_marker)};
+               fmt::format("--from: no readable line has the field {}: export whole lines of the operator's log. {}",
+                           core::history_marker, causes_of_empty_log)};
 }
 
 /// Returns a sentence for each log that could not be read, or an error if none could.
@@ -120,10 +123,9 @@ Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Sessi
     }
   }
   if (collector.has_lines()) return unread;
-  unread.emplace_back(
-      std::ranges::all_of(logs, &OperatorLog::may_be_gone)
-          ? "the operator's Pods have ended, and their logs are gone"
-          : "the operator's logs have no history: it needs the log level info, and a newer release than 0.3");
+  unread.emplace_back(std::ranges::all_of(logs, &OperatorLog::may_be_gone)
+                          ? "the operator's Pods have ended, and their logs are gone"
+                          : fmt::format("the operator's logs have no history. {}", causes_of_empty_log));
   return unread;
 }
 

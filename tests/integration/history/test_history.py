@@ -146,6 +146,8 @@ def test_history_is_complete_beside_an_evicted_pod(world, ns, operator):
         alone = history(world, ns, "semaphore/db", check=True)
         assert "their logs are gone" in alone.stdout and "logcli query" in alone.stderr, alone
         node.logs.clear()
+        node.add_operator_pod("rotated", [])
+        assert "the log was just rotated" in history(world, ns, "semaphore/db", check=True).stdout
         node.add_operator_pod("leader", operator.lines)
         told = answer(world, ns, "semaphore/db")
         assert told["coverage"]["complete"] and not told["coverage"]["unread"], told
