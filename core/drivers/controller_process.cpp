@@ -60,6 +60,7 @@ ControllerProcess::ControllerProcess(const ControllerOptions& options, Settings 
 Result<void> ControllerProcess::run(const kube::Environment& environment) {
   const auto access = kube::load_config({options_.kubeconfig, options_.context}, environment);
   if (!access) return access.error();
+  if (!access->warning.empty()) spdlog::warn("{}", access->warning);
   kube::TransportSettings transport;
   transport.user_agent = "konductor/" KONDUCTOR_VERSION;
   transport.max_connections = std::max(transport.max_connections, settings_.connections);

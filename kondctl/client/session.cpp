@@ -96,6 +96,7 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
   }
   const auto access = kube::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
   if (!access) return access.error();
+  if (!access->warning.empty()) console.warning(access->warning);
   auto cluster = std::make_shared<Cluster>();
   kube::TransportSettings transport;
   // The part before the slash is also the manager of our writes in metadata.managedFields.

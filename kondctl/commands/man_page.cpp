@@ -95,6 +95,7 @@ std::string man_page(const CommandDescription& root, const std::string& version)
   text += ".SH ENVIRONMENT\n";
   for (const auto& [name, help] :
        {std::pair{"KUBECONFIG", "Kubeconfig files, as for kubectl."},
+        std::pair{"KUBERC", "File with the policy for credential plugins, or off. Default: ~/.kube/kuberc."},
         std::pair{"KONDUCTOR_PLUGIN_DIR",
                   "Plugin directories, separated by colons. Default: the directory of the installation."},
         std::pair{"KONDUCTOR_OPERATOR_NAMESPACE",

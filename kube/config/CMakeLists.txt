@@ -4,6 +4,7 @@ konductor_library(kube_config
     jwt.cpp
     kubeconfig.cpp
     kubeconfig_resolve.cpp
+    kuberc.cpp
     pasted_content.cpp
     proxy.cpp
     proxy_handshake.cpp
@@ -13,6 +14,7 @@ konductor_library(kube_config
     exec_credential.hpp
     jwt.hpp
     kubeconfig.hpp
+    kuberc.hpp
     pasted_content.hpp
     proxy.hpp
     proxy_handshake.hpp

@@ -79,6 +79,7 @@ struct ClusterAccess {
   bool insecure_skip_tls_verify = false;
   bool withheld = false;  // the user's credentials are not sent, because the server is http://
   std::string ns = "default";
+  std::string warning;  // about the configuration, for the user; empty: none
 };
 
 /// `path` is for messages, and relative file names start from its directory. An error is Errc::bad_config, with line

@@ -15,6 +15,7 @@ konductor_library(kube_http
     server.cpp
     server_clock.cpp
     server_source.cpp
+    system_authorities.cpp
     tls.cpp
     token_source.cpp
     watch_driver.cpp
@@ -34,6 +35,7 @@ konductor_library(kube_http
     server.hpp
     server_clock.hpp
     server_source.hpp
+    system_authorities.hpp
     tls.hpp
     token_source.hpp
     watch_driver.hpp

@@ -1,9 +1,14 @@
 #include "kube/http/config_loader.hpp"
 
+#include "kube/config/kuberc.hpp"
 #include "kube/config/pasted_content.hpp"
+#include "kube/os/child_process.hpp"
+#include "kube/values/text.hpp"
 
+#include <filesystem>
 #include <fmt/format.h>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -141,6 +146,43 @@ Result<void> add_proxy(ClusterAccess& access, const Environment& environment) {
   return {};
 }
 
+std::string path_of_command(const std::string& command) {
+  const auto file = find_program(command);
+  return file ? std::filesystem::path(*file).lexically_normal().string() : "";
+}
+
+/// Returns an error if the user's kuberc does not let the exec plugin run. Finds the file like kubectl.
+Result<void> apply_kuberc(ClusterAccess& access, const Environment& environment) {
+  if (!access.exec) return {};
+  const std::string named = environment.variable("KUBERC").value_or("");
+  const std::string home = environment.variable("HOME").value_or("");
+  const bool is_off = named == "off" || in_lower_case(environment.variable("KUBECTL_KUBERC").value_or("")) == "false";
+  if (is_off || (named.empty() && home.empty())) return {};
+  const std::string path = named.empty() ? home + "/.kube/kuberc" : named;
+  const auto text = environment.read_file(path);
+  if (!text) {
+    if (!named.empty()) return Error{Errc::bad_config, "KUBERC: " + text.error().detail};
+    // A container's user often may not enter HOME. Like kubectl, continue then.
+    if (text.error().code != Errc::not_found) access.warning = "kuberc is ignored: " + text.error().detail;
+    return {};
+  }
+  const auto refuse = [&](std::string_view why) {
+    return Error{Errc::bad_config, fmt::format("{} may not run: kuberc {}: {}", name_of(*access.exec), path, why)};
+  };
+  const auto allowlist = parse_kuberc(*text);
+  if (!allowlist) return refuse(allowlist.error().detail);
+  if (!*allowlist) return {};
+  if ((*allowlist)->empty())
+    return refuse("credentialPluginPolicy is DenyAll. If you trust the plugin, allow it in that file");
+  // Run the very path that was compared: after a link, ".." leads elsewhere than the text suggests.
+  std::string& command = access.exec->command;
+  std::error_code ignored;
+  if (command.find('/') != std::string::npos)
+    command = std::filesystem::absolute(command, ignored).lexically_normal().string();
+  if (is_in_allowlist(command, **allowlist, path_of_command)) return {};
+  return refuse("credentialPluginAllowlist does not have it. If you trust the plugin, add its command there");
+}
+
 }  // namespace
 
 Result<ClusterAccess> load_config(const ConfigOptions& options, const Environment& environment) {
@@ -148,6 +190,8 @@ Result<ClusterAccess> load_config(const ConfigOptions& options, const Environmen
   if (!access) return access;
   const auto proxied = add_proxy(*access, environment);
   if (!proxied) return proxied.error();
+  const auto allowed = apply_kuberc(*access, environment);
+  if (!allowed) return allowed.error();
   return access;
 }
 

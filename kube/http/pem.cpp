@@ -38,11 +38,11 @@ std::vector<Block> blocks_of(std::string_view text) {
   return blocks;
 }
 
-/// Returns the base64 text of each block, without white space.
-std::vector<std::string> contents_of(std::string_view text) {
+/// Returns the base64 text of each block that starts with `begin`, without white space.
+std::vector<std::string> contents_of(std::string_view text, std::string_view begin = begin_mark) {
   std::vector<std::string> contents;
-  for (auto at = text.find(begin_mark); at != std::string_view::npos; at = text.find(begin_mark)) {
-    text.remove_prefix(at + begin_mark.size());
+  for (auto at = text.find(begin); at != std::string_view::npos; at = text.find(begin)) {
+    text.remove_prefix(at + begin.size());
     text.remove_prefix(std::min(text.find('\n'), text.size()));
     std::string content(text.substr(0, text.find(end_mark)));
     std::erase_if(content, [](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t'; });
@@ -57,6 +57,10 @@ bool is_certificate(std::string_view label) {
 }
 
 }  // namespace
+
+std::vector<std::string> certificates_in(std::string_view text) {
+  return contents_of(text, "-----BEGIN CERTIFICATE-----");
+}
 
 bool share_a_block(std::string_view left, std::string_view right) {
   const auto known = contents_of(left);

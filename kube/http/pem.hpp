@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace konductor::kube {
 
@@ -10,6 +11,9 @@ enum class PemUse { certificates, key };
 /// Returns why `text` is not PEM for this use, or an empty text. It says what was found and what is needed. It looks
 /// only at the BEGIN and END lines, and shows none of the content, which may be a secret.
 std::string why_no_pem(std::string_view text, PemUse use);
+
+/// Returns the base64 text of each block CERTIFICATE, without white space.
+std::vector<std::string> certificates_in(std::string_view text);
 
 /// Returns whether both texts have a block in common, however their lines are broken.
 bool share_a_block(std::string_view left, std::string_view right);

@@ -1,6 +1,7 @@
 #include "kube/http/tls.hpp"
 
 #include "kube/http/pem.hpp"
+#include "kube/http/system_authorities.hpp"
 #include "kube/os/asio_results.hpp"
 #include "kube/os/clock.hpp"
 
@@ -119,8 +120,9 @@ error_code load_authorities(asio::ssl::context& context, const TlsSettings& sett
   error_code failed;
   // Like Go, trust a given CA even if it is not a root. A company's CA may have signed the cluster's.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
-  if (settings.authorities.text.empty() || settings.system_too) context.set_default_verify_paths(failed);
-  if (!failed && !settings.authorities.text.empty()) {
+  if (settings.authorities.text.empty() || settings.system_too)
+    add_system_authorities(SSL_CTX_get_cert_store(context.native_handle()), system_environment());
+  if (!settings.authorities.text.empty()) {
     context.add_certificate_authority(asio::buffer(settings.authorities.text), failed);
   }
   return failed;

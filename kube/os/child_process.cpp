@@ -40,24 +40,6 @@ bool is_program(const std::string& path) {
   return stat(path.c_str(), &found) == 0 && S_ISREG(found.st_mode) && access(path.c_str(), X_OK) == 0;
 }
 
-/// Returns the file that `name` stands for. Relative directories on PATH are ignored.
-Result<std::string> find_program(const std::string& name) {
-  if (name.find('/') != std::string::npos) {
-    if (access(name.c_str(), F_OK) != 0) return Error{Errc::not_found, "was not found: " + words_of(errno)};
-    return name;
-  }
-  const char* const variable = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nothing sets variables
-  std::string_view path = variable == nullptr ? "/usr/local/bin:/usr/bin:/bin" : variable;
-  while (!path.empty()) {
-    const auto colon = path.find(':');
-    const std::string folder(path.substr(0, colon));
-    path = colon == std::string_view::npos ? std::string_view{} : path.substr(colon + 1);
-    if (!folder.starts_with('/')) continue;
-    if (std::string file = folder + "/" + name; is_program(file)) return file;
-  }
-  return Error{Errc::not_found, "was not found on PATH"};
-}
-
 /// Child processes that were started and not yet collected.
 std::vector<pid_t>& running() {
   static std::vector<pid_t> pids;
@@ -114,6 +96,23 @@ int most_files() {
 }
 
 }  // namespace
+
+Result<std::string> find_program(const std::string& name) {
+  if (name.find('/') != std::string::npos) {
+    if (access(name.c_str(), F_OK) != 0) return Error{Errc::not_found, "was not found: " + words_of(errno)};
+    return name;
+  }
+  const char* const variable = std::getenv("PATH");  // NOLINT(concurrency-mt-unsafe): nothing sets variables
+  std::string_view path = variable == nullptr ? "/usr/local/bin:/usr/bin:/bin" : variable;
+  while (!path.empty()) {
+    const auto colon = path.find(':');
+    const std::string folder(path.substr(0, colon));
+    path = colon == std::string_view::npos ? std::string_view{} : path.substr(colon + 1);
+    if (!folder.starts_with('/')) continue;
+    if (std::string file = folder + "/" + name; is_program(file)) return file;
+  }
+  return Error{Errc::not_found, "was not found on PATH"};
+}
 
 ChildProcess::ChildProcess(const asio::any_io_executor& executor, OnEnd on_end)
     : end_(executor), out_(executor), err_(executor), on_end_(std::move(on_end)) {

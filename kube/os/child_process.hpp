@@ -15,6 +15,9 @@
 
 namespace konductor::kube {
 
+/// Returns the file that ChildProcess runs for this name or path. Relative directories on PATH are ignored.
+Result<std::string> find_program(const std::string& name);
+
 /// A program that ChildProcess runs.
 struct ChildCommand {
   std::vector<std::string> words;        // the first word is a path, or a name that is looked up on PATH

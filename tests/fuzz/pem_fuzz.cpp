@@ -18,5 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     expect(!why.empty() || text.find("-----END ") != std::string_view::npos, "what is taken is complete");
   }
   expect(kube::pem_blocks(text).size() <= 300, "the list of blocks is bounded");
+  for (const std::string& certificate : kube::certificates_in(text))
+    expect(!certificate.empty() && certificate.find('\n') == std::string::npos, "a certificate is one line");
   return 0;
 }

@@ -132,7 +132,37 @@ def test_a_ca_that_does_not_match_is_named_with_what_to_do(world):
     lists(world, kubeconfig=config.write())
 
 
+def test_each_pem_file_among_the_certificates_of_the_system_is_trusted_as_by_kubectl(world):
+    ca, directory, empty = world.cluster_dir / "ca.crt", world.dir / "certs", world.dir / "empty"
+    directory.mkdir()
+    empty.mkdir()
+    (directory / "company").write_text("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n" + ca.read_text())
+    config = Kubeconfig(world)
+    del config.cluster["certificate-authority-data"]
+    file = config.write()
+    for env, is_trusted in (({"SSL_CERT_DIR": f"{empty}/absent:{directory}"}, True), ({"SSL_CERT_FILE": f"{directory}/company"}, True),
+                            ({"SSL_CERT_DIR": str(empty)}, False)):
+        assert (world.run("kubectl", "--kubeconfig", str(file), "get", "--raw=/version", env=env, check=False).returncode == 0) == is_trusted
+        lists(world, expect=0 if is_trusted else 2, kubeconfig=file, env=env)
+
+
 # ---- exec plugins
+
+
+def test_a_plugin_runs_only_if_the_kuberc_allows_it(world):
+    plugin, namesake = Plugin(world, "cat answer"), Plugin(world, "exit 1")
+    plugin.answer(**dict(zip(("clientCertificateData", "clientKeyData"), certificate(world, "by-exec", ADMINISTRATORS))))
+    kuberc = world.dir / ".kube/kuberc"
+    kuberc.parent.mkdir()
+    kuberc.write_text("apiVersion: kubectl.config.k8s.io/v1beta1\nkind: Preference\n"
+                      "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist:\n- command: login\n")
+    env = {"HOME": str(world.dir), "PATH": f"{plugin.folder}/:{os.environ['PATH']}"}
+    lists(world, kubeconfig=Kubeconfig(world).with_exec(plugin.file), env=env)
+    said = lists(world, expect=2, kubeconfig=Kubeconfig(world).with_exec(namesake.file), env=env).stderr
+    assert f"{namesake.file} may not run: kuberc {kuberc}" in said and not namesake.runs(), said
+    kuberc.unlink()
+    kuberc.mkdir()
+    assert "kuberc is ignored" in lists(world, kubeconfig=Kubeconfig(world).with_exec(plugin.file), env=env).stderr
 
 
 def test_an_exec_plugin_gives_a_certificate_or_a_token(world):

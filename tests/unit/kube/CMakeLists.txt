@@ -3,6 +3,7 @@ konductor_test(NAME unit_kube
     config/exec_credential_test.cpp
     config/jwt_test.cpp
     config/kubeconfig_test.cpp
+    config/kuberc_test.cpp
     config/proxy_handshake_test.cpp
     config/proxy_test.cpp
     values/api_catalogue_test.cpp

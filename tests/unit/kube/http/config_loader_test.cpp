@@ -59,6 +59,29 @@ class ConfigLoader : public testing::Test {
   std::map<std::string, std::string> files_;
 };
 
+TEST_F(ConfigLoader, finds_the_kuberc_like_kubectl) {
+  files_["/home/me/.kube/config"] =
+      "current-context: one\nclusters: [{name: c, cluster: {server: 'https://host'}}]\n"
+      "users: [{name: u, user: {exec: {apiVersion: client.authentication.k8s.io/v1beta1, command: ../bin/login}}}]\n"
+      "contexts: [{name: one, context: {cluster: c, user: u}}]\n";
+  files_["/token"] = kubeconfig("https://without-plugin");
+  files_["/home/me/.kube/kuberc"] = "credentialPluginPolicy: DenyAll";
+  files_["/allows"] = "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: /home/me/bin/login}]";
+  files_["/other"] = "credentialPluginPolicy: Allowlist\ncredentialPluginAllowlist: [{command: /bin/other}]";
+  const auto with = [this](const std::string& name, const std::string& value) {
+    variables_ = {{"HOME", "/home/me"}, {name, value}};
+    return host_of();
+  };
+  EXPECT_THAT(with("KUBERC", ""), HasSubstr("may not run: kuberc /home/me/.kube/kuberc: credentialPluginPolicy is"));
+  EXPECT_THAT(with("KUBERC", "/other"), HasSubstr("kuberc /other: credentialPluginAllowlist does not have it"));
+  EXPECT_EQ(with("KUBERC", "/absent"), "KUBERC: read /absent: no such file");
+  EXPECT_EQ(with("KUBERC", "off"), "host");
+  EXPECT_EQ(with("KUBECTL_KUBERC", "False"), "host");
+  EXPECT_EQ(with("KUBECONFIG", "/token"), "without-plugin");
+  EXPECT_EQ(with("KUBERC", "/allows"), "host");
+  EXPECT_EQ(load().value().exec->command, "/home/me/bin/login");
+}
+
 TEST_F(ConfigLoader, names_the_chosen_context) {
   in_pod();
   EXPECT_EQ(chosen_context({}, surroundings()), "");

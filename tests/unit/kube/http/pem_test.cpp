@@ -47,6 +47,12 @@ TEST(Pem, has_nothing_against_what_is_right) {
   EXPECT_EQ(why_no_pem(block("EC PARAMETERS") + block("EC PRIVATE KEY"), PemUse::key), "");
 }
 
+TEST(Pem, finds_the_certificates_among_other_blocks) {
+  const std::string text = "a comment\n" + block("CERTIFICATE", "AA\r\nBB") + block("PRIVATE KEY", "CCCC") +
+                           block("CERTIFICATE REQUEST", "DDDD") + block("CERTIFICATE", "EEEE");
+  EXPECT_THAT(certificates_in(text), testing::ElementsAre("AABB", "EEEE"));
+}
+
 TEST(Pem, never_shows_a_secret) {
   const std::string secret = "c2VjcmV0";
   for (const std::string& text : {secret, block("ENCRYPTED PRIVATE KEY", secret), block("CERTIFICATE", secret)}) {
