@@ -8402,6 +8402,8 @@ spec:
     messageExpression: "variables.forPods[0] + ' has no effect on a ' + request.kind.kind + ': it is an annotation of Pods with a scheduling gate'"
   - expression: "!variables.hasLabel || object.kind != 'CronJob' || dyn(object).spec.concurrencyPolicy != 'Replace'"
     messageExpression: "'concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid'"
+  - expression: "!variables.hasLabel || (request.resource.group == 'batch' ? variables.manager in ['', 'kubernetes.io/job-controller'] : variables.manager != 'kueue.x-k8s.io/multikueue')"
+    messageExpression: "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + (object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its permit at once, even if its Pods still run there'"
   - expression: "!variables.hasLabel || variables.installed"
     messageExpression: "'this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never starts, and another one runs without a limit. To install it, see docs/jobs.md'"
   - expression: "!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || variables.rules.exists(r, 'patch' in r.verbs && request.resource.group in r.apiGroups && request.resource.resource in r.resources)"
@@ -8425,7 +8427,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
@@ -8457,6 +8459,8 @@ spec:
     name: forPods
   - expression: "variables.noteKeys.filter(k, k in variables.notes && k != 'sync.konductor.io/stop')"
     name: idle
+  - expression: "string(variables.job.?spec.?managedBy.or(variables.job.?spec.?runPolicy.?managedBy).orValue(''))"
+    name: manager
   - expression: "variables.rules.exists(r, 'patch' in r.verbs && 'batch' in r.apiGroups && 'jobs' in r.resources)"
     name: installed
   - expression: "[]"
@@ -8609,7 +8613,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames
@@ -8892,7 +8896,7 @@ spec:
     name: onlyOnJobs
   - expression: "['sync.konductor.io/ready-timeout', 'sync.konductor.io/until']"
     name: onlyOnPods
-  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
+  - expression: "['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'] + variables.declared.filter(r, 'job-outputs' in r.resources && !(r.resourceNames[0] in ['sync.konductor.io/gave-back', 'sync.konductor.io/item', 'sync.konductor.io/opened-at', 'sync.konductor.io/run-uid', 'sync.konductor.io/running', 'sync.konductor.io/started', 'sync.konductor.io/suspends-jobs', 'sync.konductor.io/token', 'sync.konductor.io/waiting'])).map(r, string(r.resourceNames[0]))"
     name: outputKeys
   - expression: "(['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'] + variables.declared.filter(r, 'job-kinds' in r.resources && !(r.resourceNames[0] in ['barrier,barriers,bar', 'gate,gates', 'lease,leases,klease', 'once,onces', 'pool,pools', 'ratelimit,ratelimits', 'rwlock,rwlocks', 'semaphore,semaphores,sem'])).map(r, string(r.resourceNames[0]))).map(n, n.split(',')) + variables.labelKeys.map(k, [k.split('/')[1]])"
     name: kindNames

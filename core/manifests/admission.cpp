@@ -19,6 +19,10 @@ json admission_object(const char* kind, const std::string& name, json spec) {
     if (match->contains("resourceRules"))
       for (json& rule : match->at("resourceRules")) rule.emplace("scope", "*");
   }
+  // The default reason is Invalid. `kubectl apply --force` and Flux take that for a change of an immutable field, and
+  // delete the object. Only policies that merely warn ignore their failures.
+  if (spec.contains("validations") && spec.at("failurePolicy") == "Fail")
+    for (json& validation : spec.at("validations")) validation["reason"] = "Forbidden";
   return {{"apiVersion", "admissionregistration.k8s.io/v1"},
           {"kind", kind},
           {"metadata", {{"name", name}, {"labels", {{"app.kubernetes.io/part-of", "konductor"}}}}},

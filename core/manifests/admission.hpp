@@ -15,6 +15,7 @@ inline constexpr const char* pod_uid_of_request =
     "request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')";
 
 /// The result also has the fields that the API server would add. Otherwise GitOps tools would show them as drift.
+/// A policy with `failurePolicy: Fail` refuses with 403 Forbidden.
 nlohmann::json admission_object(const char* kind, const std::string& name, nlohmann::json spec);
 
 /// Returns a ValidatingAdmissionPolicy and its binding for all namespaces. `action` is "Deny" or "Warn".

@@ -51,7 +51,6 @@ std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {
                to_string(ClaimLifetime::until_released)))});
   // Match conditions cannot see the namespace.
   const json rule = {{"expression", "has(namespaceObject.metadata.deletionTimestamp)"},
-                     {"reason", "Forbidden"},
                      {"message",
                       "this claim is held until its Pod has ended. Konductor's operator then ends the claim, and the "
                       "garbage collector may delete it"}};

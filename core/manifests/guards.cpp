@@ -66,7 +66,7 @@ json matches(const GuardedTypes& types, const json& operations, const char* subr
 }
 
 json validation(const std::string& expression, const std::string& message) {
-  return {{"expression", expression}, {"reason", "Forbidden"}, {"message", message}};
+  return {{"expression", expression}, {"message", message}};
 }
 
 json pod_uid() {

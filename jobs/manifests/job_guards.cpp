@@ -24,12 +24,17 @@ using nlohmann::json;
 using Kinds = std::span<const core::KindDeclaration>;
 
 constexpr const char* suspend_policy = "konductor-jobs-suspend";
+constexpr const char* cron_policy = "konductor-jobs-cron";
 constexpr const char* keep_policy = "konductor-jobs-keep";
 constexpr const char* restored_label = "velero.io/restore-name";  // Velero gives it to each object that it creates
 
 // The API server's type check knows no field of a CRD without a schema. With dyn() it does not warn of them.
 constexpr const char* new_object = "dyn(object)";
 constexpr const char* old_object = "dyn(oldObject)";
+
+json cron_job_rule() {
+  return core::resource_rule({"batch", "v1", "cronjobs"}, {"CREATE", "UPDATE"});
+}
 
 json match(json rules) {
   return {{"resourceRules", std::move(rules)}};
@@ -121,6 +126,9 @@ void check_creation(const WorkloadType& type, json& checks) {
                   type.kind, hold_setting(type), flags_for(type))));
   checks.push_back(job_check(other + "variables.idle", advice("")));
   if (type.is_batch_job()) {
+    checks.back()["expression"] =
+        fmt::format("{}variables.idle || object.kind == 'CronJob' && {}", other,
+                    has_key("object.metadata.?annotations.orValue({})", suspends_jobs_annotation));
     checks.back()["messageExpression"] = "object.kind == 'CronJob' ? " + core::cel_text(advice("spec.jobTemplate.")) +
                                          " : " + core::cel_text(advice(""));
     checks.back().erase("message");
@@ -216,12 +224,11 @@ void check_units(Kinds kinds, const WorkloadType& type, json& checks) {
   keep("spec.completions", at_once("variables.job"), at_once(old_object));
 }
 
-json suspending(const char* name, json operations, json conditions, const char* value) {
-  const auto& type = workload_types().front().resource;
-  const std::string object = std::string("Object{spec: Object.spec{suspend: ") + value + "}}";
+/// `object` is CEL: the fields that the policy sets.
+json mutating_policy(const char* name, json rule, json conditions, const std::string& object) {
   return core::admission_object(
       "MutatingAdmissionPolicy", name,
-      {{"matchConstraints", match(json::array({core::resource_rule(type, std::move(operations))}))},
+      {{"matchConstraints", match(json::array({std::move(rule)}))},
        {"matchConditions", std::move(conditions)},
        {"failurePolicy", "Fail"},
        {"reinvocationPolicy", "IfNeeded"},
@@ -239,11 +246,10 @@ std::vector<std::string> label_keys(Kinds kinds) {
 }
 
 json workload_rules(std::span<const WorkloadType> types) {
-  const json operations = {"CREATE", "UPDATE"};
   json rules = json::array();
   for (const auto& type : types) {
-    if (type.is_batch_job()) rules.push_back(core::resource_rule({"batch", "v1", "cronjobs"}, operations));
-    rules.push_back(core::resource_rule(type.resource, operations));
+    if (type.is_batch_job()) rules.push_back(cron_job_rule());
+    rules.push_back(core::resource_rule(type.resource, {"CREATE", "UPDATE"}));
   }
   return match(std::move(rules));
 }
@@ -282,17 +288,26 @@ std::vector<json> plugin_job_guards(Kinds kinds, const WorkloadType& type) {
 
 std::vector<json> job_suspension() {
   const std::string labels = "object.metadata.?labels.orValue({})";
-  const std::string queued = has_key(labels, queue_label);
-  const json new_jobs = json::array({core::named("asks", cel_asks(labels) + " && !(" + queued + ")")});
+  const auto asks = [](const std::string& map) {
+    return json::array({core::named("asks", fmt::format("{} && !({})", cel_asks(map), has_key(map, queue_label)))});
+  };
   // A manifest that is applied again still says `suspend: true`. It must not kill the Pods of a Job that runs.
   const json running_jobs = json::array(
       {core::named("started", has_key("oldObject.metadata.?annotations.orValue({})", started_annotation)),
        core::named("again", "object.spec.?suspend.orValue(false) && !oldObject.spec.?suspend.orValue(false)"),
        core::named("not-meant", "!(" + has_key("object.metadata.?annotations.orValue({})", stop_annotation) + ")"),
-       core::named("not-of-kueue", "!(" + queued + ")")});
-  std::vector<json> documents = {suspending(suspend_policy, json::array({"CREATE"}), new_jobs, "true"),
-                                 suspending(keep_policy, json::array({"UPDATE"}), running_jobs, "false")};
-  for (const auto* name : {suspend_policy, keep_policy})
+       core::named("not-of-kueue", "!(" + has_key(labels, queue_label) + ")")});
+  const auto& job = workload_types().front().resource;
+  std::vector<json> documents = {
+      mutating_policy(suspend_policy, core::resource_rule(job, json::array({"CREATE"})), asks(labels),
+                      "Object{spec: Object.spec{suspend: true}}"),
+      mutating_policy(keep_policy, core::resource_rule(job, json::array({"UPDATE"})), running_jobs,
+                      "Object{spec: Object.spec{suspend: false}}"),
+      // A `suspend` in the template would outlast the label, and then no Job of the CronJob would ever start.
+      mutating_policy(cron_policy, cron_job_rule(), asks("object.spec.jobTemplate.?metadata.?labels.orValue({})"),
+                      fmt::format("Object{{metadata: Object.metadata{{annotations: {{{}: 'true'}}}}}}",
+                                  core::cel_text(suspends_jobs_annotation)))};
+  for (const auto* name : {suspend_policy, keep_policy, cron_policy})
     documents.push_back(core::admission_object("MutatingAdmissionPolicyBinding", name, {{"policyName", name}}));
   return documents;
 }

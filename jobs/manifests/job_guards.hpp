@@ -11,6 +11,9 @@
 
 namespace konductor::jobs {
 
+/// A policy of job_suspension() gives it to a CronJob. So job_guards() know that its Jobs will be suspended.
+inline constexpr const char* suspends_jobs_annotation = "sync.konductor.io/suspends-jobs";
+
 /// Returns the labels that make a Job wait.
 std::vector<std::string> label_keys(std::span<const core::KindDeclaration> kinds);
 
@@ -29,8 +32,8 @@ std::vector<nlohmann::json> job_guards(std::span<const core::KindDeclaration> ki
 /// Returns job_guards() for the objects with a label of one plugin. `kinds` is an element of core::by_plugin().
 std::vector<nlohmann::json> plugin_job_guards(std::span<const core::KindDeclaration> kinds, const WorkloadType& type);
 
-/// Returns admission policies that set `spec.suspend` of batch/v1 Jobs, so that people can leave it out. They need
-/// Kubernetes 1.36.
+/// Returns admission policies that set `spec.suspend` of batch/v1 Jobs, so that people can leave it out, also in
+/// a CronJob. They need Kubernetes 1.36.
 std::vector<nlohmann::json> job_suspension();
 
 }  // namespace konductor::jobs

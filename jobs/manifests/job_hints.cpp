@@ -51,6 +51,9 @@ json hint_variables() {
            "variables.onlyOnPods.filter(k, request.resource.group != 'batch' && variables.near.exists(m, k in m))"),
        core::named("idle",
                    fmt::format("variables.noteKeys.filter(k, k in variables.notes && k != '{}')", stop_annotation)),
+       // Kubeflow's training jobs have the field in their runPolicy.
+       core::named("manager",
+                   "string(variables.job.?spec.?managedBy.or(variables.job.?spec.?runPolicy.?managedBy).orValue(''))"),
        core::named("installed", may_start("'batch'", "'jobs'"))});
 }
 
@@ -84,6 +87,13 @@ json hints() {
        hint("!variables.hasLabel || object.kind != 'CronJob' || dyn(object).spec.concurrencyPolicy != 'Replace'",
             core::cel_text("concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one "
                            "waits at the end of the line. So none may ever run. Write Forbid")),
+       // Each other type has its own name for the controller that runs its Pods here.
+       hint(
+           "!variables.hasLabel || (request.resource.group == 'batch' ? variables.manager in ['', "
+           "'kubernetes.io/job-controller'] : variables.manager != 'kueue.x-k8s.io/multikueue')",
+           "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + "
+           "(object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its permit at once, even if its Pods "
+           "still run there'"),
        hint("!variables.hasLabel || variables.installed",
             core::cel_text(
                 "this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never "

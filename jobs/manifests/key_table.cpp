@@ -3,6 +3,7 @@
 #include "core/manifests/crd.hpp"
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/claims/needs.hpp"
+#include "jobs/manifests/job_guards.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
 #include "jobs/workloads/typed_text.hpp"
@@ -51,6 +52,7 @@ std::vector<KeyRow> rows_of_host() {
       output_row(On::both, waiting_annotation, "Why the Job or Pod waits."),
       output_row(On::both, token_annotation,
                  "On Pods: fencing tokens, separated by commas, ordered by kind and name. The Job's come first."),
+      output_row(On::job, suspends_jobs_annotation, "On a CronJob: a policy suspends its new Jobs."),
       output_row(On::pod, opened_annotation, "When the gates opened.")};
   for (const char* key : written_by_program)
     if (std::ranges::none_of(rows, [key](const KeyRow& row) { return row.keys.front() == key; }))

@@ -39,7 +39,7 @@ def role(cluster):
     cluster.kubectl("create", "clusterrolebinding", "jobs", "--clusterrole=konductor-jobs", "--user=jobs")
     until_access(cluster, "default", "jobs", "list", "pods")
     path = f"{cluster.api.path('default', 'jobs')}?dryRun=All"
-    wait_for("the policies are applied", lambda: cluster.api.request("POST", path, job("early", suspend=False), expect_ok=False)[0] == 422)
+    wait_for("the policies are applied", lambda: cluster.api.request("POST", path, job("early", suspend=False), expect_ok=False)[0] == 403)
     return "jobs"
 
 

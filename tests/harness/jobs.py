@@ -93,7 +93,7 @@ def policies(world: World, *flags: str) -> Iterator[None]:
     answer = lambda: world.api.request("POST", f"{world.api.path('default', 'jobs')}?dryRun=All", job("early", suspend=False), expect_ok=False)[0]
     world.kubectl("apply", "-f", "-", input=printed)
     try:
-        wait_for("the policy is applied", lambda: answer() == 422)
+        wait_for("the policy is applied", lambda: answer() == 403)
         world.job_policy_flags = flags
         yield
     finally:

@@ -139,7 +139,8 @@ class Workload:
             status, said = self.api.request("POST", f"{self.collection(self.ns)}?dryRun=All", self.manifest(self.name, *patches), expect_ok=False)
         if status < 300:
             return ""
-        assert "ValidatingAdmissionPolicy" in said["message"] and "resulted in error" not in said["message"], said
+        # After 422, which is also the answer to an error in the policy, a forced apply would delete the object.
+        assert status == 403 and "ValidatingAdmissionPolicy" in said["message"], said
         return said["message"]
 
     # What a test looks at.

@@ -121,7 +121,7 @@ def manifest(jobs: Jobs, *flags: str) -> str:
 
 
 def test_a_manifest_that_is_applied_again_does_not_stop_the_running_job(world: World) -> None:
-    for flags in ((), ("--server-side",), ("--server-side", "--force-conflicts")):
+    for flags in (("--force",), ("--server-side",), ("--server-side", "--force-conflicts")):
         with starting_jobs(world) as jobs:
             said = manifest(jobs, *flags)
             assert "created" in said or "serverside-applied" in said, said
@@ -150,15 +150,15 @@ def test_the_policy_refuses_jobs_that_would_start_too_early(world: World) -> Non
         early = job("early", suspend=False)
         for what, (spec, notes, words) in REFUSED.items():
             status, body = world.api.request("POST", dry, job("a", annotations=notes, **spec), expect_ok=False)
-            assert status == 422 and words in body["message"], (what, body)
+            assert status == 403 and words in body["message"], (what, body)
         cron = {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c"},
                 "spec": {"schedule": "0 0 1 1 *", "jobTemplate": {key: early[key] for key in ("metadata", "spec")}}}
         del cron["spec"]["jobTemplate"]["metadata"]["name"]
         status, body = world.api.request("POST", world.api.path(ns, "cronjobs"), cron, expect_ok=False)
-        assert status == 422 and "set spec.jobTemplate.spec.suspend: true" in body["message"], body
+        assert status == 403 and "set spec.jobTemplate.spec.suspend: true" in body["message"], body
         jobs.create(job("a"), job("queued", {LABEL: "q", "kueue.x-k8s.io/queue-name": "x"}, suspend=False))
         status, body = world.api.patch(ns, "jobs", "a", {"spec": {"suspend": False}}, expect_ok=False)
-        assert status == 422 and "start it too early" in body["message"], body
+        assert status == 403 and "start it too early" in body["message"], body
         world.api.patch(ns, "jobs", "a", {"metadata": {"labels": {LABEL: None}}, "spec": {"suspend": False}})
 
 

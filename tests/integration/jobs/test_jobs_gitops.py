@@ -38,7 +38,7 @@ def test_argo_cd_and_flux_leave_running_and_waiting_jobs_alone(world):
         for name in ("argo", "next"):
             argo_syncs(name)
         status, said = apply(jobs, "kustomize-controller", flux)  # what Flux would send without the annotation
-        assert status == 422 and "this Job is running" in said["message"], said
+        assert status == 403 and "this Job is running" in said["message"], said
         assert {name: jobs.pod(name)["metadata"]["uid"] for name in before} == {name: one["uid"] for name, one in before.items()}
         template = jobs.api.get(jobs.ns, "jobs", "argo")["spec"]["template"]["metadata"]
         assert template["annotations"][TOKEN] == before["argo"]["annotations"][TOKEN], template

@@ -31,12 +31,12 @@ def test_parallelism_cannot_be_raised_beyond_the_permits(world: World) -> None:
         for name in ("label", "list"):
             jobs.pod(name)
             status, said = world.api.patch(jobs.ns, "jobs", name, {"spec": {"parallelism": 6}}, expect_ok=False)
-            assert status == 422 and "cannot be raised" in said["message"], said
+            assert status == 403 and "cannot be raised" in said["message"], said
         jobs.create(job("elastic", annotations={PREFIX + "permits": "pods"}, completionMode="Indexed", parallelism=9, completions=2))
         jobs.pod("elastic")
         for size in (9, 3):
             status, said = world.api.patch(jobs.ns, "jobs", "elastic", {"spec": {"parallelism": size, "completions": size}}, expect_ok=False)
-            assert status == 422 and "spec.completions cannot be raised" in said["message"], said
+            assert status == 403 and "spec.completions cannot be raised" in said["message"], said
         world.api.patch(jobs.ns, "jobs", "elastic", {"spec": {"parallelism": 1, "completions": 1}})
 
 
@@ -125,6 +125,8 @@ HINTS = [
     (cron(on_the_pods(job("a"), labels={LABEL: "q"}), labels={LABEL: "q"}), ""),
     (job("a", WAIT, {PREFIX + key: "1" for key in ("after", "priority", "timeout", "round", "started", "waiting")}), ""),
     (job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"}), "Kueue starts it"),
+    (job("a", managedBy="kubernetes.io/job-controller"), ""),
+    *((body, "Deleting the Job frees its permit at once") for body in (job("a", managedBy="example.com/a"), cron(job("a", managedBy="example.com/a")))),
     (cron(job("a", {}), labels={LABEL: "q"}), f"{LABEL} has no effect where it stands: move it to spec.jobTemplate.metadata.labels"),
     (cron(job("a"), annotations={PREFIX + "permits": "2"}), "move it to spec.jobTemplate.metadata.annotations"),
     (cron(on_the_pods(job("a", {}), labels={LABEL: "q"})), ""),

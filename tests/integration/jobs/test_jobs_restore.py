@@ -19,7 +19,7 @@ def test_a_job_that_was_running_waits_again_with_the_shipped_rules(world: World)
         jobs.pod("b")
 
         status, said = world.api.request("POST", world.api.path(jobs.ns, "jobs"), backup, expect_ok=False)
-        assert status == 422 and "`konductor manifests --jobs velero` prints" in said["message"], said
+        assert status == 403 and "`konductor manifests --jobs velero` prints" in said["message"], said
         jobs.create(modified(backup, "jobs.batch", SHIPPED.read_text()))
         wait_for("it waits", lambda: "sync.konductor.io/waiting" in world.api.get(jobs.ns, "jobs", "a")["metadata"]["annotations"])
         assert jobs.running() == {"b"}

@@ -52,5 +52,5 @@ def test_a_job_holds_a_permit_for_each_of_its_pods(world: World) -> None:
         wait_for("both pods exist", lambda: len(jobs.pods("a")) == 2)
         assert world.api.get(jobs.ns, "semaphores", "q")["status"]["inUse"] == 2
         status, body = world.api.patch(jobs.ns, "jobs", "a", {"spec": {"parallelism": 3}}, expect_ok=False)
-        assert status == 422 and "cannot be raised" in body["message"], body
+        assert status == 403 and "cannot be raised" in body["message"], body
         world.api.patch(jobs.ns, "jobs", "a", {"spec": {"parallelism": 1}})

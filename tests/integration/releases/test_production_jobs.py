@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 from collections.abc import Callable, Iterator
@@ -47,7 +48,7 @@ def suspending(jobs: Jobs) -> Iterator[None]:
         yield
     finally:
         world.kubectl("delete", "-f", "-", input=printed)
-        wait_for("new Jobs are no longer suspended", lambda: answer() == 422, 60)
+        wait_for("new Jobs are no longer suspended", lambda: answer() == 403, 60)
 
 
 # The labels of new Jobs, and whether the policy suspends them.
@@ -66,6 +67,28 @@ def test_jobs_with_our_label_wait_without_suspend_in_their_manifest(world: World
         assert jobs.running() == {"first", "plain", "queued"}
         jobs.succeed("first")
         jobs.pod("next")
+
+
+@needs_mutating_policies
+def test_a_cronjob_needs_no_suspend_and_its_jobs_wait_while_it_has_the_label(world: World) -> None:
+    def cron_job(labels: dict[str, str]) -> str:
+        template = {"metadata": {"labels": labels}, "spec": manifest("any")["spec"]}
+        return json.dumps({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "c"}, "spec": {"schedule": "0 0 1 1 *", "jobTemplate": template}})
+
+    with starting_jobs(world) as jobs, suspending(jobs):
+        kubectl = functools.partial(world.kubectl, "-n", jobs.ns)
+        jobs.create(manifest("first"))
+        jobs.pod("first")
+        wait_for("the CronJob is accepted", lambda: kubectl("apply", "-f", "-", input=cron_job({LABEL: "q"}), check=False).returncode == 0)
+        assert "-hints" not in kubectl("apply", "--server-side", "-f", "-", input=cron_job({LABEL: "q"})).stderr
+        kubectl("create", "job", "waits", "--from=cronjob/c")
+        jobs.until_event("waits", "Waiting: semaphore q: ")
+        kubectl("apply", "-f", "-", input=cron_job({"app": "a"}))
+        kubectl("create", "job", "unlimited", "--from=cronjob/c")
+        jobs.pod("unlimited")
+        assert jobs.running() == {"first", "unlimited"}
+        jobs.succeed("first")
+        jobs.pod("waits")
 
 
 def apply(jobs: Jobs, body: Object, *flags: str) -> None:

@@ -68,10 +68,12 @@ TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
                   "ValidatingAdmissionPolicy konductor-jobs", "ValidatingAdmissionPolicyBinding konductor-jobs",
                   "ValidatingAdmissionPolicy konductor-jobs-jobsets.jobset.x-k8s.io",
                   "ValidatingAdmissionPolicyBinding konductor-jobs-jobsets.jobset.x-k8s.io"));
-  EXPECT_THAT(names(JobManifests::suspension), ElementsAre("MutatingAdmissionPolicy konductor-jobs-suspend",
-                                                           "MutatingAdmissionPolicy konductor-jobs-keep",
-                                                           "MutatingAdmissionPolicyBinding konductor-jobs-suspend",
-                                                           "MutatingAdmissionPolicyBinding konductor-jobs-keep"));
+  EXPECT_THAT(names(JobManifests::suspension),
+              ElementsAre("MutatingAdmissionPolicy konductor-jobs-suspend",
+                          "MutatingAdmissionPolicy konductor-jobs-keep", "MutatingAdmissionPolicy konductor-jobs-cron",
+                          "MutatingAdmissionPolicyBinding konductor-jobs-suspend",
+                          "MutatingAdmissionPolicyBinding konductor-jobs-keep",
+                          "MutatingAdmissionPolicyBinding konductor-jobs-cron"));
   EXPECT_EQ(job_manifests({}, JobManifests::role, jobs::workload_types()), "");
 }
 

@@ -56,22 +56,31 @@ spec:
   validations:
   - expression: "!variables.asks || !variables.isNew || variables.idle || !('velero.io/restore-name' in variables.labels)"
     message: "this MPIJob was restored as it ran, and would start without waiting for its turn. Restore it with spec.runPolicy.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads mpijob` prints. See docs/backup.md"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
     message: "this MPIJob has a label that makes it wait for its turn: set spec.runPolicy.suspend: true. Konductor starts it when its claims are granted"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || ((dyn(variables.job[?'spec'][?'runPolicy'][?'cleanPodPolicy'].orValue(null)) == 'Running' || dyn(variables.job[?'spec'][?'runPolicy'][?'cleanPodPolicy'].orValue(null)) == 'All'))"
     message: "this MPIJob cannot wait for its turn: spec.runPolicy.cleanPodPolicy must be Running or All"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this MPIJob waits for its turn, and spec.runPolicy.suspend: false would start it too early. Keep spec.runPolicy.suspend: true in your manifest. To start it at once, remove its label too"
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: this MPIJob waits for its turn, and this change would let Kueue start it too early. Keep sync.konductor.io/jobs in the annotation kueue.x-k8s.io/admission-gated-by. To start it at once, remove its label of Konductor too
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: "this MPIJob has had its turn, so Konductor has removed sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by. Kueue allows no way back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Succeeded' && dyn(c[?'status'].orValue(null)) == 'True') || dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Failed' && dyn(c[?'status'].orValue(null)) == 'True') && dyn(dyn(oldObject)[?'status'][?'completionTime'].orValue(null)) != null)"
     message: "this MPIJob is running, and spec.runPolicy.suspend: true would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   variables:
   - expression: dyn(object)
     name: job

@@ -311,24 +311,34 @@ spec:
   validations:
   - expression: "!variables.asks || !variables.isNew || variables.idle || !('velero.io/restore-name' in variables.labels)"
     message: "this Job was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero` prints. See docs/backup.md"
-  - expression: "!variables.asks || !variables.isNew || variables.idle"
+    reason: Forbidden
+  - expression: "!variables.asks || !variables.isNew || variables.idle || object.kind == 'CronJob' && 'sync.konductor.io/suspends-jobs' in object.metadata.?annotations.orValue({})"
     messageExpression: "object.kind == 'CronJob' ? 'this Job has a label that makes it wait for its turn: set spec.jobTemplate.spec.suspend: true. Konductor starts it when its claims are granted' : 'this Job has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted'"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this Job waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: this Job waits for its turn, and this change would let Kueue start it too early. Keep sync.konductor.io/jobs in the annotation kueue.x-k8s.io/admission-gated-by. To start it at once, remove its label of Konductor too
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: "this Job has had its turn, so Konductor has removed sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by. Kueue allows no way back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Complete' && dyn(c[?'status'].orValue(null)) == 'True') || dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Failed' && dyn(c[?'status'].orValue(null)) == 'True'))"
     message: "this Job is running, and spec.suspend: true would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8}|pods)$')"
     message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8}|pods)$')"
     message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !(variables.oldNotes[?'sync.konductor.io/for'].orValue('').contains('=pods') || variables.oldNotes[?'sync.konductor.io/count'].orValue('') == 'pods' || variables.oldNotes[?'sync.konductor.io/permits'].orValue('') == 'pods') || int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1))) <= int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1)))"
     message: "spec.parallelism cannot be raised while this Job runs: it holds one unit for each Pod that it started with"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !(variables.oldNotes[?'sync.konductor.io/for'].orValue('').contains('=pods') || variables.oldNotes[?'sync.konductor.io/count'].orValue('') == 'pods' || variables.oldNotes[?'sync.konductor.io/permits'].orValue('') == 'pods') || [int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1))), int(variables.job.spec.?completions.orValue(int(dyn(variables.job[?'spec'][?'parallelism'].orValue(1)))))].min() <= [int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1))), int(dyn(oldObject).spec.?completions.orValue(int(dyn(dyn(oldObject)[?'spec'][?'parallelism'].orValue(1)))))].min()"
     message: "spec.completions cannot be raised while this Job runs: it holds one unit for each Pod that it started with"
+    reason: Forbidden
   variables:
   - expression: "object.kind == 'CronJob' ? dyn(object).spec.jobTemplate : dyn(object)"
     name: job
@@ -393,22 +403,31 @@ spec:
   validations:
   - expression: "!variables.asks || !variables.isNew || variables.idle || !('velero.io/restore-name' in variables.labels)"
     message: "this JobSet was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero` prints. See docs/backup.md"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
     message: "this JobSet has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this JobSet waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: this JobSet waits for its turn, and this change would let Kueue start it too early. Keep sync.konductor.io/jobs in the annotation kueue.x-k8s.io/admission-gated-by. To start it at once, remove its label of Konductor too
+    reason: Forbidden
   - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
     message: "this JobSet has had its turn, so Konductor has removed sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by. Kueue allows no way back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Completed' && dyn(c[?'status'].orValue(null)) == 'True') || dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Failed' && dyn(c[?'status'].orValue(null)) == 'True'))"
     message: "this JobSet is running, and spec.suspend: true would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8}|pods)$')"
     message: "annotation sync.konductor.io/count must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8}|pods)$')"
     message: "annotation sync.konductor.io/permits must be \"pods\" or a whole number of at least 1, in quotes"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || (variables.wasIdle && !variables.keepsClaims) || !(variables.oldNotes[?'sync.konductor.io/for'].orValue('').contains('=pods') || variables.oldNotes[?'sync.konductor.io/count'].orValue('') == 'pods' || variables.oldNotes[?'sync.konductor.io/permits'].orValue('') == 'pods') || dyn(variables.job[?'spec'][?'replicatedJobs'].orValue([])).map(e, int(dyn(e[?'replicas'].orValue(1))) * int(dyn(e[?'template'][?'spec'][?'parallelism'].orValue(1)))).sum() <= dyn(dyn(oldObject)[?'spec'][?'replicatedJobs'].orValue([])).map(e, int(dyn(e[?'replicas'].orValue(1))) * int(dyn(e[?'template'][?'spec'][?'parallelism'].orValue(1)))).sum()"
     message: "replicas and template.spec.parallelism cannot be raised while this JobSet runs: it holds one unit for each Pod that it started with"
+    reason: Forbidden
   variables:
   - expression: dyn(object)
     name: job

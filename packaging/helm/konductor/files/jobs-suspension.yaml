@@ -69,6 +69,38 @@ spec:
   reinvocationPolicy: IfNeeded
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-cron
+spec:
+  failurePolicy: Fail
+  matchConditions:
+  - expression: "object.spec.jobTemplate.?metadata.?labels.orValue({}).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !('kueue.x-k8s.io/queue-name' in object.spec.jobTemplate.?metadata.?labels.orValue({}))"
+    name: asks
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - batch
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - cronjobs
+      scope: "*"
+  mutations:
+  - applyConfiguration:
+      expression: "Object{metadata: Object.metadata{annotations: {'sync.konductor.io/suspends-jobs': 'true'}}}"
+    patchType: ApplyConfiguration
+  reinvocationPolicy: IfNeeded
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
 metadata:
   labels:
@@ -85,3 +117,12 @@ metadata:
   name: konductor-jobs-keep
 spec:
   policyName: konductor-jobs-keep
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: konductor-jobs-cron
+spec:
+  policyName: konductor-jobs-cron

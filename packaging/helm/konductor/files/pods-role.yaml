@@ -38,24 +38,34 @@ spec:
   validations:
   - expression: "variables.oldGates.exists(g, ('.' + g).contains('.sync.konductor.io/'))"
     message: konductor pods may change only Pods that wait behind one of its scheduling gates
+    reason: Forbidden
   - expression: "variables.oldGates.all(g, g in variables.gateNames || ('.' + g).contains('.sync.konductor.io/'))"
     message: konductor pods may remove only its own scheduling gates
+    reason: Forbidden
   - expression: "(variables.now.spec.filter(k, !(k in variables.was.spec) || variables.now.spec[k] != variables.was.spec[k]) + variables.was.spec.filter(k, !(k in variables.now.spec))).all(k, k == 'schedulingGates')"
     message: konductor pods may change nothing in the spec of a Pod but its scheduling gates
+    reason: Forbidden
   - expression: "(variables.now.metadata.filter(k, !(k in variables.was.metadata) || variables.now.metadata[k] != variables.was.metadata[k]) + variables.was.metadata.filter(k, !(k in variables.now.metadata))).all(k, k in ['managedFields', 'generation', 'annotations'])"
     message: konductor pods may change no label, owner or finalizer of a Pod
+    reason: Forbidden
   - expression: "variables.given.all(k, k.startsWith('sync.konductor.io/'))"
     message: konductor pods may write only its own annotations
+    reason: Forbidden
   - expression: "size(variables.given) <= 0 || authorizer.group('sync.konductor.io').resource('pod-annotations').name(string(variables.given[0]).split('/')[1]).check('write').allowed()"
     message: konductor pods may write only its own annotations
+    reason: Forbidden
   - expression: "size(variables.given) <= 1 || authorizer.group('sync.konductor.io').resource('pod-annotations').name(string(variables.given[1]).split('/')[1]).check('write').allowed()"
     message: konductor pods may write only its own annotations
+    reason: Forbidden
   - expression: "size(variables.given) <= 2 || authorizer.group('sync.konductor.io').resource('pod-annotations').name(string(variables.given[2]).split('/')[1]).check('write').allowed()"
     message: konductor pods may write only its own annotations
+    reason: Forbidden
   - expression: "size(variables.given) <= 3 || authorizer.group('sync.konductor.io').resource('pod-annotations').name(string(variables.given[3]).split('/')[1]).check('write').allowed()"
     message: konductor pods may write only its own annotations
+    reason: Forbidden
   - expression: "size(variables.given) <= 4"
     message: konductor pods may give a Pod the values of at most 4 kinds
+    reason: Forbidden
   variables:
   - expression: dyn(oldObject)
     name: was

@@ -51,6 +51,32 @@ TEST(Manifests, are_documents_in_a_fixed_order) {
       << "it gets these rules at once";
 }
 
+// `kubectl apply --force` and Flux delete an object after 422 Invalid. Flux also does after a message with "immutable".
+TEST(Manifests, refuse_nothing_so_that_a_forced_apply_deletes_the_object) {
+  const auto& types = jobs::built_in_types();
+  for (const std::string& text :
+       {manifests(kinds()), jobs::job_manifests(kinds(), jobs::JobManifests::role, types), jobs::pod_manifests(kinds()),
+        plugin_manifests("lamps", kinds(), GuardLevel::refuse, types).value(),
+        guard_manifests(kinds(), GuardLevel::refuse)}) {
+    std::map<std::string, YAML::Node> validations;
+    int checked = 0;
+    for (const auto& object : YAML::LoadAll(text)) {
+      const auto kind = object["kind"].as<std::string>();
+      if (kind == "ValidatingAdmissionPolicy")
+        validations.emplace(object["metadata"]["name"].as<std::string>(), object["spec"]["validations"]);
+      if (kind != "ValidatingAdmissionPolicyBinding") continue;
+      if (object["spec"]["validationActions"][0].as<std::string>() != "Deny") continue;
+      for (const auto& validation : validations.at(object["spec"]["policyName"].as<std::string>())) {
+        const std::string dump = YAML::Dump(validation);
+        EXPECT_THAT(dump, ::testing::HasSubstr("reason: Forbidden"));
+        EXPECT_THAT(dump, ::testing::Not(::testing::HasSubstr("immutable")));
+        ++checked;
+      }
+    }
+    EXPECT_GT(checked, 0);
+  }
+}
+
 /// Returns the text of each object by its kind and name.
 std::map<std::string, std::string> objects_in(const std::string& text) {
   std::map<std::string, std::string> objects;

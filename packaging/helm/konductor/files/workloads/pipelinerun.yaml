@@ -62,18 +62,25 @@ spec:
   validations:
   - expression: "!variables.asks || !variables.isNew || variables.idle || !('velero.io/restore-name' in variables.labels)"
     message: "this PipelineRun was restored as it ran, and would start without waiting for its turn. Restore it with spec.status: PipelineRunPending: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads pipelinerun` prints. See docs/backup.md"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
     message: "this PipelineRun has a label that makes it wait for its turn: set spec.status: PipelineRunPending. Konductor starts it when its claims are granted"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims || !((dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'CancelledRunFinally' || dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'StoppedRunFinally'))"
     message: "this PipelineRun waits for its turn, and a graceful cancel would start it too early: its cleanup would run, in spec.pipelineSpec.finally or in what it refers to. To end it without a Pod, set spec.status: Cancelled"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this PipelineRun waits for its turn, and this change of spec.status would start it too early. Keep spec.status: PipelineRunPending in your manifest. To start it at once, remove its label too"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending') || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Succeeded' && (dyn(c[?'status'].orValue(null)) == 'True' || dyn(c[?'status'].orValue(null)) == 'False')))"
     message: "this PipelineRun is running, and spec.status: PipelineRunPending would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   variables:
   - expression: dyn(object)
     name: job

@@ -56,14 +56,19 @@ spec:
   validations:
   - expression: "!variables.asks || !variables.isNew || variables.idle || !('velero.io/restore-name' in variables.labels)"
     message: "this Workflow was restored as it ran, and would start without waiting for its turn. Restore it with spec.suspend: true: give `velero restore create --resource-modifier-configmap` the rules that `konductor manifests --jobs velero --workloads workflow` prints. See docs/backup.md"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.idle"
     message: "this Workflow has a label that makes it wait for its turn: set spec.suspend: true. Konductor starts it when its claims are granted"
+    reason: Forbidden
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this Workflow waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/count must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/permits'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
     message: annotation sync.konductor.io/permits must be a whole number of at least 1, in quotes. Konductor cannot count the Pods of this type
+    reason: Forbidden
   variables:
   - expression: dyn(object)
     name: job
