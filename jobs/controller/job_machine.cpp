@@ -176,6 +176,7 @@ core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, co
                                      core::participant_warning(kept.claim));
     reporter_.publish(job.key(), {true, core::surplus, warning}, now);
   }
+  if (const auto outage = starts_.outage(job.key())) reporter_.publish(job.key(), *outage, now);
   auto explanation = explain(job, known.claims, needs, situation);
   const auto refusal = starts_.refusal(job.key());
   const bool is_late = explanation.event.reason == wait_timed_out;
@@ -252,7 +253,7 @@ void JobMachine::on_failure(const Call& call, const Error& error, Now now) {
   const bool helps_to_wait = is_old || is_retryable(error.code);
   if (helps_to_wait && retry.failures < kube::many_failures) return;
   const bool is_wrong_text = call.has_user_text && error.code == Errc::invalid;
-  const core::PlanEvent reason{true, is_wrong_text ? invalid_request : "RequestFailed", error.detail};
+  const core::PlanEvent reason{true, is_wrong_text ? invalid_request : request_failed, error.detail};
   reporter_.publish(call.job, reason, now);
   const auto* known = view_.find(call.job);
   if (call.lane == Call::Lane::step && known != nullptr) refusals_[call.job] = {reason, user_settings_of(*known)};

@@ -19,12 +19,18 @@ bool was_unused(const KeptClaim& claim, const Job& job) {
          ((job.suspended || job.is_cancelled) && !was_started_with(job, claim));
 }
 
+/// `spec.suspend` does not show this, because a tool may apply the manifest of a finished Job again.
+bool was_ended_while_waiting(const Job& job) {
+  return job.end_reason == core::done_already || job.end_reason == dependency_failed ||
+         job.end_reason == wait_timed_out || (job.end_reason == core::superseded && job.suspended);
+}
+
 /// Returns what to report on a claim that its Job needs no more, or null. `job` is null if nobody saw how it ended.
 const char* outcome_for(const KeptClaim& claim, const Job* job) {
   if (claim.kind->hears_unused && claim.holds() && job != nullptr && was_unused(claim, *job)) return core::grant_unused;
   if (!claim.kind->holders_report || !claim.holds()) return nullptr;
-  if (job == nullptr || !job->finished || !was_started_with(*job, claim)) return nullptr;
-  if (job->suspended && !job->type->can_restart) return nullptr;  // this program has ended it while it waited
+  if (job == nullptr || !job->finished || !was_started_with(*job, claim) || was_ended_while_waiting(*job))
+    return nullptr;
   return job->succeeded ? core::work_succeeded : core::work_failed;
 }
 

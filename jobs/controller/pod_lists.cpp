@@ -75,7 +75,7 @@ std::string selector_of_pods(const KeptClaim& claim, const nlohmann::json& membe
     const auto uid = member->labels.find(pods.uid_label);
     if (uid != member->labels.end() && uid->second != claim.job_uid) {
       others.insert(uid->second);
-    } else if (!member->is_over() && !member->suspended) {
+    } else if ((!member->is_over() && !member->suspended) || member->has_remote_pods) {
       return {};
     }
   }

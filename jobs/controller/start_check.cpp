@@ -15,6 +15,14 @@ namespace konductor::jobs {
 namespace {
 
 constexpr kube::Duration longest_withdrawal = std::chrono::hours{1};
+constexpr kube::Duration outage_grace = std::chrono::seconds{60};
+constexpr kube::Duration outage_poll = std::chrono::seconds{2};  // for a Job whose turn has come
+
+/// Returns whether the write has failed without a verdict of admission. These are the API server's words.
+bool is_outage(const Error& error) {
+  return is_refused_write(error) ? error.detail.find("failed calling webhook \"") != std::string::npos
+                                 : is_retryable(error.code);
+}
 
 /// These are the API server's words about a webhook that may have side effects.
 bool allows_no_dry_run(const Error& error) {
@@ -60,15 +68,51 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& kn
   const PerJob& state = jobs_[key];
   if (state.passed == known.lost.size())
     return asks && known.claims.empty() && wait_for_older(key, state.request, now.mono) ? Step{} : step;
+  if (state.outage && now.mono < state.outage->end) return admit_in_outage(known, needs, step, now);
   // A Job that asks only later has its dry run while it waits, so that no handoff waits for that.
   const kube::Retry& retry = state.refusals.retry;
-  if (retry.failures == 0 && !asks && (starts || !has_yet_to_ask(known.claims, needs))) return step;
+  if (retry.failures == 0 && !state.outage && !asks && (starts || !has_yet_to_ask(known.claims, needs))) return step;
   if (now.mono >= retry.not_before) {
     send_dry_run(known, needs, starts, now);
     return std::nullopt;
   }
   use_.due.add(key, retry.not_before);
   return has_withdrawn(key) ? withdraw(known.claims, state.claims) : Step{};
+}
+
+/// The Job joins the queues, but uses nothing up, arrives nowhere, and does not start.
+std::optional<Step> StartCheck::admit_in_outage(const KnownJob& known, const Needs& needs, Step step, kube::Now now) {
+  const std::string key = known.job->key();
+  const PerJob& state = jobs_.at(key);
+  if (step.kind == Step::Kind::ask || step.kind == Step::Kind::confirm) {
+    const bool creates = step.kind == Step::Kind::ask;
+    const core::KindDeclaration& kind = creates ? *step.need->kind : *step.claim->kind;
+    if (creates && kind.consumes() && std::ranges::none_of(needs.all, &Need::is_held))
+      step.intent = core::Intent::reserve;
+    if (kind.mode == core::Mode::granted && (!kind.consumes() || step.intent != core::Intent::acquire))
+      return known.claims.empty() && wait_for_older(key, state.request, now.mono) ? Step{} : step;
+  }
+  const Outage& outage = *state.outage;
+  const bool has_turn = step.kind != Step::Kind::rest;
+  const auto retry_at = std::min(outage.retry.not_before, has_turn ? outage.last + outage_poll : outage.end);
+  if (now.mono >= retry_at) {
+    send_dry_run(known, needs, step.kind == Step::Kind::start, now);
+    return std::nullopt;
+  }
+  use_.due.add(key, retry_at);
+  return has_turn ? Step{} : step;
+}
+
+/// Returns whether the Job keeps its position after this error of a dry run.
+bool StartCheck::note_outage(PerJob& state, const Error& error, kube::MonoTime now) const {
+  if (!is_outage(error) || state.refusals.retry.failures >= kube::many_failures) {
+    state.outage.reset();
+    return false;
+  }
+  if (!state.outage) state.outage = Outage{now + outage_grace, error.detail};
+  state.outage->last = now;
+  state.outage->retry.fail({Errc::unavailable, {}}, {use_.settings.retry_first, use_.settings.retry_most}, now);
+  return now < state.outage->end;
 }
 
 void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool has_all_grants, kube::Now now) {
@@ -78,7 +122,8 @@ void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool ha
   state.claims.clear();
   for (const auto& kept : known.claims) state.claims.insert(kept.claim.metadata.uid);
   Refusals& refusals = state.refusals;
-  if (refusals.retry.failures == 0) in_flight_[state.request] = now.mono + use_.settings.keep_order_for;
+  if (refusals.retry.failures == 0 && !state.outage)
+    in_flight_[state.request] = now.mono + use_.settings.keep_order_for;
   // A dry run that has passed between two refused starts proves nothing. Only a real start can.
   const bool is_blind = refusals.unforeseen > 1;
   refusals.is_final = is_blind && std::ranges::any_of(needs.all, [](const Need& one) { return one.kind->consumes(); });
@@ -90,11 +135,13 @@ void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool ha
     finish(request);
     PerJob& checked = jobs_[key];
     if (!answer && !allows_no_dry_run(answer.error())) {
+      if (note_outage(checked, answer.error(), then.mono)) return Answered::undecided;
       if (!is_refused_write(answer.error())) return lose_job_if_gone(use_.view, key, answer.error());
       checked.refusals.unforeseen = 0;
       note_refusal(checked, answer.error().detail, then.mono);
       return Answered::undecided;
     }
+    checked.outage.reset();
     if (!may_pass) {
       note_refusal(checked, checked.refusals.last_words, then.mono);
       return Answered::undecided;
@@ -149,6 +196,16 @@ std::optional<core::PlanEvent> StartCheck::refusal(const std::string& key) const
                          fmt::format("each attempt uses up a grant, so it waits until you create it again or restart "
                                      "konductor {}. The API server has refused its start, but not a dry run: {}",
                                      use_.view.types().front().program(), refusals.quoted_words)};
+}
+
+std::optional<core::PlanEvent> StartCheck::outage(const std::string& key) const {
+  const auto found = jobs_.find(key);
+  if (found == jobs_.end()) return std::nullopt;
+  const auto& current = found->second.outage;
+  if (!current || current->retry.failures < kube::many_failures) return std::nullopt;
+  return core::PlanEvent{true, request_failed,
+                         fmt::format("it cannot start now, and keeps its position in the queue for at least {}: {}",
+                                     kube::to_string(outage_grace), current->first_words)};
 }
 
 bool StartCheck::has_withdrawn(const std::string& key) const {

@@ -13,6 +13,9 @@
 
 namespace konductor::jobs {
 
+/// The reason of an Event about a request that keeps failing.
+inline constexpr const char* request_failed = "RequestFailed";
+
 /// Keeps a Job that the API server would not start from taking grants. It finds that out by dry runs of the start.
 /// docs/decisions/0043 has the reasons.
 class StartCheck {
@@ -29,7 +32,9 @@ class StartCheck {
 
   /// Returns the Warning for a Job whose start has been refused for some seconds.
   [[nodiscard]] std::optional<core::PlanEvent> refusal(const std::string& key) const;
-  /// Returns whether such a Job asks for nothing now, so that no other Job must wait behind it.
+  /// Returns the Warning for a Job that keeps its position although its dry runs have failed for some seconds.
+  [[nodiscard]] std::optional<core::PlanEvent> outage(const std::string& key) const;
+  /// Returns whether a refused Job asks for nothing now, so that no other Job must wait behind it.
   [[nodiscard]] bool has_withdrawn(const std::string& key) const;
 
  private:
@@ -42,14 +47,24 @@ class StartCheck {
     std::string last_words;   // of the API server
     std::string quoted_words;
   };
+  /// Dry runs fail without a verdict: a webhook is unreachable, or the API server does not answer.
+  struct Outage {
+    kube::MonoTime end;  // the Job keeps its position until then
+    std::string first_words;
+    kube::MonoTime last{};  // when the last dry run failed
+    kube::Retry retry = {};
+  };
   struct PerJob {
     /// The size of KnownJob::lost when a dry run passed. A Job that has lost another claim needs a new dry run.
     std::optional<std::size_t> passed;
     std::uint64_t request = 0;     // the id of the last dry run
     std::set<std::string> claims;  // their UIDs at that time. A second leader may have made newer ones with good reason
     Refusals refusals;
+    std::optional<Outage> outage;  // until a dry run gets a verdict
   };
 
+  std::optional<Step> admit_in_outage(const KnownJob& known, const Needs& needs, Step step, kube::Now now);
+  bool note_outage(PerJob& state, const Error& error, kube::MonoTime now) const;
   void send_dry_run(const KnownJob& known, const Needs& needs, bool has_all_grants, kube::Now now);
   void note_refusal(PerJob& state, std::string words, kube::MonoTime now) const;
   bool wait_for_older(const std::string& key, std::uint64_t request, kube::MonoTime now);

@@ -47,7 +47,12 @@ bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim
   if (!claim.holds()) return true;
   auto& state = jobs_[claim.job_key()];
   auto& progress = state.progress;
-  if (progress.pods_ended || state.unused_claims.contains(claim.claim.metadata.uid)) return true;
+  if (state.unused_claims.contains(claim.claim.metadata.uid)) return true;
+  if (known.job && known.job->has_remote_pods) {
+    reset(claim.job_key());
+    return false;  // the watch shows when its manager reports their end
+  }
+  if (progress.pods_ended) return true;
   if (!progress.next_list) {
     const auto last_pod_at =
         std::max(now.mono + use_.settings.last_pod_delay, state.started + use_.settings.first_pod_delay);

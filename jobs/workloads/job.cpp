@@ -65,6 +65,20 @@ void read_state(const json& object, Job& job) {
   if (unmet != type.required.end()) job.unmet = &*unmet;
 }
 
+void read_batch_job(const json& object, Job& job) {
+  job.was_started = !kube::text_at(object, "status.startTime").empty();
+  job.pods = std::clamp<std::int64_t>(kube::integer_at(object, "spec.completions").value_or(job.pods), 0, job.pods);
+  job.wants_pods = job.pods != 0;
+  job.own_selector = kube::boolean_at(object, "spec.manualSelector").value_or(false);
+  for (const char* type : {"Complete", failing_condition})
+    if (has_condition(object, type)) job.end_reason = kube::text_at(*kube::condition_of(object, type), "reason");
+  const std::string& manager = kube::text_at(object, "spec.managedBy");
+  if (manager.empty() || manager == "kubernetes.io/job-controller") return;
+  job.manager = manager;
+  job.has_remote_pods =
+      kube::integer_at(object, "status.active") > 0 || kube::integer_at(object, "status.terminating") > 0;
+}
+
 }  // namespace
 
 bool Job::is_queued() const {
@@ -115,12 +129,7 @@ Result<Job> parse_job(const json& object, const WorkloadType& type) {
     read_state(object, job);
   }
   job.pods = pods_at_once(object, type.pods.count);
-  if (type.is_batch_job()) {
-    job.was_started = !kube::text_at(object, "status.startTime").empty();
-    job.pods = std::clamp<std::int64_t>(kube::integer_at(object, "spec.completions").value_or(job.pods), 0, job.pods);
-    job.wants_pods = job.pods != 0;
-    job.own_selector = kube::boolean_at(object, "spec.manualSelector").value_or(false);
-  }
+  if (type.is_batch_job()) read_batch_job(object, job);
   job.scheduled = time_or(job.annotation("batch.kubernetes.io/cronjob-scheduled-timestamp"), meta->creation);
   const json* suspension = kube::condition_of(object, "Suspended");
   if (suspension == nullptr) {

@@ -46,6 +46,10 @@ struct Job {
   const Sign* unmet = nullptr;  // the first of WorkloadType::required that it lacks
   Texts labels;
   Texts annotations;
+  // Only a batch/v1 Job has these.
+  std::string end_reason;        // of the condition that has ended it
+  std::string manager;           // its spec.managedBy; empty for Kubernetes' own Job controller
+  bool has_remote_pods = false;  // that manager reports Pods, which may run in another cluster
   // Only Pods have these. A Pod is `suspended` while it has a scheduling gate of Konductor.
   std::vector<std::string> scheduling_gates;  // also those of other controllers
   std::string pod_group;                      // a scheduler may start its members only together; read while it is gated

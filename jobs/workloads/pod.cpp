@@ -2,6 +2,7 @@
 
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/typed_text.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -11,12 +12,15 @@
 namespace konductor::jobs {
 namespace {
 
-/// Reads the marks of kube-scheduler, its plugin Coscheduling, Kueue, YuniKorn and Volcano.
+/// Reads the marks of kube-scheduler, its plugin Coscheduling, Kueue, LeaderWorkerSet, YuniKorn and Volcano.
 std::string pod_group_of(const nlohmann::json& object, const Job& pod) {
   for (const char* path : {"spec.schedulingGroup.podGroupName", "spec.workloadRef.podGroup"})
     if (const std::string& name = kube::text_at(object, path); !name.empty()) return name;
   for (const char* key : {"scheduling.x-k8s.io/pod-group", "kueue.x-k8s.io/pod-group-name"})
     if (const auto label = pod.labels.find(key); label != pod.labels.end()) return label->second;
+  const std::string set = "leaderworkerset.sigs.k8s.io/";
+  if (const auto& name = kube::label_at(object, set + "name"); !name.empty() && pod.annotation(set + "size") != "1")
+    return name + "-" + kube::label_at(object, set + "group-index");
   if (const auto name = pod.annotation("yunikorn.apache.org/task-group-name"); !name.empty()) return std::string(name);
   // Volcano makes a group "podgroup-UID" for each ordinary Pod, which by default needs only one member.
   const auto name = pod.annotation("scheduling.k8s.io/group-name");

@@ -4,6 +4,7 @@ from __future__ import annotations
 import pytest
 from harness.jobs import FOR_JOB, STOP, Jobs, Object, job, starting_jobs
 from harness.kinds import ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE, phase
+from harness.pods import pod_exists
 from harness.primitive import Primitive
 from harness.transitions import watched
 from harness.world import World, wait_for
@@ -41,6 +42,22 @@ def test_jobs_try_a_once_in_turn_and_the_others_are_complete_without_a_pod(world
         wait_for("no claim is left", lambda: not once.claims() and jobs.free())
         assert {one["metadata"]["labels"][FOR_JOB] for _, _, one in pods.events} == {"fails", "succeeds", "next"}
         assert not once.kondctl("run", "--key", "v2", "--", "echo", "it runs").stdout
+
+
+def test_a_once_learns_of_a_success_although_the_manifest_was_applied_again(world: World, ns: str) -> None:
+    jobs = Jobs(world, ns)
+    pod_exists(world, ns)
+    with world.operator():
+        once = Primitive(world, ns, ONCE).create()
+        with world.operator("jobs", log_name="jobs.log"):
+            jobs.create(waits_for("setup", "once"))
+            jobs.pod("setup")
+        jobs.succeed("setup")
+        until_condition(jobs, "setup", "Complete")
+        world.api.patch(ns, "jobs", "setup", {"spec": {"suspend": True}})
+        with world.operator("jobs", log_name="jobs.log"):
+            wait_for("no claim is left", lambda: not once.claims())
+        assert not once.kondctl("run", "--", "echo", "it runs again").stdout
 
 
 def test_the_pods_of_a_job_are_told_their_item_and_a_job_that_cannot_tell_them_is_refused(world: World) -> None:

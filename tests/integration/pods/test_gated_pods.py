@@ -2,6 +2,7 @@
 import contextlib
 import json
 import re
+import socket
 
 import pytest
 from harness import kinds
@@ -236,6 +237,26 @@ def test_a_job_whose_start_is_refused_gives_its_permit_back(world):
             until_why_says(world, jobs.ns, "job/refused", "job/refused cannot start", "not in a freeze")
         jobs.succeed("next")
         jobs.pod("refused")
+
+
+def test_jobs_keep_their_order_while_a_webhook_is_unreachable(world):
+    with starting_jobs(world) as jobs, socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+        jobs.create(job("probe", {"hooked": jobs.ns}))
+        world.api.request("POST", path, {"metadata": {"name": jobs.ns}, "webhooks": [{
+            "name": "down.example.com", "clientConfig": {"url": f"https://127.0.0.1:{closed.getsockname()[1]}"},
+            "objectSelector": {"matchLabels": {"hooked": jobs.ns}}, "sideEffects": "None", "admissionReviewVersions": ["v1"],
+            "rules": [{"apiGroups": ["batch"], "apiVersions": ["v1"], "resources": ["jobs"], "operations": ["UPDATE"]}]}]})
+        try:
+            wait_for("the webhook applies", lambda: world.kubectl("label", "job/probe", "a=b", "-n", jobs.ns, "--dry-run=server", check=False).returncode)
+            jobs.create(job("first", {f"{OURS}semaphore": "q", "hooked": jobs.ns}), job("next"))
+            jobs.until_event("first", "keeps its position")
+            assert not jobs.running()
+        finally:
+            world.api.request("DELETE", f"{path}/{jobs.ns}")
+        jobs.pod("first")
+        assert jobs.running() == {"first"}
 
 
 @pytest.mark.long

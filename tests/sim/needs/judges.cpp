@@ -102,7 +102,9 @@ void judge_refusal(const Object& object, const Work& work, Broken& broken) {
     if (!claim.name.ends_with("/" + work.name)) continue;
     if (claim.was_freed_unmarked)
       broken.push_back(fmt::format("{} has freed {} without a mark", work.name, object.name));
-    if (work.is_refused(claim.asked) && work.is_refused(*work.created))
+    // If the first dry run is lost, the work asks so that it keeps its position. The next one shows the refusal.
+    const WallTime known = claim.asked + longest_outage;
+    if (work.is_refused(*work.created) && !work.refusal->of_each_write && work.is_refused(known) && claim.ended > known)
       broken.push_back(fmt::format("{} asks for {}, and could never start", work.name, object.name));
     if (!work.is_refused(claim.granted)) continue;
     if (object.sort == Sort::rate && ++grants > leaders)

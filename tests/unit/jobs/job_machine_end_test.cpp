@@ -52,6 +52,23 @@ TEST(JobMachineEnd, gives_back_what_a_finished_job_holds_when_its_pods_have_ende
   }
 }
 
+TEST(JobMachineEnd, keeps_the_claim_while_a_foreign_controller_reports_pods) {
+  RunningJob bench;
+  auto job = JobObject{.annotations = running.annotations}.object();
+  job["spec"]["managedBy"] = "kueue.x-k8s.io/multikueue";
+  std::uint64_t rv = 210;
+  for (const char* status : {R"({"status": {"active": 1}})", R"({"status": {"terminating": 1}})"}) {
+    bench.job(patched(job, status, ++rv));
+    EXPECT_THAT(bench.work(), IsEmpty());
+    bench.pass(1min);
+    EXPECT_THAT(bench.work(), IsEmpty()) << status;
+  }
+  bench.job(patched(job, "{}", ++rv));
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.pass(1s);
+  expect_release_after_the_pods(bench);
+}
+
 TEST(JobMachineEnd, takes_no_denied_list_for_the_end_of_the_pods_of_a_job_that_is_deleted_in_the_foreground) {
   RunningJob bench;
   auto deleting = running;

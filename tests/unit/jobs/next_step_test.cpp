@@ -92,6 +92,29 @@ TEST(NextStep, of_a_job_that_has_started_is_to_give_back_when_it_is_over_or_susp
   });
 }
 
+TEST(NextStep, reports_the_outcome_of_a_suspended_job_unless_this_program_has_ended_it) {
+  auto kind = widgets();
+  kind.holders_report = true;
+  const std::vector claims = {*jobs::parse_kept_claim(granted_ticket.object(), kind)};
+  struct End {
+    const char* condition;
+    const char* reason;
+    const char* outcome;
+  };
+  for (const auto& [condition, reason, outcome] : {End{"Complete", "CompletionsReached", core::work_succeeded},
+                                                   {"Complete", "", core::work_succeeded},
+                                                   {"FailureTarget", "BackoffLimitExceeded", core::work_failed},
+                                                   {"Complete", "DoneAlready", nullptr},
+                                                   {"FailureTarget", "DependencyFailed", nullptr},
+                                                   {"FailureTarget", "Superseded", nullptr},
+                                                   {"FailureTarget", "WaitTimedOut", nullptr}}) {
+    auto object = JobObject{.annotations = started_with_t1, .condition = condition}.object();
+    object["status"]["conditions"][0]["reason"] = reason;
+    const auto job = *jobs::parse_job(object);
+    EXPECT_STREQ(jobs::next_step(&job, claims, {}).outcome, outcome) << reason;
+  }
+}
+
 // Another replica may be about to start the Job with the same claim.
 TEST(NextStep, marks_a_granted_claim_before_it_is_given_back_unused) {
   const Annotations stopped = {{"sync.konductor.io/stop", ""}};

@@ -245,6 +245,10 @@ TEST(GatedPod, is_warned_if_it_holds_as_a_part_of_a_group) {
       {R"({"spec": {"workloadRef": {"name": "w", "podGroup": "train"}}})", true},
       {R"({"metadata": {"labels": {"scheduling.x-k8s.io/pod-group": "train"}}})", true},
       {R"({"metadata": {"labels": {"kueue.x-k8s.io/pod-group-name": "train"}}})", true},
+      {R"({"metadata": {"labels": {"leaderworkerset.sigs.k8s.io/name": "train"}}})", true},
+      {R"({"metadata": {"labels": {"leaderworkerset.sigs.k8s.io/name": "train"},
+                        "annotations": {"leaderworkerset.sigs.k8s.io/size": "1"}}})",
+       false},
       {R"({"metadata": {"annotations": {"yunikorn.apache.org/task-group-name": "train"}}})", true},
       {R"({"metadata": {"annotations": {"scheduling.k8s.io/group-name": "train"}}})", true},
       {R"({"metadata": {"annotations": {"scheduling.k8s.io/group-name": "podgroup-4f52"}}})", false}};

@@ -19,6 +19,7 @@ using testing::StartsWith;
 using namespace std::chrono_literals;
 
 constexpr const char* no_dry_run = R"(admission webhook "old.example.com" does not support dry run)";
+constexpr const char* unreachable = R"(Internal error occurred: failed calling webhook "w": connection refused)";
 constexpr const char* removal = "DELETE tickets/nightly-w-j1";
 
 core::KindDeclaration rates() {
@@ -52,7 +53,7 @@ class RefusingBench : public JobBench {
           if (out.request.method != kube::Method::post)
             answer(out, patched(fresh_grant(), patch.is_object() ? patch.dump() : "{}", 301));
         } else if (patch.contains("spec") || refuses_marks) {
-          refuse(out, status, "", "not today");
+          refuse(out, status, "", start_words);
         } else {
           writes.push_back("mark " + patch["metadata"]["annotations"][jobs::started_annotation].get<std::string>());
           const json marked = patched(JobObject{}.object(), out.request.body, 400);
@@ -66,6 +67,7 @@ class RefusingBench : public JobBench {
 
   int status = 403;
   std::string dry_run_words = "not today";
+  std::string start_words = "not today";
   bool refuses_marks = false;
 };
 
@@ -88,7 +90,7 @@ TEST(StartCheck, comes_before_the_claim_and_adds_nothing_to_the_handoff) {
 
 TEST(StartCheck, keeps_a_refused_job_from_asking_until_a_dry_run_passes) {
   for (const auto& [status, words] :
-       {std::pair(403, "no constraint"), {422, "too long"}, {500, R"(failed calling webhook "w")"}}) {
+       {std::pair(403, "no constraint"), {422, "too long"}, {500, R"(admission webhook "w" denied)"}}) {
     RefusingBench bench;
     bench.status = status;
     bench.dry_run_words = words;
@@ -103,6 +105,57 @@ TEST(StartCheck, keeps_a_refused_job_from_asking_until_a_dry_run_passes) {
     bench.passes_dry_runs = true;
     EXPECT_THAT(bench.refuse_for(31s), ElementsAre("POST tickets"));
   }
+}
+
+TEST(StartCheck, lets_a_job_ask_in_its_order_after_a_dry_run_without_a_verdict) {
+  for (const auto& [status, words] : {std::pair(500, unreachable), {503, "starting"}, {429, "too many"}}) {
+    RefusingBench bench;
+    bench.start({JobObject{}.object(), JobObject{.name = "newer", .uid = "j2", .rv = 201}.object()});
+    const auto dry = bench.work();
+    ASSERT_EQ(dry.size(), 2U);
+    bench.answer(dry[1], json::object());
+    bench.refuse(dry[0], status, "", words);
+    std::string holders;
+    for (const auto& out : bench.work()) holders += body(out)["spec"]["holder"].get<std::string>() + ";";
+    EXPECT_EQ(holders, "job/nightly;job/newer;") << words;
+  }
+}
+
+TEST(StartCheck, only_reserves_a_rate_while_a_webhook_is_unreachable) {
+  RefusingBench bench(rates());
+  bench.start({JobObject{}.object()});
+  bench.refuse(bench.only(), 500, "InternalError", unreachable);
+  EXPECT_EQ(body(bench.only())["metadata"]["annotations"][core::intent_annotation], "Reserve");
+}
+
+TEST(StartCheck, keeps_a_grant_for_a_minute_while_a_webhook_is_unreachable) {
+  RefusingBench bench;
+  bench.status = 500;
+  bench.start_words = bench.dry_run_words = unreachable;
+  bench.start({JobObject{}.object()}, {fresh_grant()});
+  EXPECT_THAT(bench.refuse_for(59s), IsEmpty());
+  EXPECT_THAT(bench.events, ElementsAre(AllOf(StartsWith("Warning RequestFailed"), HasSubstr("connection refused"))));
+  EXPECT_THAT(bench.refuse_for(11s), ElementsAre("mark t1", removal));
+  EXPECT_THAT(bench.events.back(), StartsWith("Warning StartRefused"));
+}
+
+TEST(StartCheck, starts_within_two_seconds_when_the_webhook_is_back) {
+  RefusingBench bench;
+  bench.status = 500;
+  bench.start_words = bench.dry_run_words = unreachable;
+  bench.start({JobObject{}.object()}, {fresh_grant()});
+  bench.refuse_for(30s);
+  bench.passes_dry_runs = true;
+  bench.pass(2s);
+  EXPECT_EQ(body(bench.only())["spec"]["suspend"], false);
+}
+
+TEST(StartCheck, keeps_a_grant_during_an_outage_of_the_api_server_of_any_length) {
+  RefusingBench bench;
+  bench.start({JobObject{}.object()}, {fresh_grant()});
+  bench.refuse_for(100ms);
+  bench.status = 503;
+  EXPECT_THAT(bench.refuse_for(4min), IsEmpty());
 }
 
 TEST(StartCheck, quotes_new_words_only_if_they_stay) {
