@@ -57,8 +57,7 @@ ExitCode why(Session& session, const Catalogue& catalogue) {
   if (session.invocation.topic.empty()) return explain_namespace(session, catalogue);
   const auto question = parse_question(session.invocation.topic, session.ns(), catalogue);
   if (!question) return report(session.console, question.error());
-  const std::string& ns = question->ref.ns;
-  Inventory wanted(catalogue, ns, first_sources(catalogue, ns, operator_namespace(), Pods::whole));
+  Inventory wanted(catalogue, question->ref.ns, sources_for(*question, catalogue, operator_namespace()));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     Graph graph = build_graph(inventory, Workers::all, now);

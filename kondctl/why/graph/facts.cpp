@@ -139,12 +139,19 @@ DeploymentFacts read_deployment(const json& object) {
   // Kubernetes rounds maxSurge up. If both are 0, it lets one Pod be unavailable.
   if (facts.max_unavailable == 0 && pods_at(object, "spec.strategy.rollingUpdate.maxSurge", 100) == 0)
     facts.max_unavailable = 1;
+  const json* failure = kube::condition_of(object, "ReplicaFailure");
+  if (failure != nullptr && text_at(*failure, "reason") == "FailedCreate")
+    facts.pod_refusal = text_at(*failure, "message");
   return facts;
 }
 
 RefusalFacts read_refusal(const json& event) {
-  return {text_at(event, "involvedObject.uid"), text_at(event, "message"), time_at(event, "lastTimestamp"),
-          text_at(event, "involvedObject.resourceVersion")};
+  return {text_at(event, "involvedObject.uid"),
+          text_at(event, "message"),
+          time_at(event, "lastTimestamp"),
+          text_at(event, "involvedObject.resourceVersion"),
+          {kube::in_lower_case(text_at(event, "involvedObject.kind")), text_at(event, "involvedObject.namespace"),
+           text_at(event, "involvedObject.name")}};
 }
 
 std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object, const core::KindDeclaration& kind) {
@@ -179,7 +186,7 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
                              (failed != nullptr && text_at(*failed, "reason") == core::superseded);
   const auto counts = {"status.active", "status.succeeded", "status.failed", "status.terminating"};
   const bool lacks_pod =
-      type.is_batch_job() && job->wants_pods &&
+      type.is_batch_job() && job->wants_pods && job->manager.empty() &&
       std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
   WorkloadFacts facts{std::move(*job),    std::move(needs),
                       std::move(failure), controller_of(object, catalogue),

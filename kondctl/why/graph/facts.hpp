@@ -55,6 +55,7 @@ struct RefusalFacts {
   std::string message;
   std::optional<kube::WallTime> time;
   std::string resource_version;  // of the workload at that time
+  ObjectRef workload;            // its type is the kind in lower case
 };
 
 struct DeploymentFacts {
@@ -62,6 +63,7 @@ struct DeploymentFacts {
   bool is_changing = false;  // its controller has not seen its spec, or recreates its Pods
   std::int64_t replicas = 0;
   std::int64_t max_unavailable = 0;  // in Pods
+  std::string pod_refusal;           // why the API server refuses its Pods; empty: it does not
 };
 
 /// Returns the word for a type of Kubernetes: "job". It has the group if the kind alone means another type.

@@ -3,6 +3,7 @@
 #include "jobs/workloads/workload_rows.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/commands/suggestion.hpp"
+#include "kondctl/why/graph/refused_starts.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -100,6 +101,38 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
   return found;
 }
 
+/// Returns why the API server refuses the Pods of an owner, or an empty string. An Event outlasts its cause, so it
+/// counts only while the owner has no Pod.
+std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventory& inventory) {
+  std::string refusal;
+  inventory.each<DeploymentFacts>(Source::Of::deployments, [&](const auto&, const auto& name, const auto& facts) {
+    if (owner == ObjectRef{deployment_type, name.ns, name.name}) refusal = facts.pod_refusal;
+  });
+  if (has_pods) return refusal;
+  std::optional<kube::WallTime> newest;
+  inventory.each<RefusalFacts>(Source::Of::refusals, [&](const auto&, const auto&, const RefusalFacts& event) {
+    if (event.workload != owner || event.time < newest) return;
+    newest = event.time;
+    refusal = event.message;
+  });
+  return refusal;
+}
+
+/// The graph knows the owners of Pods only by their Pods, so it lacks one whose Pods are all refused.
+void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& inventory) {
+  const auto known = graph.ids.find(id_of(owner));
+  const std::string refusal = pod_refusal_of(owner, known != graph.ids.end(), inventory);
+  if (refusal.empty()) return;
+  const NodeId id = known != graph.ids.end() ? known->second : add_lone(graph, owner, {}).node;
+  graph.nodes[id].cause = Cause{no_pod_reason,
+                                graph.label(owner) + " cannot create its Pods" + after_colon(refusal),
+                                {how_to_admit_pods(owner, refusal)}};
+}
+
+bool is_owner_of_pods(const ObjectRef& ref) {
+  return builtin_type(ref.type) && ref.type != pod_type;
+}
+
 /// Returns a primitive that this worker holds, or null.
 const Node* primitive_held_by(const Graph& graph, const ObjectRef& worker) {
   const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {
@@ -153,8 +186,17 @@ Result<Question> parse_question(std::string_view text, const std::string& ns, co
       fmt::format("{} is no object: write TYPE/NAME or TYPE/NAMESPACE/NAME, as in job/report", kube::quoted(text))};
 }
 
+std::vector<Source> sources_for(const Question& question, const Catalogue& catalogue, const std::string& operator_ns) {
+  const ObjectRef& ref = question.ref;
+  auto sources = first_sources(catalogue, ref.ns, operator_ns, Pods::whole);
+  if (is_owner_of_pods(ref))
+    sources.push_back(ref.type == deployment_type ? deployment_source(ref.ns) : refusal_source(ref.ns));
+  return sources;
+}
+
 Result<Subject> look_up(Graph& graph, const Question& question, const Inventory& inventory) {
   const ObjectRef& ref = question.ref;
+  if (is_owner_of_pods(ref)) add_refused_owner(graph, ref, inventory);
   if (question.claim_of != nullptr) {
     if (const auto claim = find_claim(graph, question)) return *claim;
   } else if (const auto found = nodes_called(graph, ref); !found.empty()) {

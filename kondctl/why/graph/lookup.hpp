@@ -6,6 +6,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace konductor::kondctl {
 
@@ -18,6 +19,10 @@ struct Question {
 
 /// Reads NAME, TYPE/NAME or TYPE/NAMESPACE/NAME. TYPE may be written as kubectl takes it. `ns` is the default.
 [[nodiscard]] Result<Question> parse_question(std::string_view text, const std::string& ns, const Catalogue& catalogue);
+
+/// Returns the sources that `why` reads first for this question.
+[[nodiscard]] std::vector<Source> sources_for(const Question& question, const Catalogue& catalogue,
+                                              const std::string& operator_ns);
 
 /// Finds the object in a graph with Workers::all, and adds a node for it if it is not involved in anything. The error
 /// says whether it does not exist, or may not be seen.

@@ -24,6 +24,13 @@ Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
 
 }  // namespace
 
+Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
+  // These are the words of the API server's validation.
+  if (refusal.find("cannot be set until all schedulingGates") != std::string_view::npos)
+    return hint("In its Pod template, replace nodeName by a nodeSelector for the label kubernetes.io/hostname");
+  return hint("Correct what the message names. Its Events have more", kubectl_command("describe", workload));
+}
+
 void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
   const auto events = cluster.newest_refusals(Source::Of::refused_starts);
   const std::string head = fmt::format("{}: ", jobs::start_refused);

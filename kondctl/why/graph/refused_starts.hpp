@@ -9,4 +9,7 @@ namespace konductor::kondctl {
 /// graph has their waits.
 void judge_refused_starts(Graph& graph, const Snapshot& cluster);
 
+/// Returns what to do about the message with which the API server refuses the Pods of a workload.
+[[nodiscard]] Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal);
+
 }  // namespace konductor::kondctl

@@ -1,5 +1,6 @@
 #include "kondctl/why/graph/work_signs.hpp"
 
+#include "kondctl/why/graph/refused_starts.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -98,9 +99,32 @@ void quote_refusal(Graph& graph, NodeId id, const WorkloadFacts& facts, const Re
   node.cause = Cause{
       no_pod_reason,
       graph.label(id) + " has started, but has no Pod" + after_colon(refusal.message),
-      {lacks_account
-           ? fix("If that name is right, create the service account", kubectl_command("create", account))
-           : hint("Correct what the message names. Its Events have more", kubectl_command("describe", node.ref))}};
+      {lacks_account ? fix("If that name is right, create the service account", kubectl_command("create", account))
+                     : how_to_admit_pods(node.ref, refusal.message)}};
+}
+
+/// The Pods of a Job with a foreign manager may run in another cluster, so only its status shows them.
+void name_managers(Graph& graph, const Snapshot& cluster) {
+  constexpr auto usual_dispatch = std::chrono::minutes{1};
+  for (Link& held : graph.links) {
+    Node& node = graph.nodes[held.to];
+    if (held.kind != Link::Kind::held_by || node.presence != Node::Presence::exists) continue;
+    const auto* facts = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
+    if (facts == nullptr || facts->job.manager.empty()) continue;
+    const std::string manager = kube::one_line(facts->job.manager) + " (spec.managedBy)";
+    if (node.is_running && facts->job.has_remote_pods) {
+      node.is_seen_working = node.is_seen_working || facts->has_ready_pod;
+      node.doubt = node.is_seen_working ? "" : "its controller " + manager + " reports no ready Pod";
+    } else if (node.is_running || facts->job.has_remote_pods) {
+      held.cause =
+          Cause{"AwaitsController",
+                fmt::format("{} keeps {}, and waits until its controller {} reports {}", graph.label(held.to),
+                            graph.subject(held.from), manager, node.is_running ? "a Pod" : "that its Pods have ended"),
+                {hint("Check that this controller is running"),
+                 deletion(node.ref, "Deleting the Job frees its claims at once, also if its Pods still run")},
+                node.is_running ? held.since.value_or(cluster.now) + usual_dispatch : kube::WallTime{}};
+    }
+  }
 }
 
 }  // namespace
@@ -126,6 +150,7 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
       quote_refusal(graph, id, *workload, *refusals.at(workload->job.uid));
     judge_by_pods(graph, cluster, id, pods[id]);
   }
+  name_managers(graph, cluster);
 }
 
 /// To delete an owner ends its Pods, and to delete a Pod ends a part of the work of its owners.

@@ -1,4 +1,6 @@
 """What `kondctl why` advises about the claims that are in the way, and about holders that do not work."""
+import json
+
 import pytest
 from harness.jobs import job
 from harness.kinds import BOOKSHELF, LEASE, ONCE, POOL, RW_LOCK
@@ -193,3 +195,29 @@ def test_names_a_holder_whose_work_has_ended_beside_a_proxy(scene):
     scene.why("job/next", "InUse").says("nothing is broken")
     scene.runs("holder", containerStatuses=[container("c", terminated={"exitCode": 0}), container("istio-proxy", running={})])
     scene.cure(scene.why("job/next", "SidecarRunning").says("istio-proxy"))
+
+
+def test_names_the_foreign_controller_whose_job_still_has_pods(scene):
+    scene.create(job("holder", managedBy="example.com/far"))
+    scene.until_event("holder", "Started")
+    report = lambda **status: scene.api.patch(scene.ns, "jobs", "holder", {"status": status}, "status")
+    report(active=1)
+    in_line(scene, job("next"))
+    scene.api.patch(scene.ns, "jobs", "holder", {"metadata": {"annotations": {PREFIX + "stop": ""}}, "spec": {"suspend": True}})
+    wait_for("why names it", lambda: "example.com/far (spec.managedBy) reports that" in scene.kondctl("why", "job/next").stdout, every=0.3)
+    report(active=0)
+    scene.pod("next")
+
+
+@pytest.mark.parametrize("kind", ["Job", "Deployment", "StatefulSet"])
+def test_names_a_gated_template_with_a_node_name(scene, kind):
+    body = job("pinned", {}, suspend=False)
+    template = body["spec"]["template"]
+    template["spec"]["schedulingGates"] = [{"name": f"semaphore.{PREFIX}q"}]
+    if kind != "Job":
+        template["metadata"] = {"labels": {"app": "pinned"}}
+        del template["spec"]["restartPolicy"]
+        body.update(apiVersion="apps/v1", kind=kind, spec={"selector": {"matchLabels": {"app": "pinned"}}, "template": template})
+    scene.world.kubectl("create", "-n", scene.ns, "-f", "-", input=json.dumps(body))
+    why = lambda: scene.world.kondctl("why", f"{kind}/pinned", "-n", scene.ns, env=scene.env).stdout
+    wait_for(why, lambda: "replace nodeName by a nodeSelector" in why(), every=0.3)

@@ -152,19 +152,25 @@ void add_not_ready(Evidence& seen, const char* name, const char* reason) {
 void add_unanswered(Evidence& seen, kube::Duration age) {
   put(seen.objects[0].unanswered, "/items/-",
       {{"metadata",
-        {{"namespace", "team"}, {"name", "c"}, {"uid", "u"}, {"resourceVersion", "1"}, {"creationTimestamp", kube::to_rfc3339(seen.now - age)}}},
+        {{"namespace", "team"},
+         {"name", "c"},
+         {"uid", "u"},
+         {"resourceVersion", "1"},
+         {"creationTimestamp", kube::to_rfc3339(seen.now - age)}}},
        {"spec", {{seen.kinds[0].primitive_field, "a"}}}});
 }
 
 TEST(Check, fails_for_a_stall_and_warns_of_other_objects_that_are_not_ready) {
-  expect_reports({{[](Evidence& e) { add_not_ready(e, "a", "DecisionStalled"); }, "objects=Failed", "lamp team/a: the cause"},
-                  {[](Evidence& e) { add_unanswered(e, 29s); }, "", "none is stalled in any namespace"},
-                  {[](Evidence& e) { add_unanswered(e, 31s); }, "objects=Failed", "kondctl why lamp/a -n team"},
-                  {[](Evidence& e) {
-                     for (const char* name : {"a", "b"}) add_not_ready(e, name, "InvalidSpec");
-                     add_unanswered(e, 1h);
-                   }, "objects=Warning", "2 objects have InvalidSpec"},
-                  {[](Evidence& e) { e.objects[0].unanswered = forbidden(); }, "objects=NotChecked", "you may not list"}});
+  expect_reports(
+      {{[](Evidence& e) { add_not_ready(e, "a", "DecisionStalled"); }, "objects=Failed", "lamp team/a: the cause"},
+       {[](Evidence& e) { add_unanswered(e, 29s); }, "", "none is stalled in any namespace"},
+       {[](Evidence& e) { add_unanswered(e, 31s); }, "objects=Failed", "kondctl why lamp/a -n team"},
+       {[](Evidence& e) {
+          for (const char* name : {"a", "b"}) add_not_ready(e, name, "InvalidSpec");
+          add_unanswered(e, 1h);
+        },
+        "objects=Warning", "2 objects have InvalidSpec"},
+       {[](Evidence& e) { e.objects[0].unanswered = forbidden(); }, "objects=NotChecked", "you may not list"}});
 }
 
 TEST(Check, reads_the_versions_of_providers) {

@@ -249,6 +249,21 @@ TEST(GatedPod, learns_that_its_migration_gets_no_pod) {
   EXPECT_THAT(world.reasons("pod/p"), ElementsAre("InProgress"));
 }
 
+TEST(Holder, without_pods_here_is_named_with_its_cause) {
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("job/first", "db");
+  json& first = world.job("first");
+  gate_waiter(world, "next");
+  first["spec"]["parallelism"] = 0;
+  EXPECT_THAT(world.why("pod/next"), HasSubstr("parallelism: 0"));
+  first["spec"] = {{"managedBy", "example.com/far"}};
+  first["status"] = {{"active", 1}, {"ready", 1}};
+  EXPECT_THAT(world.why("pod/next"), testing::Not(HasSubstr("no Pod")));
+  first["spec"]["suspend"] = true;
+  EXPECT_THAT(world.why("pod/next"), HasSubstr("example.com/far (spec.managedBy) reports that its Pods have ended"));
+}
+
 TEST(PriorityClass, is_named_unless_all_have_it_or_the_work_has_a_priority) {
   GraphWorld world;
   world.widget("db", 1);
