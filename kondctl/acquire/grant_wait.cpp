@@ -172,7 +172,8 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(wish);
   // The answer to a renewal may be behind the watch, which shows a reservation only once. Between two watches each
   // version counts, because the cluster may have moved to a store with lower ones.
-  if (wish.intent == core::Intent::reserve && watch_.runs() && claim.metadata.rv < claim_.view.claim.metadata.rv) return {};
+  if (wish.intent == core::Intent::reserve && watch_.runs() && claim.metadata.rv < claim_.view.claim.metadata.rv)
+    return {};
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};

@@ -74,7 +74,8 @@ CheckLines judge_cluster(const Evidence& seen) {
     lines.push_back({"others", Grade::not_checked, "fix the failure above first"});
     return lines;
   }
-  for (const auto check : {check_schemas, check_roles, check_policies, check_guards, check_controllers, check_plugins, check_objects})
+  for (const auto check :
+       {check_schemas, check_roles, check_policies, check_guards, check_controllers, check_plugins, check_objects})
     for (CheckLine& line : check(seen)) lines.push_back(std::move(line));
   lines.push_back(check_permissions(seen));
   if (seen.tried) lines.push_back(check_try(*seen.tried));

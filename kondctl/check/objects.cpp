@@ -59,7 +59,7 @@ CheckLines check_objects(const Evidence& seen) {
       const std::string word = lists.kind.word();
       by_reason[problem.reason].push_back(
           {objects_check, problem.grade, fmt::format("{} {}: {}", word, kube::to_string(name), problem.message),
-           fmt::format("kondctl why {} -n {}", shell_word(word + "/" + name.name), shell_word(name.ns))});
+           fmt::format("kondctl why {}/{} -n {}", word, shell_word(name.name), shell_word(name.ns))});
     }
   }
   CheckLines lines;

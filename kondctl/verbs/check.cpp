@@ -100,7 +100,8 @@ void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) 
       return read.list(resource, seen.objects_ns, field_selector);
     };
     seen.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
-    if (kind.mode == core::Mode::granted) seen.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
+    if (kind.mode == core::Mode::granted)
+      seen.objects.back().unanswered = list(kind.claim_resource(), unanswered_claims);
   }
 }
 

@@ -54,7 +54,7 @@ struct SentPage {
   kube::NamespacedName primitive;
   kube::WallTime time{};  // the list has all claims that came before this time
   kube::PagedList list{claims, claims};
-  bool everywhere = false;  // the list has the claims of all namespaces
+  bool everywhere = false;         // the list has the claims of all namespaces
   std::uint64_t primitive_rv = 0;  // version of the primitive when the first page was requested
 };
 

@@ -38,7 +38,7 @@ def test_condition_why_check_and_metric_name_a_stall(world, ns, forbid):
     with world.operator(kubeconfig=user(world, ns)) as operator:
         for primitive in stalled:
             primitive.kondctl("run", "--wait", "--", "true")
-        forbid(("list", "permits"), ("patch", "leaserequests/status"), ("patch", "pools/status"))
+        forbid(("list", "permits"), ("list", "*"), ("patch", "leaserequests/status"), ("patch", "pools/status"))
         until_access(world, ns, ns, "list", "permits.sync.konductor.io", allowed=False)
         far_ahead = str(int(unlisted.get()["metadata"]["resourceVersion"]) + 50_000_000)
         world.api.patch(ns, "semaphores", "q", {"status": {"ledger": {"seen": far_ahead}}}, "status")

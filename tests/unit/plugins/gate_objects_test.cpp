@@ -311,6 +311,29 @@ TEST(GateObjects, a_list_that_was_cut_meets_no_comparison) {
   }
 }
 
+TEST(GateObjects, a_restored_gate_takes_no_restored_object_for_a_deleted_one) {
+  World world = waiting_for("widget/x=Deleted");
+  for (const char* uid : {"first", "restored"}) {
+    world.objects["widget/x"] = {whole({{"metadata", {{"uid", uid}}}})};
+    world.created += second;
+    EXPECT_EQ(decide(world).message(), "widget x still exists") << uid;
+  }
+  world.objects["widget/x"] = {whole({{"metadata", {{"uid", "third"}}}})};
+  EXPECT_EQ(decide(world).phase(), "Open");
+}
+
+TEST(GateObjects, a_restored_gate_stays_open_unless_it_was_edited) {
+  for (const std::int64_t generation : {1, 2}) {
+    World world = waiting_for("widget/x=Exists");
+    world.generation = 3;
+    world.objects["widget/x"] = {whole({{"n", 1}})};
+    ASSERT_EQ(decide(world).phase(), "Open");
+    world.objects.clear();
+    world.generation = generation;
+    EXPECT_EQ(decide(world).phase(), generation == 1 ? "Open" : "Waiting");
+  }
+}
+
 TEST(GateObjects, deleted_is_met_once_the_first_object_is_gone) {
   const auto with = [](std::vector<Object> objects) {
     World world = waiting_for("widget/x=Deleted");
