@@ -14,12 +14,13 @@ ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
 
 @pytest.fixture
 def forbid(world, ns):
-    """Gives the user `ns` the operator's permissions, except the pairs of verb and resource of the last call."""
+    """Gives the user `ns` the operator's permissions, except the pairs of verb and resource of the last call, and wildcards."""
     rules = world.api.request("GET", f"{ROLES}/konductor-operator")["rules"]
 
     def apply(*pairs):
         kept = [{**rule, "resources": [resource], "verbs": [verb]}
-                for rule in rules for resource in rule["resources"] for verb in rule["verbs"] if (verb, resource) not in pairs]
+                for rule in rules for resource in rule["resources"] for verb in rule["verbs"]
+                if (verb, resource) not in pairs and not (pairs and "*" in resource)]
         world.api.request("PUT", f"{ROLES}/{ns}", {"metadata": {"name": ns}, "rules": kept})
 
     apply()
@@ -38,7 +39,7 @@ def test_condition_why_check_and_metric_name_a_stall(world, ns, forbid):
     with world.operator(kubeconfig=user(world, ns)) as operator:
         for primitive in stalled:
             primitive.kondctl("run", "--wait", "--", "true")
-        forbid(("list", "permits"), ("list", "*"), ("patch", "leaserequests/status"), ("patch", "pools/status"))
+        forbid(("list", "permits"), ("patch", "leaserequests/status"), ("patch", "pools/status"))
         until_access(world, ns, ns, "list", "permits.sync.konductor.io", allowed=False)
         far_ahead = str(int(unlisted.get()["metadata"]["resourceVersion"]) + 50_000_000)
         world.api.patch(ns, "semaphores", "q", {"status": {"ledger": {"seen": far_ahead}}}, "status")
