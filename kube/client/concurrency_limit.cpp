@@ -14,7 +14,7 @@ namespace konductor::kube {
 
 bool is_overload(const Response& answer) {
   if (errc_of(answer.status, {}) != Errc::too_many_requests) return false;
-  // The API server's limits of its load always send Retry-After. Admission plugins such as EventRateLimit do not.
+  // The API server's limits of its load always send Retry-After. The limit of Events does not.
   if (answer.retry_after_s == 0 && text_at(nlohmann::json::parse(answer.body, nullptr, false), "kind") == "Status")
     return false;
   constexpr std::array other_causes{"admission webhook", "storage is (re)initializing", "apiserver is shutting down"};

@@ -1,12 +1,7 @@
 #include "kube/http/system_authorities.hpp"
 
 #include "kube/http/pem.hpp"
-#include "kube/values/base64.hpp"
 
-#include <openssl/err.h>
-#include <openssl/x509.h>
-
-#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <set>
@@ -54,42 +49,26 @@ std::vector<std::string> files_in_directories(const std::string& directories) {
   return files;
 }
 
-void add_certificate(X509_STORE* store, const std::string& base64) {
-  const std::string der = decode_base64(base64).value_or("");
-  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
-  X509* const certificate = d2i_X509(nullptr, &bytes, static_cast<long>(der.size()));
-  if (certificate != nullptr) X509_STORE_add_cert(store, certificate);
-  X509_free(certificate);
-}
-
 }  // namespace
 
-void add_system_authorities(X509_STORE* store, const Environment& environment) {
-  const std::string named_file = environment.variable("SSL_CERT_FILE").value_or("");
-  const std::string named_directories = environment.variable("SSL_CERT_DIR").value_or("");
-
-  X509_STORE_load_path(store, named_directories.empty() ? X509_get_default_cert_dir() : named_directories.c_str());
-  const std::string of_openssl = named_file.empty() ? X509_get_default_cert_file() : named_file;
-  // Most certificates are in several files, and each is parsed only once.
-  std::set<std::string> added;
-  if (X509_STORE_load_file(store, of_openssl.c_str()) == 1) {
-    for (std::string& certificate : certificates_of_file(of_openssl, environment)) added.insert(std::move(certificate));
-  }
-
-  auto files = files_in_directories(named_directories.empty() ? system_directories : named_directories);
-  if (named_file.empty()) {
+std::vector<std::string> system_authorities(const Environment& environment, const std::string& loaded) {
+  const std::string directories = environment.variable("SSL_CERT_DIR").value_or("");
+  auto files = files_in_directories(directories.empty() ? system_directories : directories);
+  std::string bundle = environment.variable("SSL_CERT_FILE").value_or("");
+  for (const char* path : system_bundles) {
     std::error_code ignored;
-    const auto bundle =
-        std::ranges::find_if(system_bundles, [&ignored](const char* path) { return fs::exists(path, ignored); });
-    if (bundle != system_bundles.end()) files.emplace_back(*bundle);
-  } else {
-    files.push_back(named_file);  // OpenSSL refuses the whole file if one block is broken
+    if (bundle.empty() && fs::exists(path, ignored)) bundle = path;
   }
+  files.push_back(std::move(bundle));
+
+  const auto of_loaded = certificates_of_file(loaded, environment);
+  std::set<std::string> known(of_loaded.begin(), of_loaded.end());
+  std::vector<std::string> found;
   for (const std::string& file : files) {
-    for (const std::string& certificate : certificates_of_file(file, environment))
-      if (added.insert(certificate).second) add_certificate(store, certificate);
+    for (std::string& certificate : certificates_of_file(file, environment))
+      if (known.insert(certificate).second) found.push_back(std::move(certificate));
   }
-  ERR_clear_error();
+  return found;
 }
 
 }  // namespace konductor::kube

@@ -2,13 +2,14 @@
 
 #include "kube/os/environment.hpp"
 
-#include <openssl/types.h>
+#include <string>
+#include <vector>
 
 namespace konductor::kube {
 
-/// Adds the CAs of this system to `store`: those that OpenSSL finds, and those that Go, and so kubectl, finds. Go reads
-/// each file in a certificate directory, while OpenSSL finds only files that are named by their hash. Files and
-/// certificates that cannot be read are skipped. This parses over a hundred certificates, so it is slow.
-void add_system_authorities(X509_STORE* store, const Environment& environment);
+/// Returns the CAs of this system that Go, and so kubectl, trusts, as base64 of DER. Go reads each file in a
+/// certificate directory, while OpenSSL finds only files that are named by their hash. Unreadable files are skipped.
+/// Parsing is slow, so each CA comes once, and those in the file `loaded` are left out. `loaded` may be empty.
+std::vector<std::string> system_authorities(const Environment& environment, const std::string& loaded);
 
 }  // namespace konductor::kube

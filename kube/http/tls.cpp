@@ -4,6 +4,7 @@
 #include "kube/http/system_authorities.hpp"
 #include "kube/os/asio_results.hpp"
 #include "kube/os/clock.hpp"
+#include "kube/values/base64.hpp"
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/buffer.hpp>
@@ -116,12 +117,29 @@ int no_password(char* /*buffer*/, int /*size*/, int /*writing*/, void* /*data*/)
   return -1;
 }
 
+/// Trusts what OpenSSL finds, and what kubectl finds. A broken certificate is skipped.
+void load_system_authorities(SSL_CTX* context) {
+  const Environment environment = system_environment();
+  SSL_CTX_set_default_verify_dir(context);
+  std::string bundle = environment.variable("SSL_CERT_FILE").value_or("");
+  if (bundle.empty()) bundle = X509_get_default_cert_file();
+  // OpenSSL refuses the whole file if one block is broken.
+  if (SSL_CTX_load_verify_file(context, bundle.c_str()) != 1) bundle.clear();
+  for (const std::string& base64 : system_authorities(environment, bundle)) {
+    const std::string der = decode_base64(base64).value_or("");
+    const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+    X509* const certificate = d2i_X509(nullptr, &bytes, static_cast<long>(der.size()));
+    if (certificate != nullptr) X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate);
+    X509_free(certificate);
+  }
+  ERR_clear_error();
+}
+
 error_code load_authorities(asio::ssl::context& context, const TlsSettings& settings) {
   error_code failed;
   // Like Go, trust a given CA even if it is not a root. A company's CA may have signed the cluster's.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context.native_handle()), X509_V_FLAG_PARTIAL_CHAIN);
-  if (settings.authorities.text.empty() || settings.system_too)
-    add_system_authorities(SSL_CTX_get_cert_store(context.native_handle()), system_environment());
+  if (settings.authorities.text.empty() || settings.system_too) load_system_authorities(context.native_handle());
   if (!settings.authorities.text.empty()) {
     context.add_certificate_authority(asio::buffer(settings.authorities.text), failed);
   }
