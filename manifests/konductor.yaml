@@ -8403,7 +8403,7 @@ spec:
   - expression: "!variables.hasLabel || object.kind != 'CronJob' || dyn(object).spec.concurrencyPolicy != 'Replace'"
     messageExpression: "'concurrencyPolicy: Replace deletes a Job that still waits for its turn, and the next one waits at the end of the line. So none may ever run. Write Forbid'"
   - expression: "!variables.hasLabel || (request.resource.group == 'batch' ? variables.manager in ['', 'kubernetes.io/job-controller'] : variables.manager != 'kueue.x-k8s.io/multikueue')"
-    messageExpression: "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + (object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its permit at once, even if its Pods still run there'"
+    messageExpression: "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + (object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its claims at once, even if its Pods still run there'"
   - expression: "!variables.hasLabel || variables.installed"
     messageExpression: "'this Job has a label of Konductor, but konductor jobs is not installed. A suspended Job never starts, and another one runs without a limit. To install it, see docs/jobs.md'"
   - expression: "!variables.hasLabel || !variables.installed || request.resource.group == 'batch' || variables.rules.exists(r, 'patch' in r.verbs && request.resource.group in r.apiGroups && request.resource.resource in r.resources)"

@@ -154,7 +154,11 @@ kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
 
 kube::Request fail_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {
   if (!job.type->is_batch_job()) return patch_job(job, setting_hold(job, job.type->hold.cancel));
-  return end_job(job, {failing_condition}, why, kube::to_rfc3339(now), json::object());
+  const std::string time = kube::to_rfc3339(now);
+  // Kubernetes' Job controller adds Failed by itself. A foreign manager may never look at a suspended Job.
+  if (!job.manager.empty() && job.suspended && !job.has_remote_pods)
+    return end_job(job, {failing_condition, "Failed"}, why, time, json::object());
+  return end_job(job, {failing_condition}, why, time, json::object());
 }
 
 kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {

@@ -92,7 +92,7 @@ json hints() {
            "!variables.hasLabel || (request.resource.group == 'batch' ? variables.manager in ['', "
            "'kubernetes.io/job-controller'] : variables.manager != 'kueue.x-k8s.io/multikueue')",
            "'managedBy names ' + variables.manager + ', and Konductor sees no Pods in other clusters. Deleting the ' + "
-           "(object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its permit at once, even if its Pods "
+           "(object.kind == 'CronJob' ? 'Job' : request.kind.kind) + ' frees its claims at once, even if its Pods "
            "still run there'"),
        hint("!variables.hasLabel || variables.installed",
             core::cel_text(

@@ -58,10 +58,12 @@ void add_fields(const Check& check, const Condition& condition, const TypeRow* r
   if (check.of == Check::Of::field) fields.add({check.generations_path()});
   if (check.of == Check::Of::condition || check.may_mean_ready())
     for (const std::string_view field : part_fields) fields.add({field});
-  if (!check.may_mean_ready() || row != nullptr) return;
+  if (row != nullptr) return;
+  if (check.of == Check::Of::phase || check.may_mean_ready())
+    for (const std::string_view field : state_fields) fields.add({field});
+  if (!check.may_mean_ready()) return;
   fields.add({"spec.type", "status.waitsFor"});
   for (const std::string_view field : readiness_fields) fields.add({field});
-  for (const std::string_view field : state_fields) fields.add({field});
 }
 
 const TypeRow* row_in(const std::vector<const konductor_observed*>& answers) {

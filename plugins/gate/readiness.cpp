@@ -127,11 +127,12 @@ bool is_built_in(const Object& object) {
 /// not, because many services mean "ready" by it.
 bool denies_readiness(std::string_view state) {
   constexpr std::string_view states =
-      "New Queued Submitted Scheduling Initializing Starting Preparing Creating Provisioning Installing Deploying "
+      "New Requested Queued Submitted Scheduling Initializing Starting Preparing Creating Provisioning Installing "
+      "Deploying "
       "Progressing Processing Reconciling Updating Upgrading Restarting Restoring Retrying Suspended Completing "
-      "Finalizing Aborting Cancelling Terminating Deleting Unknown NotReady Unavailable Unhealthy Degraded Failing "
+      "Finalizing Aborting Cancelling Terminating Deleting Unknown NotReady Unavailable Unhealthy Degraded "
       "Aborted Canceled Cancelled Terminated TimedOut Invalid Rejected";
-  constexpr std::string_view affixes[] = {"pending", "waiting", "inprogress", "failed", "failure", "error"};
+  constexpr std::string_view affixes[] = {"pending", "waiting", "inprogress", "failed", "failing", "failure", "error"};
   std::string letters;
   for (const char c : state)
     if (const auto code = static_cast<unsigned char>(c); std::isalpha(code) != 0)

@@ -2,6 +2,7 @@
 
 #include "gate/compare.hpp"
 #include "gate/elements.hpp"
+#include "gate/readiness.hpp"
 #include "gate/status_parts.hpp"
 
 #include <konductor/claim.hpp>
@@ -145,7 +146,9 @@ Finding judge_phase(const Check& check, const Object& object) {
     return {Standing::unmet, why + conditions(), {}, invalid_condition};
   }
   if (auto finding = why_status_is_void(check, object)) return std::move(*finding);
-  const std::string phase = object.text(object.row() == nullptr ? "status.phase" : object.row()->phase);
+  std::string phase = object.row() == nullptr ? "" : object.text(object.row()->phase);
+  for (const std::string_view field : state_fields)
+    if (object.row() == nullptr && phase.empty()) phase = object.text(field);
   if (same_word(phase, check.value)) return {Standing::met, ": its phase is " + check.value};
   if (phase.empty()) return {Standing::unmet, " has no phase" + conditions()};
   const std::string why = ": its phase is not " + check.value + object.if_shown(" but " + phase);

@@ -73,7 +73,7 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
     listings_.try_emplace(refusal_source(scope));
   if ((pod != nullptr && pod->gated) ||
       (workload != nullptr && workload->job.is_waiting() && !workload->needs.all.empty()))
-    listings_.try_emplace(refusal_source(scope, Of::refused_starts));
+    for (const Of of : {Of::refused_starts, Of::failed_requests}) listings_.try_emplace(refusal_source(scope, of));
   objects.insert_or_assign(known, name, std::make_shared<const Facts>(std::move(*facts)));
   return true;
 }
@@ -86,6 +86,7 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
     case Of::workloads: return read_workload(*event.object, *source.type, catalogue_);
     case Of::deployments: return read_deployment(*event.object);
     case Of::refusals:
+    case Of::failed_requests:
     case Of::refused_starts: return read_refusal(*event.object);
     default: return pods_.read(*event.object);
   }
@@ -160,7 +161,7 @@ std::vector<std::string> Inventory::gaps() const {
       std::ranges::none_of(listings_, [](const auto& one) { return one.first.kind != nullptr && !one.second.refusal; });
   for (const auto& [source, listing] : listings_) {
     const bool is_optional = source.of == Of::election || source.of == Of::refusals ||
-                             source.of == Of::refused_starts ||
+                             source.of == Of::refused_starts || source.of == Of::failed_requests ||
                              (source.type != nullptr && !source.type->is_batch_job());
     if (!listing.refusal || listing.refusal->code == Errc::not_installed || is_optional || source.ns != home_) continue;
     if (listing.refusal->code != Errc::forbidden) {

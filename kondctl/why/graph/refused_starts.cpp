@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/refused_starts.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <string_view>
 
@@ -22,6 +23,11 @@ Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
               kubectl_command("describe", ref));
 }
 
+/// No Event says that an outage has ended. After a minute it either has, or counts as a refused start.
+bool is_current(const RefusalFacts& failure, const jobs::Job& job, kube::WallTime now) {
+  return failure.resource_version == job.resource_version && failure.time > now - std::chrono::seconds{70};
+}
+
 }  // namespace
 
 Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
@@ -33,6 +39,7 @@ Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
 
 void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
   const auto events = cluster.newest_refusals(Source::Of::refused_starts);
+  const auto failures = cluster.newest_refusals(Source::Of::failed_requests);
   const std::string head = fmt::format("{}: ", jobs::start_refused);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     Node& node = graph.nodes[id];
@@ -49,6 +56,11 @@ void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
     if (event != events.end() && event->second->resource_version == facts->job.resource_version &&
         std::ranges::none_of(graph.open_links(id, Link::Kind::waits), is_queued))
       refusal = event->second->message;
+    if (const auto failure = failures.find(facts->job.uid);
+        refusal.empty() && failure != failures.end() && is_current(*failure->second, facts->job, cluster.now))
+      node.cause = Cause{request_failed_reason,
+                         graph.label(id) + after_colon(failure->second->message),
+                         {hint("Check the webhook or server that the message names")}};
     if (refusal.empty()) continue;
     node.cause = Cause{jobs::start_refused,
                        graph.label(id) + " cannot start" + after_colon(refusal),

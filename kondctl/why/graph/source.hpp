@@ -28,12 +28,13 @@ struct Source {
     primitives,
     claims,
     workloads,
-    deployments,     // only if one of them has a gated Pod
-    refusals,        // Events about Pods that were not created; only if a Job has no Pod
-    refused_starts,  // Events about them; only if a Job or a gated Pod waits
-    pods,            // all Pods, whole
-    pod_metadata,    // of the Pods that have not ended
-    pending_pods     // whole, because their init containers may wait
+    deployments,      // only if one of them has a gated Pod
+    refusals,         // Events about Pods that were not created; only if a Job has no Pod
+    refused_starts,   // Events about them; only if a Job or a gated Pod waits
+    failed_requests,  // Events about them, as while a webhook is unreachable; only then too
+    pods,             // all Pods, whole
+    pod_metadata,     // of the Pods that have not ended
+    pending_pods      // whole, because their init containers may wait
   };
   Of of = Of::primitives;
   kube::Resource resource;

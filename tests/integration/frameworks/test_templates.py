@@ -32,7 +32,7 @@ CASES: list[tuple[str, Object, str]] = [
     ("ScaledJob", {"metadata.labels": {"sync.konductor.io/semafore": "q"}}, f"did you mean {LABEL}"),
     ("SparkApplication", {"spec.driver.labels": {GATE: ""}}, "did you mean"),
     ("SparkApplication", {"metadata.annotations": {"sync.konductor.io/until": "Ready"}}, "an annotation of Pods"),
-    ("PipelineRun", {**OWN, "spec.managedBy": "kueue.x-k8s.io/multikueue"}, "Deleting the PipelineRun frees its permit at once"),
+    ("PipelineRun", {**OWN, "spec.managedBy": "kueue.x-k8s.io/multikueue"}, "Deleting the PipelineRun frees its claims at once"),
     ("PipelineRun", {**OWN, "spec.managedBy": "tekton.dev/pipeline"}, ""),
     ("Task", OWN, "TaskRunPending on each TaskRun"),
     ("Pipeline", OWN, "PipelineRunPending on each PipelineRun"),

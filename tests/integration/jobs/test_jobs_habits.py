@@ -126,7 +126,7 @@ HINTS = [
     (job("a", WAIT, {PREFIX + key: "1" for key in ("after", "priority", "timeout", "round", "started", "waiting")}), ""),
     (job("a", {LABEL: "q", "kueue.x-k8s.io/queue-name": "default"}), "Kueue starts it"),
     (job("a", managedBy="kubernetes.io/job-controller"), ""),
-    *((body, "Deleting the Job frees its permit at once") for body in (job("a", managedBy="example.com/a"), cron(job("a", managedBy="example.com/a")))),
+    *((body, "Deleting the Job frees its claims at once") for body in (job("a", managedBy="example.com/a"), cron(job("a", managedBy="example.com/a")))),
     (cron(job("a", {}), labels={LABEL: "q"}), f"{LABEL} has no effect where it stands: move it to spec.jobTemplate.metadata.labels"),
     (cron(job("a"), annotations={PREFIX + "permits": "2"}), "move it to spec.jobTemplate.metadata.annotations"),
     (cron(on_the_pods(job("a", {}), labels={LABEL: "q"})), ""),

@@ -252,6 +252,9 @@ def test_jobs_keep_their_order_while_a_webhook_is_unreachable(world):
             wait_for("the webhook applies", lambda: world.kubectl("label", "job/probe", "a=b", "-n", jobs.ns, "--dry-run=server", check=False).returncode)
             jobs.create(job("first", {f"{OURS}semaphore": "q", "hooked": jobs.ns}), job("next"))
             jobs.until_event("first", "keeps its position")
+            for name in ("first", "next"):
+                until_why_says(world, jobs.ns, f"job/{name}", 'failed calling webhook "down.example.com"')
+            assert "--workloads" not in world.kondctl("why", "job/first", "-n", jobs.ns).stdout
             assert not jobs.running()
         finally:
             world.api.request("DELETE", f"{path}/{jobs.ns}")

@@ -205,6 +205,8 @@ def test_names_the_foreign_controller_whose_job_still_has_pods(scene):
     in_line(scene, job("next"))
     scene.api.patch(scene.ns, "jobs", "holder", {"metadata": {"annotations": {PREFIX + "stop": ""}}, "spec": {"suspend": True}})
     wait_for("why names it", lambda: "example.com/far (spec.managedBy) reports that" in scene.kondctl("why", "job/next").stdout, every=0.3)
+    scene.create(job("late", annotations={PREFIX + "timeout": "1s"}, managedBy="example.com/far"))
+    scene.kondctl("gate", "wait", "--for", "job/late", "--timeout=20s", expect=7)
     report(active=0)
     scene.pod("next")
 

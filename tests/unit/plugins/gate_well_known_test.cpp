@@ -212,6 +212,8 @@ TEST(GateWellKnown, each_failure_of_the_short_form_fails_it) {
           {form, status_of(R"({"phase": "Lost", "observedGeneration": 1})"), "Waiting", old},
           {form, with({is("Synced", "False")}), "Failed", "has failed: Synced is False"},
           {form, status_of(R"({"phase": "Done", "errors": 1})"), "Failed", "> 0 holds"},
+          {"widget/x+failOn=error", status_of(R"({"state": "error"})"), "Failed", "its phase is error"},
+          {form, status_of(R"({"state": {"phase": "done"}})"), "Open", "is Done"},
           {"widget/x+failOn=Failed", status_of(R"({"phase": "Failed"})"), "Failed", "its phase is Failed"},
           {"job/x@2h+failOn:Suspended",
            patched(with({is("Suspended")}), R"({"metadata": {"creationTimestamp": "2023-11-14T22:13:20Z"}})"), "Failed",
