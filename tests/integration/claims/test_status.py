@@ -125,7 +125,8 @@ def object_of(kind: str, name: str, **spec: Any) -> dict[str, Any]:
 def verdicts(world: World, ns: str, kinds: str) -> dict[str, dict[str, str]]:
     """What kstatus, Argo CD's scripts and Flux' expressions make of each object, by kind and name."""
     objects = world.kubectl("get", kinds, "-n", ns, "-o", "json").stdout
-    examples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/gitops.md").read_text(), re.DOTALL)[:2]  # the health checks
+    blocks = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/gitops.md").read_text(), re.DOTALL)
+    examples = [text for text in blocks if "name: argocd-cm" in text or "healthCheckExprs" in text]
     with tempfile.TemporaryDirectory() as folder:
         files = [pathlib.Path(folder, f"{number}.yaml") for number in range(len(examples))]
         for file, text in zip(files, examples):
