@@ -56,6 +56,7 @@ std::vector<core::Dependency> stated_dependencies(const core::KindDeclaration& k
 
 void read_running_job(const json& job, WorkloadFacts& facts) {
   facts.has_ready_pod = kube::integer_at(job, "status.ready") > 0;
+  facts.is_paused = !facts.job.wants_pods && kube::integer_at(job, "spec.completions") != 0;
   const std::string& account = text_at(job, "spec.template.spec.serviceAccountName");
   facts.service_account = account.empty() ? "default" : account;
   const json* containers = kube::find_path(job, "spec.template.spec.containers");

@@ -44,6 +44,7 @@ struct WorkloadFacts {
   std::optional<kube::WallTime> lacks_pod_since = {};  // the start of a batch/v1 Job that has never had a Pod
   // Only a batch/v1 Job that runs has these.
   bool has_ready_pod = false;
+  bool is_paused = false;  // by parallelism: 0. With completions: 0 a Job runs no Pod either, but it completes
   std::string service_account = {};
   std::vector<std::string> containers = {};  // the names in its template
   std::string priority_class = {};           // of its Pods; only read while it waits

@@ -257,6 +257,11 @@ TEST(Holder, without_pods_here_is_named_with_its_cause) {
   gate_waiter(world, "next");
   first["spec"]["parallelism"] = 0;
   EXPECT_THAT(world.why("pod/next"), HasSubstr("parallelism: 0"));
+  EXPECT_THAT(world.reasons("pod/next"), ElementsAre("NoPod", "InUse"));
+  for (const int parallelism : {0, 1}) {
+    first["spec"] = {{"parallelism", parallelism}, {"completions", 0}};
+    EXPECT_THAT(world.reasons("pod/next"), ElementsAre("InUse")) << parallelism;
+  }
   first["spec"] = {{"managedBy", "example.com/far"}};
   first["status"] = {{"active", 1}, {"ready", 1}};
   EXPECT_THAT(world.why("pod/next"), testing::Not(HasSubstr("no Pod")));
