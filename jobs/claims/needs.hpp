@@ -7,6 +7,7 @@
 #include "jobs/workloads/job.hpp"
 #include "jobs/workloads/keys.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -68,6 +69,10 @@ inline constexpr const char* waiting_reason = "Waiting";
 
 /// The reason of an Event about a Job whose start the API server refuses.
 inline constexpr const char* start_refused = "StartRefused";
+/// The reason of an Event about a request that keeps failing.
+inline constexpr const char* request_failed = "RequestFailed";
+/// How long a Job keeps its position while its dry runs fail without a verdict. After that its start counts as refused.
+inline constexpr kube::Duration outage_grace = std::chrono::seconds{60};
 /// The reason of a Job whose timeout is over.
 inline constexpr const char* wait_timed_out = "WaitTimedOut";
 

@@ -15,7 +15,6 @@ namespace konductor::jobs {
 namespace {
 
 constexpr kube::Duration longest_withdrawal = std::chrono::hours{1};
-constexpr kube::Duration outage_grace = std::chrono::seconds{60};
 constexpr kube::Duration outage_poll = std::chrono::seconds{2};  // for a Job whose turn has come
 
 /// Returns whether the write has failed without a verdict of admission. These are the API server's words.

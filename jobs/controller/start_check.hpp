@@ -13,9 +13,6 @@
 
 namespace konductor::jobs {
 
-/// The reason of an Event about a request that keeps failing.
-inline constexpr const char* request_failed = "RequestFailed";
-
 /// Keeps a Job that the API server would not start from taking grants. It finds that out by dry runs of the start.
 /// docs/decisions/0043 has the reasons.
 class StartCheck {

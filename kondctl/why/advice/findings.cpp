@@ -192,7 +192,7 @@ bool cannot_work(const Node& node, kube::WallTime now) {
   if (!node.cause || node.cause->from > now) return false;
   const std::string& reason = node.cause->reason;
   return reason == not_running_reason || reason == no_pod_reason || reason == sidecar_reason || reason == "Suspended" ||
-         reason == jobs::start_refused || reason == request_failed_reason;
+         reason == jobs::start_refused || reason == jobs::request_failed;
 }
 
 /// Returns how to get past each holder that cannot work, with the node that is to blame.

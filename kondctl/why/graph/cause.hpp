@@ -65,7 +65,6 @@ struct Cause {
 inline constexpr const char* failed_reason = "Failed";
 inline constexpr const char* not_found_reason = "NotFound";
 inline constexpr const char* no_pod_reason = "NoPod";
-inline constexpr const char* request_failed_reason = "RequestFailed";
 inline constexpr const char* not_running_reason = "PodNotRunning";
 /// The reason for a Pod whose work has ended beside a container that goes on.
 inline constexpr const char* sidecar_reason = "SidecarRunning";

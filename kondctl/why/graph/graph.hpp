@@ -183,5 +183,8 @@ struct Graph {
 
 /// Returns the singular of a type of Kubernetes that owns Pods, or of Pods, by any of the names that kubectl takes.
 [[nodiscard]] std::optional<std::string> builtin_type(const std::string& word);
+[[nodiscard]] inline bool is_owner_of_pods(const ObjectRef& ref) {
+  return builtin_type(ref.type) && ref.type != pod_type;
+}
 
 }  // namespace konductor::kondctl

@@ -129,10 +129,6 @@ void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& in
                                 {how_to_admit_pods(owner, refusal)}};
 }
 
-bool is_owner_of_pods(const ObjectRef& ref) {
-  return builtin_type(ref.type) && ref.type != pod_type;
-}
-
 /// Returns a primitive that this worker holds, or null.
 const Node* primitive_held_by(const Graph& graph, const ObjectRef& worker) {
   const auto link = std::ranges::find_if(graph.links, [&](const Link& one) {

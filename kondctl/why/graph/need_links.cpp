@@ -49,9 +49,7 @@ std::optional<NodeId> node_for(Graph& graph, const Snapshot& cluster, const Obje
     return add_primitive(graph, cluster, *kind, {ref.ns, ref.name});
   // A list of Pods may lack those that have ended.
   const bool is_read = ref.type == pod_type ? cluster.facts_of(ref) != nullptr : cluster.listing_for(ref) != nullptr;
-  if (!is_read)
-    return builtin_type(ref.type) && ref.type != pod_type ? std::optional(add_worker(graph, cluster, {ref, {}}))
-                                                          : std::nullopt;
+  if (!is_read && !is_owner_of_pods(ref)) return std::nullopt;
   return add_worker(graph, cluster, {ref, {}});
 }
 

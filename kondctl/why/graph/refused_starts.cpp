@@ -1,7 +1,6 @@
 #include "kondctl/why/graph/refused_starts.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <fmt/format.h>
 #include <string_view>
 
@@ -23,9 +22,9 @@ Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
               kubectl_command("describe", ref));
 }
 
-/// No Event says that an outage has ended. After a minute it either has, or counts as a refused start.
+/// No Event says that an outage has ended. After outage_grace it either has, or counts as a refused start.
 bool is_current(const RefusalFacts& failure, const jobs::Job& job, kube::WallTime now) {
-  return failure.resource_version == job.resource_version && failure.time > now - std::chrono::seconds{70};
+  return failure.resource_version == job.resource_version && failure.time > now - jobs::outage_grace - usual_silence;
 }
 
 }  // namespace
@@ -58,7 +57,7 @@ void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
       refusal = event->second->message;
     if (const auto failure = failures.find(facts->job.uid);
         refusal.empty() && failure != failures.end() && is_current(*failure->second, facts->job, cluster.now))
-      node.cause = Cause{request_failed_reason,
+      node.cause = Cause{jobs::request_failed,
                          graph.label(id) + after_colon(failure->second->message),
                          {hint("Check the webhook or server that the message names")}};
     if (refusal.empty()) continue;

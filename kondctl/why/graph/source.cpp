@@ -2,7 +2,6 @@
 
 #include "core/manifests/rbac.hpp"
 #include "jobs/claims/needs.hpp"
-#include "kondctl/why/graph/cause.hpp"
 #include "kube/client/election_record.hpp"
 
 #include <algorithm>
@@ -63,7 +62,7 @@ kube::WatchSettings watch_of(const Source& source) {
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
   if (source.of == Of::refusals) watch.field_selector = "reason=FailedCreate";
   if (source.of == Of::refused_starts) watch.field_selector = std::string("reason=") + jobs::start_refused;
-  if (source.of == Of::failed_requests) watch.field_selector = std::string("reason=") + request_failed_reason;
+  if (source.of == Of::failed_requests) watch.field_selector = std::string("reason=") + jobs::request_failed;
   if (source.of == Of::pending_pods) watch.field_selector = "status.phase=Pending";
   if (source.of == Of::pod_metadata) {
     watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";
