@@ -50,8 +50,9 @@ def end_all(processes):
 class Stage:
     def __init__(self, log, node):
         self.log, self.node = log, node
-        self.is_packaged = stores.has_packaged_etcd()
-        self.flags = ["--store", stores.PACKAGED if self.is_packaged else stores.ETCD, *(["--node"] if node else [])]
+        store = os.environ.get("KONDUCTOR_STORE") or (stores.PACKAGED if stores.has_packaged_etcd() else stores.ETCD)
+        self.is_packaged = store == stores.PACKAGED
+        self.flags = ["--store", store, *(["--node"] if node else [])]
         self.dir = pathlib.Path(tempfile.mkdtemp(prefix="konductor-demo-"))
         self.cluster = self.dir / "cluster"
         self.controllers = []
