@@ -23,6 +23,7 @@ konductor_library(kondctl_claim
     acquire/tenure.cpp
     acquire/waiting_claim.cpp
     acquire/withdrawal.cpp
+    acquire/work_process.cpp
     claim/claim_codec.cpp
     claim/claim_host.cpp
     claim/claim_name.cpp
@@ -74,6 +75,7 @@ konductor_library(kondctl_claim
     acquire/tenure.hpp
     acquire/waiting_claim.hpp
     acquire/withdrawal.hpp
+    acquire/work_process.hpp
     claim/claim_codec.hpp
     claim/claim_host.hpp
     claim/claim_name.hpp
@@ -336,30 +338,34 @@ konductor_library(kondctl_os
   SOURCES
     os/command_group.cpp
     os/file.cpp
+    os/foreground.cpp
     os/full_screen.cpp
     os/group_guard.cpp
     os/inheritance.cpp
     os/input_file.cpp
     os/name_lock.cpp
     os/parent_link.cpp
+    os/process_access.cpp
+    os/process_tree.cpp
     os/program.cpp
     os/secret.cpp
     os/signals.cpp
-    os/stray_processes.cpp
   HEADERS
     os/command_group.hpp
     os/file.hpp
+    os/foreground.hpp
     os/full_screen.hpp
     os/group_guard.hpp
     os/inheritance.hpp
     os/input_file.hpp
     os/name_lock.hpp
     os/parent_link.hpp
+    os/process_access.hpp
+    os/process_tree.hpp
     os/program.hpp
     os/secret.hpp
     os/signals.hpp
-    os/stray_processes.hpp
-  LINK konductor::kube_os
+  LINK konductor::kondctl_claim konductor::kube_os
   PRECOMPILED asio)
 
 konductor_library(kondctl

@@ -136,9 +136,21 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   add_host_flag(
       app, "stop-grace", "DURATION",
       "Time from SIGTERM to SIGKILL when kondctl must stop the command (default 10s; less if the TTL is short)");
+  // If the kind declares a flag of one of these names, the kind's flag counts.
+  if (!declares(leaf.command, "leftover-grace")) {
+    add_host_flag(app, "leftover-grace", "DURATION",
+                  "Time that background processes get after the command's first process has ended, before SIGTERM "
+                  "(default 2s)");
+  }
+  if (!declares(leaf.command, "single-child")) {
+    app.add_flag("--single-child", raw_.single_child,
+                 "Send all signals but SIGKILL only to the command's first process, so that it can drain its workers");
+  }
   if (leaf.kind->holders_report || leaf.kind->consumes() || declares(leaf.command, "keep")) return;
-  app.add_flag("--keep", raw_.keep,
-               "Do not release the claim after the command: it ends with its Pod, or after its TTL");
+  std::string help = "For a claim that `acquire` has made: do not release it after the command";
+  if (!run_unless_done_.empty())
+    help += ". To run a command at most once in each period, use `" + run_unless_done_ + "`";
+  app.add_flag("--keep", raw_.keep, help);
 }
 
 void CommandTree::Impl::add_with_flag(CLI::App& app, const CommandDeclaration* command) {

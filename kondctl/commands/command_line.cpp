@@ -37,6 +37,7 @@ constexpr IntegerRange ttl_range{std::chrono::microseconds{std::chrono::seconds{
 constexpr IntegerRange timeout_range{std::chrono::microseconds{std::chrono::milliseconds{1}}.count(),
                                      std::chrono::microseconds{std::chrono::hours{8760}}.count()};
 constexpr IntegerRange stop_grace_range{0, std::chrono::microseconds{std::chrono::hours{1}}.count()};
+constexpr IntegerRange leftover_grace_range{0, timeout_range.maximum};
 constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t longest_holder = 253;
 constexpr std::int64_t first_round = 1;
@@ -116,6 +117,7 @@ Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
 Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
   claim.wait = raw.wait;
   claim.holding.keep = raw.keep;
+  claim.holding.single_child = raw.single_child;
   claim.holding.ready_file = raw.text("ready-file");
   claim.holding.probe_address = raw.text("probe-address");
   if (const auto ok = take_duration(raw, "timeout", timeout_range, claim.timeout); !ok) return ok;
@@ -147,6 +149,8 @@ Result<void> take_claim_flags(const RawCommandLine& raw, ClaimOptions& claim) {
     claim.conflict_exit_code = static_cast<int>(*code);
   }
   if (const auto ok = take_duration(raw, "stop-grace", stop_grace_range, claim.holding.stop_grace); !ok) return ok;
+  if (const auto ok = take_duration(raw, "leftover-grace", leftover_grace_range, claim.holding.leftover_grace); !ok)
+    return ok;
   return take_claim_names(raw, claim);
 }
 

@@ -71,6 +71,11 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
   app_.require_subcommand(1);
   app_.footer(exit_code_help);
   add_globals();
+  for (const KindDeclaration& kind : kinds) {
+    const CommandDeclaration* run = kind.holders_report ? command_for(kind, Action::run) : nullptr;
+    if (run != nullptr && run_unless_done_.empty())
+      run_unless_done_ = fmt::format("kondctl {} {}", kind.word(), run->verb);
+  }
   std::set<std::string> taken;
   for (const KindDeclaration& kind : kinds) {
     if (!is_reserved_word(kind.word()) && taken.insert(kind.word()).second) add_kind(kind, kinds);

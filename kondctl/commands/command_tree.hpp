@@ -28,6 +28,7 @@ struct RawCommandLine {
   bool watch = false;
   bool wait = false;
   bool keep = false;
+  bool single_child = false;
   bool stdio = false;
   bool ignore_not_found = false;
   std::string format = "table";

@@ -66,6 +66,7 @@ class CommandTree::Impl {
   // All commands write here, because only one of them is typed.
   RawCommandLine raw_;
   std::string ignored_;
+  std::string run_unless_done_;  // the command of a kind that remembers successes, for help; may be empty
   CLI::App app_{"Acquires and releases Konductor's synchronization primitives."};
   std::vector<Leaf> leaves_;
   std::map<const CLI::App*, const core::KindDeclaration*> groups_;  // the commands of each kind are below these

@@ -28,7 +28,9 @@ struct GlobalOptions {
 
 /// The flags of `run` and `hold`, which keep a claim while other processes work.
 struct HoldingOptions {
-  std::optional<kube::Duration> stop_grace;  // the time to stop in before the claim is lost
+  std::optional<kube::Duration> stop_grace;      // the time to stop in before the claim is lost
+  std::optional<kube::Duration> leftover_grace;  // for processes that outlive the command's first one, until SIGTERM
+  bool single_child = false;                     // only the command's first process gets signals
   std::string ready_file;
   std::string probe_address;
   bool keep = false;          // do not release the claim at the end

@@ -39,7 +39,6 @@ class ClaimCall : public Call {
   /// Releases the claims, and then ends the call with exit_code().
   void release(WorkEnded work);
   [[nodiscard]] virtual ExitCode exit_code() const { return is_lost_ ? ExitCode::lost : ExitCode::done; }
-  [[nodiscard]] Duration stop_grace() const { return plan_.stop.stop_grace; }
   [[nodiscard]] bool is_lost() const { return is_lost_; }
   [[nodiscard]] const JointMachine& claims() const { return tenure_->claims(); }
 

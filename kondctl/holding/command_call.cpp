@@ -5,8 +5,8 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <csignal>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,19 +15,28 @@ namespace konductor::kondctl {
 
 namespace {
 
-constexpr Duration look_again = std::chrono::milliseconds{5};
-constexpr Duration remains_patience = std::chrono::seconds{1};
+RunSettings settings_of(const HoldingOptions& options) {
+  const RunSettings defaults;
+  return {.stop_grace = options.stop_grace.value_or(defaults.stop_grace),
+          .leftover_grace = options.leftover_grace.value_or(defaults.leftover_grace),
+          .single_child = options.single_child};
+}
 
 }  // namespace
 
 CommandCall::CommandCall(Session& session, ClaimPlan plan, std::unique_ptr<GroupGuard> guard)
-    : ClaimCall(session, std::move(plan)), guard_(std::move(guard)), remains_timer_(session.io.get_executor()) {
+    : ClaimCall(session, std::move(plan)),
+      guard_(std::move(guard)),
+      terminal_requests_(session.io),
+      run_(settings_of(session.invocation.claim.holding)) {
   // Under nohup our parent makes us ignore signals, for us and for the command. These two are needed all the same.
   for (const int number : {SIGCHLD, SIGCONT}) std::signal(number, SIG_DFL);
 }
 
-void CommandCall::pass_on_interrupt() const {
-  if (code() != ExitCode::interrupted || session().command_exited || !command_.had_terminal()) return;
+void CommandCall::pass_on_interrupt() {
+  // A shell ends its script only if its child has died by the signal.
+  if ((is_interrupted_ || has_missed_interrupt_) && code() == ExitCode::interrupted) session().command_exited = false;
+  if (!has_missed_interrupt_) return;
   std::signal(SIGINT, SIG_IGN);
   kill(0, SIGINT);
 }
@@ -37,38 +46,55 @@ void CommandCall::pass_on_interrupt() const {
 std::optional<MonoTime> CommandCall::tell_run(const RunEvent& event) {
   const RunStep step = run_.resume(event, kube::mono_now());
   for (const RunAction& action : step.actions) execute(action);
+  const auto wake_at = step.lists_processes ? tell_run(ProcessesListed{list_work()}) : step.wake_at;
   // Messages come last, because their reader may have stopped reading.
   for (const std::string& sentence : step.errors) session().console.error(sentence);
-  return step.wake_at;
+  for (const std::string& sentence : step.notes) session().console.note(sentence);
+  return wake_at;
 }
 
 void CommandCall::execute(const RunAction& action) {
   if (std::holds_alternative<StartCommand>(action)) start_command();
   if (const auto* one = std::get_if<TellGuard>(&action)) guard_->kill_at(one->kill_at);
-  if (const auto* one = std::get_if<SignalCommand>(&action)) {
-    command_.signal(one->number);
-    passed_on_end_ = passed_on_end_ || one->number == SIGTERM || one->number == SIGINT;
+  if (const auto* one = std::get_if<SignalCommand>(&action)) command_.signal(one->number, one->only_first);
+  if (const auto* one = std::get_if<SignalProcess>(&action)) kill(one->pid, one->number);
+  if (const auto* one = std::get_if<ReleaseClaim>(&action)) end_work(*one);
+  if (const auto* one = std::get_if<Exit>(&action)) {
+    command_.foreground().take_back();
+    end(static_cast<ExitCode>(one->code));
   }
-  if (const auto* one = std::get_if<ReleaseClaim>(&action)) {
-    exit_code_ = static_cast<ExitCode>(one->code);
-    if (session().invocation.claim.holding.keep && !is_lost()) return end(exit_code_);
-    release(one->end);
-  }
-  if (std::holds_alternative<Exit>(action)) end(exit_code_);
 }
 
 void CommandCall::start_command() {
-  const std::vector<std::string>& words = session().invocation.words;
   const std::vector<GrantedClaim>& all = claims().granted();
   auto variables = variables_of(all, granted().front(), session().ns());
-  if (!std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant)) {
-    strays_.adopt(variables.front());
-    variables.push_back(guard_->variable());
+  holds_nothing_ = std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant);
+  if (!holds_nothing_) variables.push_back(guard_->variable());
+  tree_.adopt_orphans();
+  const auto started =
+      command_.start(session().invocation.words, variables, [this](pid_t group) { guard_->watch(group); });
+  if (!started) {
+    tell_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
+  } else if (const int requests = command_.foreground().open_requests(); requests >= 0) {
+    terminal_requests_.assign(requests);
+    await_terminal_request();
   }
-  const auto started = command_.start(words, variables, [this](pid_t group) { guard_->watch(group); });
-  if (started) return;
+}
+
+void CommandCall::end_work(const ReleaseClaim& action) {
   guard_->done();
-  tell_run(CommandNotStarted{shell_code_for(started.error()), started.error().detail});
+  command_.foreground().take_back();
+  exit_code_ = static_cast<ExitCode>(action.code);
+  if (session().invocation.claim.holding.keep && !is_lost()) {
+    end(exit_code_);
+  } else {
+    release(action.end);
+  }
+  if (holds_nothing_ || getpid() == 1) return;  // the end of process 1 kills daemons too
+  for (const WorkProcess& daemon : daemons_) {
+    session().console.note("the command has left " + describe({&daemon, 1}) +
+                           " running, which continues without the claim; if it needs one, start it with its own `run`");
+  }
 }
 
 // ---- signals and child processes
@@ -79,12 +105,14 @@ std::span<const int> CommandCall::signals() const {
 }
 
 void CommandCall::on_signal(int number) {
-  if (number == SIGCHLD) return look_at_children();
-  if (number == SIGCONT) {
+  is_interrupted_ = is_interrupted_ || number == SIGINT;
+  if (number == SIGCHLD) {
+    look_at_children();
+  } else if (number == SIGCONT) {
     command_.resume();
   } else if (was_granted()) {
-    tell_run(SignalCame{number});
-  } else if (std::ranges::count(ending_signals, number) > 0) {
+    tell_run(SignalCame{number, asks_to_end(number) ? list_work() : WorkProcesses{}});
+  } else if (asks_to_end(number)) {
     ClaimCall::on_signal(number);
   }
   tell(Woken{});
@@ -93,49 +121,44 @@ void CommandCall::on_signal(int number) {
 void CommandCall::look_at_children() {
   if (!guard_->look())
     session().console.error("the guard process of the command has ended, and kondctl cannot start it again");
-  if (command_.has_ended() && await_inner_claims()) return;
-  const auto how = command_.look([this] { guard_->done(); });
-  if (how) await_end(*how, kube::mono_now() + remains_patience);
-  collect_orphans({guard_->pid(), command_.pid()});
+  const auto first = command_.look();
+  // A program that reads single keys raises the signal itself, so the sentinel lives.
+  if (first && first->signal == SIGINT && first->had_terminal && !is_interrupted_) has_missed_interrupt_ = true;
+  if (command_.foreground().poll_interrupt()) {
+    has_missed_interrupt_ = true;
+    tell_run(SignalCame{SIGINT, list_work(), true});
+  }
+  if (first) {
+    session().command_exited = first->signal == 0;
+    tell_run(CommandEnded{first->code, first->signal, list_work()});
+  } else if (command_.group() > 0 && command_.pid() < 0) {
+    tell_run(ProcessesListed{list_work()});
+  } else {
+    collect_children();
+  }
 }
 
-// A shell ends at SIGTERM at once, while a kondctl that it has started still has a claim to release. Returns whether
-// there is such a process, which gets --stop-grace before it is killed with the command's group.
-bool CommandCall::await_inner_claims() {
-  const std::vector<pid_t> inner = strays_.of_this_program(command_.pid());
-  if (inner.empty()) return false;
-  if (!inner_claims_until_) {
-    inner_claims_until_ = kube::mono_now() + stop_grace();
-    for (const pid_t process : inner) {
-      if (!passed_on_end_) kill(process, SIGTERM);
-    }
-  }
-  if (kube::mono_now() >= *inner_claims_until_) return false;
-  remains_timer_.expires_after(look_again);
-  remains_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) look_at_children();
-  });
-  return true;
+void CommandCall::collect_children() {
+  collect_orphans({guard_->pid(), command_.pid(), command_.foreground().sentinel()});
+  if (command_.forget_if_empty()) guard_->forget_group();
 }
 
-// Waits until the processes that were killed in the command's groups are gone, but only for a moment.
-void CommandCall::await_end(CommandEnd how, MonoTime until) {
-  session().command_exited = how.signal == 0;
-  const bool has_remains = command_.has_remains();
-  const bool has_strays = strays_.kill_groups();
-  if (!(has_remains || has_strays) || kube::mono_now() >= until) {
-    tell_run(CommandEnded{how.code, how.signal});
-    for (const std::string& daemon : strays_.daemons()) {
-      session().console.note("the command has left process " + daemon +
-                             " running, which goes on without the claim; if it needs one, start it with its own `run`");
-    }
-    return;
-  }
-  remains_timer_.expires_after(look_again);
-  remains_timer_.async_wait([this, how, until](const boost::system::error_code& error) {
-    collect_orphans({guard_->pid()});
-    if (!error) await_end(how, until);
-  });
+WorkProcesses CommandCall::list_work() {
+  if (command_.group() < 0) return {};
+  collect_children();
+  ProcessTree::Listing listing = tree_.list(command_.group(), {guard_->pid(), command_.foreground().sentinel()});
+  daemons_ = std::move(listing.daemons);
+  if (holds_nothing_) std::erase_if(listing.work, std::not_fn(&WorkProcess::is_in_command_group));
+  return std::move(listing.work);
+}
+
+void CommandCall::await_terminal_request() {
+  terminal_requests_.async_wait(boost::asio::posix::stream_descriptor::wait_read,
+                                [this](const boost::system::error_code& error) {
+                                  if (error) return;
+                                  command_.foreground().serve_request(terminal_requests_.native_handle());
+                                  await_terminal_request();
+                                });
 }
 
 }  // namespace konductor::kondctl

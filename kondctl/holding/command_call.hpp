@@ -4,7 +4,9 @@
 #include "kondctl/holding/claim_call.hpp"
 #include "kondctl/os/command_group.hpp"
 #include "kondctl/os/group_guard.hpp"
-#include "kondctl/os/stray_processes.hpp"
+#include "kondctl/os/process_tree.hpp"
+
+#include <boost/asio/posix/stream_descriptor.hpp>
 
 #include <memory>
 #include <optional>
@@ -21,7 +23,7 @@ class CommandCall : public ClaimCall {
   void on_signal(int number) override;
   /// Call this at the end. If only the command has got Ctrl-C, because it had the terminal, this passes the signal on
   /// to our process group: for example to the script that runs us.
-  void pass_on_interrupt() const;
+  void pass_on_interrupt();
 
  private:
   void on_notice(const Notice& notice) override { tell_run(notice); }
@@ -32,18 +34,22 @@ class CommandCall : public ClaimCall {
   std::optional<MonoTime> tell_run(const RunEvent& event);
   void execute(const RunAction& action);
   void start_command();
+  void end_work(const ReleaseClaim& action);
   void look_at_children();
-  bool await_inner_claims();
-  void await_end(CommandEnd how, MonoTime until);
+  void collect_children();
+  WorkProcesses list_work();
+  void await_terminal_request();
 
   std::unique_ptr<GroupGuard> guard_;
   CommandGroup command_;
-  StrayProcesses strays_;
-  kube::BootTimer remains_timer_;
+  ProcessTree tree_;
+  WorkProcesses daemons_;  // of the last list_work()
+  boost::asio::posix::stream_descriptor terminal_requests_;
   RunMachine run_;
   ExitCode exit_code_ = ExitCode::failed;
-  bool passed_on_end_ = false;  // the command's group has got SIGTERM or SIGINT; a second one might hurry it
-  std::optional<MonoTime> inner_claims_until_;  // set once a kondctl inside the command was asked to end
+  bool holds_nothing_ = false;         // each claim was used up by its grant
+  bool is_interrupted_ = false;        // we or the command have got SIGINT
+  bool has_missed_interrupt_ = false;  // only the command has got Ctrl-C
 };
 
 }  // namespace konductor::kondctl

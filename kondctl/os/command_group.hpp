@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kondctl/os/foreground.hpp"
 #include "kondctl/os/inheritance.hpp"
 #include "kube/values/error.hpp"
 
@@ -13,10 +14,11 @@
 
 namespace konductor::kondctl {
 
-/// The end of a command.
+/// The end of a command's first process.
 struct CommandEnd {
   int code = 0;    // exit code as a shell gives it: 128+n after signal n
   int signal = 0;  // the signal that ended it, or 0
+  bool had_terminal = false;
 };
 
 /// A command and everything that it starts, in a process group of its own. It inherits our standard input and output,
@@ -26,7 +28,7 @@ struct CommandEnd {
 class CommandGroup {
  public:
   /// Remembers which files and signals were inherited. Make it before you open files or catch signals.
-  CommandGroup();
+  CommandGroup() = default;
   ~CommandGroup();
   CommandGroup(const CommandGroup&) = delete;
   CommandGroup& operator=(const CommandGroup&) = delete;
@@ -36,39 +38,32 @@ class CommandGroup {
   /// that it cannot be executed.
   Result<void> start(std::vector<std::string> words, const std::vector<std::string>& environment,
                      const std::function<void(pid_t)>& before);
-  /// Sends the signal to all processes of the group.
-  void signal(int number) const;
-  /// Call this after SIGCHLD. Returns the end of the command, if it has ended. Everything left in its group is killed
-  /// first. Then `before` is called, while no other process can have the group's number. If the terminal has suspended
-  /// the command, this process suspends itself too, as a shell expects.
-  std::optional<CommandEnd> look(const std::function<void()>& before);
-  /// Returns whether the next look() finds the end of the command.
-  [[nodiscard]] bool has_ended() const;
+  /// Sends the signal to all processes of the group, or only to the first.
+  void signal(int number, bool only_first = false);
+  /// Call this after SIGCHLD. Collects the first process if it has ended, and takes the terminal back. If the terminal
+  /// has suspended the command, this process suspends itself too, as a shell expects.
+  std::optional<CommandEnd> look();
   /// Call this after SIGCONT. Continues the command, in the foreground if we are there.
   void resume();
-  /// Returns whether a command that has ended left processes in its group. Killed processes need a moment to go.
-  [[nodiscard]] bool has_remains() const;
-  /// Returns whether the command had the terminal when it ended, so that nobody else got what was typed.
-  [[nodiscard]] bool had_terminal() const { return had_; }
+  /// Call this after orphans were collected. Returns whether the group has no process left. From then on it gets no
+  /// signal, because its number can be reused.
+  bool forget_if_empty();
+
   /// The command's first process. It is -1 before the start and after the process was collected.
   [[nodiscard]] pid_t pid() const { return pid_; }
+  [[nodiscard]] pid_t group() const { return group_; }
+  [[nodiscard]] Foreground& foreground() { return foreground_; }
 
  private:
   void suspend(int number);
-  void go_on(bool with_terminal);
-  void give_terminal(pid_t group) const;
-  [[nodiscard]] bool may_take_terminal() const;
+  void continue_group(bool with_terminal);
 
   Inheritance inheritance_;
-  int terminal_ = -1;     // -1: this process has no terminal
-  bool gave_ = false;     // the command has our place at the terminal
-  bool had_ = false;      // the command had the terminal when it ended
+  Foreground foreground_;
   bool hung_up_ = false;  // the command got SIGHUP, because it cannot have the terminal
-  pid_t pid_ = -1;        // -1 before the start and after it was collected
+  bool is_empty_ = true;
+  pid_t pid_ = -1;
   pid_t group_ = -1;
 };
-
-/// Collects orphaned processes that have ended. Process 1 of a container must do that, and so must a subreaper.
-void collect_orphans(const std::vector<pid_t>& but);
 
 }  // namespace konductor::kondctl

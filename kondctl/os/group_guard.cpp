@@ -1,5 +1,8 @@
 #include "kondctl/os/group_guard.hpp"
 
+#include "kondctl/os/inheritance.hpp"
+#include "kondctl/os/process_access.hpp"
+#include "kube/os/clock.hpp"
 #include "kube/os/system_calls.hpp"
 
 #include <algorithm>
@@ -16,7 +19,6 @@
 #include <string>
 #include <string_view>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -43,6 +45,7 @@ struct Descendants {
 };
 
 constexpr int inbox = 3;
+constexpr pid_t only_descendants = -1;  // a target for which kill(2) is never called
 constexpr std::int64_t ns_per_second = 1'000'000'000;
 
 std::int64_t ns_since_boot() {
@@ -71,15 +74,13 @@ void leave_everything(int socket) {
     }
   }
   if (socket != inbox) dup2(socket, inbox);
-  if (syscall(SYS_close_range, inbox + 1U, ~0U, 0) == 0) return;
-  rlimit limit{};
-  const rlim_t most = getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < 65536 ? limit.rlim_cur : 65536;
-  for (int file = inbox + 1; file < static_cast<int>(most); ++file) close(file);
+  close_files_from(inbox + 1);
 }
 
 bool has_variable(int proc, const char* process, std::string_view variable) {
   const int directory = openat(proc, process, O_RDONLY | O_DIRECTORY);
   if (directory < 0) return false;
+  const ProcessAccess access(directory);
   const int file = openat(directory, "environ", O_RDONLY);
   close(directory);
   if (file < 0) return false;
@@ -128,7 +129,7 @@ bool kill_groups_of(const Descendants& descendants) {
 [[noreturn]] void kill_and_end(const Orders& orders, int process, const Descendants& descendants) {
   const bool is_sent =
       process >= 0 && (syscall(SYS_pidfd_send_signal, process, orders.signal, nullptr, 0) == 0 || errno == ESRCH);
-  if (!is_sent && orders.target != 0 && orders.target != -1) kill(orders.target, orders.signal);
+  if (!is_sent && orders.target != 0 && orders.target != only_descendants) kill(orders.target, orders.signal);
   if (orders.target >= 0) _exit(0);
   // One scan can miss a group that is made meanwhile, and a process in exec() shows no environment.
   constexpr int most_scans = 100;
@@ -227,6 +228,10 @@ void GroupGuard::watch(pid_t group) {
   watch_process(-group, SIGKILL);
 }
 
+void GroupGuard::forget_group() {
+  if (target_ < only_descendants) watch_process(only_descendants, SIGKILL);
+}
+
 void GroupGuard::watch_process(pid_t process, int signal) {
   target_ = process;
   signal_ = signal;
@@ -235,6 +240,7 @@ void GroupGuard::watch_process(pid_t process, int signal) {
 
 void GroupGuard::kill_at(kube::MonoTime time) {
   kill_at_ = time;
+  if (pid_ < 0 && target_ < 0) look();
   tell();
 }
 
@@ -260,7 +266,9 @@ void GroupGuard::tell() const {
 
 bool GroupGuard::look() {
   collect(WNOHANG);
-  if (pid_ > 0 || done_) return true;
+  // Past the deadline a new guard would end at once, again and again. kondctl then kills the group itself.
+  const bool is_past_deadline = target_ < 0 && kill_at_ && *kill_at_ <= kube::mono_now();
+  if (pid_ > 0 || done_ || is_past_deadline) return true;
   if (!spawn()) return false;
   tell();
   return true;

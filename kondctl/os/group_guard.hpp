@@ -27,6 +27,8 @@ class GroupGuard {
   /// Tells the guard which group to kill. The group's leader must be a child of ours that was not collected yet, so
   /// that no other process can have its number.
   void watch(pid_t group);
+  /// Call this as soon as the watched group is empty, because its number can be reused. Other groups stay watched.
+  void forget_group();
   /// Returns NAME=VALUE for the environment of the watched group. The guard also kills each other group of our session
   /// in which a process has this variable: `timeout` and a shell with job control make such groups. No other guard has
   /// this value, not even that of a process which takes over our claim.
@@ -35,7 +37,7 @@ class GroupGuard {
   void watch_process(pid_t process, int signal);
   /// Sets the time by CLOCK_BOOTTIME. It replaces an earlier one.
   void kill_at(kube::MonoTime time);
-  /// Tells the guard to end, because the group is gone. Call this before the group's leader is collected.
+  /// Tells the guard to end, because the last process of the work has ended.
   void done();
   /// Call this after SIGCHLD. Replaces a guard that was killed or suspended. Returns whether there is a guard.
   bool look();

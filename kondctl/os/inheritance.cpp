@@ -8,6 +8,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <string_view>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace konductor::kondctl {
@@ -55,6 +56,13 @@ int Inheritance::exec(char** words, char** environment) const {
   syscall(SYS_close_range, from, ~0U, close_on_exec);
   execvpe(words[0], words, environment);
   return errno;
+}
+
+void close_files_from(int first) {
+  if (syscall(SYS_close_range, first, ~0U, 0) == 0) return;
+  rlimit limit{};
+  const rlim_t end = getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < 65536 ? limit.rlim_cur : 65536;
+  for (int file = first; file < static_cast<int>(end); ++file) close(file);
 }
 
 }  // namespace konductor::kondctl

@@ -24,4 +24,7 @@ class Inheritance {
   sigset_t blocked_{};
 };
 
+/// Closes all descriptors from `first` on, in a child that does not call exec().
+void close_files_from(int first);
+
 }  // namespace konductor::kondctl

@@ -1,5 +1,6 @@
 #include "kube/os/process.hpp"
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 #include <cstdint>
@@ -55,8 +56,12 @@ void ensure_standard_files() {
 }
 
 void end_interrupted() {
+  const int terminal = open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY);  // all three streams may be redirected
   const auto is_ours = [](int file) { return tcgetpgrp(file) == getpgrp(); };
-  if (!is_ours(STDIN_FILENO) && !is_ours(STDOUT_FILENO) && !is_ours(STDERR_FILENO)) return;
+  const bool is_foreground =
+      std::ranges::any_of(std::array{terminal, STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}, is_ours);
+  if (terminal >= 0) close(terminal);
+  if (!is_foreground) return;
   std::fflush(nullptr);
   std::signal(SIGINT, SIG_DFL);
   std::raise(SIGINT);  // process 1 of a container survives this

@@ -1,4 +1,5 @@
 """A permit that is being lost stops its work before anybody else works: kondctl frozen, the API server gone."""
+import shutil
 import signal
 import time
 
@@ -7,6 +8,7 @@ from harness.kinds import phase, semaphore
 from harness.node import (
     AT_WORK,
     Log,
+    container,
     exit_code,
     is_finished,
     pod,
@@ -40,6 +42,24 @@ def test_a_frozen_kondctl_does_not_leave_its_command_at_work(world, ns):
     assert earlier[-1] < later[0], f"together for {(earlier[-1] - later[0]) / 1e9:.3f} s"
     print(f"      the command of the frozen one stopped {(later[0] - earlier[-1]) / 1e9:.1f} s before the next began")
     assert state(world.api.get(ns, "pods", "next")) == "running", "it is left alone"
+
+
+def test_work_of_another_user_below_timeout_dies_with_its_claim(world, ns):
+    """kondctl is not process 1, whose end would kill the work. Unlike busybox's, GNU's timeout makes a process group."""
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    entry_point = f"kondctl semaphore run q -- nsenter -S 65534 -G 65534 sh -c \"/gnu/timeout 300 sh -c '{AT_WORK}'; true\"; sleep 2"
+    main = container("main", "sh", "-c", entry_point, securityContext={"runAsUser": 0}, volumeMounts=[{"name": "gnu", "mountPath": "/gnu/timeout"}])
+    world.api.create(ns, "pods", pod("user", [main], volumes=[{"name": "gnu", "hostPath": {"path": shutil.which("timeout")}}]))
+    world.wait_for_pod(ns, "user", "works", lambda one: state(one) == "running" and times(world.logs(ns, "user")))
+    claim, = world.api.list(ns, "permits")
+    deleted = log_time()
+    world.api.delete(ns, "permits", claim["metadata"]["name"])
+    world.wait_for_pod(ns, "user", "has ended", is_finished)
+    log = world.logs(ns, "user")
+    outlasts = (times(log)[-1] - deleted) / 1e9
+    assert "(timeout)" in log and "continues without the claim" not in log, log[-500:]
+    in_time(outlasts < 1, f"at work {outlasts:.1f} s after the deletion")
+    print(f"      at work {outlasts:.2f} s after the deletion")
 
 
 OUTAGE = 20  # s

@@ -46,7 +46,7 @@ USES = {
     "kondctl/commands": ["kondctl/edits", "kondctl/wait", "core/loader", "kube/config"],
     "kondctl/tables": ["kondctl/wait"],
     "kondctl/history": ["kondctl/commands", "kondctl/tables", "core/history"],
-    "kondctl/os": ["kube/os"],
+    "kondctl/os": ["kondctl/acquire", "kube/os"],
     "kondctl/client": ["kondctl/commands", "kondctl/os", "core/drivers"],
     "kondctl/why/graph": ["kondctl/commands", "kondctl/tables", "jobs/claims"],
     "kondctl/why/advice": ["kondctl/why/graph"],

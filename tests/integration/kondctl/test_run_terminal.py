@@ -136,7 +136,7 @@ def test_a_command_whose_output_is_no_terminal_can_read_from_it(world, operator,
 def test_an_interrupt_ends_the_script_that_runs_it(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     with shell_for(world, ns, "loop") as shell:
-        for number, behind in enumerate(("", " > $D/log")):
+        for number, behind in enumerate(("", " > $D/log", " < /dev/null > $D/log 2>&1")):
             loop = shell.folder / f"loop{number}"
             # Without exec, an interrupt that comes while dash starts `sleep` has no effect until `sleep` ends.
             line = run_line(world, ns, f"echo $$ > $D/pid{number}; exec sleep 1000", behind)
@@ -148,6 +148,46 @@ def test_an_interrupt_ends_the_script_that_runs_it(world, operator, ns):
             shell.shows(rf"code{number}=130\r?\n")
             assert (shell.folder / f"rounds{number}").read_text() == "1\n", "the loop has ended with it"
             assert world.api.list(ns, "permits") == []
+
+
+@pytest.mark.parametrize("trap", ["", "trap 'exit 1' INT; "], ids=["dies", "handles"])
+def test_an_interrupt_ends_make_that_keeps_going(world, operator, ns, trap):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "make") as shell:
+        line = run_line(world, ns, trap + UNTIL_TOLD).replace("$", "$$")
+        (shell.folder / "Makefile").write_text(f"all: first second\nfirst:\n\t{line}second:\n\ttouch second\n")
+        shell.types("MAKEFLAGS= make -k -C $D\n")
+        shell.file("pid")
+        shell.types("\x03echo code=$?\n")
+        shell.shows(r"code=130\r?\n")
+        assert not (shell.folder / "second").exists() and world.api.list(ns, "permits") == []
+
+
+def test_a_program_below_a_script_gets_no_sigterm_after_an_interrupt(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "below") as shell:
+        # The program takes longer than --leftover-grace, and the script does not wait for it.
+        program = f"trap 'sleep 2.5; echo saved > $D/saved; exit' INT; {UNTIL_TOLD}"
+        shell.types(run_line(world, ns, f"env --default-signal=INT sh -c {shlex.quote(program)} & wait"))
+        shell.file("pid")
+        shell.types("\x03echo code=$?\n")
+        shell.shows(r"code=130\r?\n")
+        assert (shell.folder / "saved").exists()
+
+
+def test_a_pager_gets_its_keys_after_the_command_has_prompted(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    with shell_for(world, ns, "pager") as shell:
+        prompts = "echo $$ > $D/pid; read word < /dev/tty; echo $word; while [ ! -e $D/key ]; do sleep 0.02; done; read word < /dev/tty; echo $word"
+        pager = "read first; echo $first > $D/first; read key < /dev/tty; echo $key > $D/key; cat > $D/rest"
+        shell.types(run_line(world, ns, prompts, behind=f" | sh -c '{pager}'"))
+        shell.file("pid")
+        for typed, name in (("secret\n", "first"), ("q\n", "key"), ("again\n", "rest")):
+            shell.types(typed)
+            assert shell.file(name) == typed
+        shell.types("echo code=$?\n")
+        shell.shows(r"code=0\r?\n")
+        assert "Stopped" not in shell.shown and world.api.list(ns, "permits") == []
 
 
 @pytest.mark.root

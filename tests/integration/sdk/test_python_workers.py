@@ -5,6 +5,7 @@ import signal
 import socket
 
 import pytest
+from harness.command import Command
 from harness.python_sdk import PATIENCE, Stage
 from harness.world import ROOT, Client, wait_for
 
@@ -38,6 +39,20 @@ app = celery.Celery(broker="memory://")
 task = app.task(work)
 celery.signals.worker_ready.connect(lambda **_: [task.delay(name) for name in "ab"], weak=False)
 """
+DRAINED = """
+import celery, celery.signals, pathlib, time
+app = celery.Celery(broker="memory://")
+
+@app.task
+def work():
+    pathlib.Path("began").write_text("yes")
+    while not pathlib.Path("go").exists():
+        time.sleep(0.05)
+    pathlib.Path("finished").touch()
+
+celery.signals.worker_ready.connect(lambda **_: work.delay(), weak=False)
+celery.signals.worker_shutting_down.connect(lambda **_: pathlib.Path("draining").write_text("yes"), weak=False)
+"""
 THREADS = """
 import threading
 for name in "ab":
@@ -48,8 +63,12 @@ PATCHES = {"eventlet": "import eventlet; eventlet.monkey_patch()\n", "gevent": "
 
 
 @pytest.fixture
-def serve(world, ns, operator, monkeypatch):
-    python = world.run(str(ROOT / "packaging/setup"), "--python-workers", timeout=600).stdout.strip()
+def python(world):
+    return world.run(str(ROOT / "packaging/setup"), "--python-workers", timeout=600).stdout.strip()
+
+
+@pytest.fixture
+def serve(world, ns, operator, monkeypatch, python):
     stage = Stage(world, ns, monkeypatch)
     lease, rate = stage.lease("l"), stage.rate_limit("r", limit=100, burst=10)
     stage.barrier("b", expected=2)
@@ -80,6 +99,19 @@ def test_workers_of_uwsgi_hold_claims(serve):
 @pytest.mark.parametrize("pool", ["prefork", *PATCHES])
 def test_workers_of_celery_hold_claims(serve, pool):
     serve(APP + CELERY, "-m", "celery", "--app", "app", "worker", "--concurrency", "2", "--pool", pool)
+
+
+def test_celery_finishes_its_task_at_sigterm_with_single_child(world, ns, operator, python):
+    assert world.kondctl("lease", "create", "l", "-n", ns).returncode == 0
+    (world.dir / "drained.py").write_text(DRAINED)
+    worker = ("sh", "-c", 'cd $D && exec "$0" -m celery --app drained worker --concurrency 2', python)
+    with Command(world, ns, "l", "--single-child", kind="lease", words=worker, env={"PYTHONPATH": str(world.dir)}) as command:
+        command.wait_for("began", timeout=PATIENCE)
+        command.signal(signal.SIGTERM)
+        command.wait_for("draining")
+        command.touch("go")
+        command.end(0, PATIENCE)
+        assert (command.folder / "finished").exists()
 
 
 @pytest.mark.parametrize("library", PATCHES)

@@ -22,6 +22,7 @@ konductor_test(NAME unit_kondctl_claim
     orphans_test.cpp
     progress_test.cpp
     remote_join_test.cpp
+    run_leftovers_test.cpp
     run_machine_test.cpp
     same_holder_test.cpp
     shared_watch_test.cpp

@@ -31,8 +31,6 @@ using namespace kube;
 
 using std::chrono::milliseconds;
 
-void nothing() {}
-
 /// Blocks until it has ended; it is still to be collected.
 void await_end(pid_t pid) {
   siginfo_t seen{};
@@ -56,7 +54,7 @@ CommandEnd end_of(const std::vector<std::string>& words, const std::vector<std::
   EXPECT_TRUE(started) << words.front();
   if (!started) return {};
   await_end(pid);
-  const auto end = command.look(nothing);
+  const auto end = command.look();
   EXPECT_TRUE(end);
   return end.value_or(CommandEnd{});
 }
@@ -87,23 +85,25 @@ TEST(CommandGroup, inherits_what_is_ignored_and_nothing_that_was_opened_later) {
   const std::string script = "test ! -e /proc/$$/fd/" + std::to_string(fileno(later)) + " && kill -PIPE $$; exit 1";
   ASSERT_TRUE(command.start({"sh", "-c", script}, {}, [&pid](pid_t group) { pid = group; }));
   await_end(pid);
-  EXPECT_EQ(command.look(nothing)->signal, SIGPIPE);
+  EXPECT_EQ(command.look()->signal, SIGPIPE);
   std::fclose(later);
   std::signal(SIGPIPE, SIG_DFL);
 }
 
-TEST(CommandGroup, kills_what_is_left_in_the_group) {
+TEST(CommandGroup, signals_what_is_left_in_the_group_until_that_is_empty) {
   prctl(PR_SET_CHILD_SUBREAPER, 1);  // what is left becomes ours, so that its end can be awaited
   CommandGroup command;
   pid_t pid = 0;
   ASSERT_TRUE(command.start({"sh", "-c", "sleep 1000 & exit 3"}, {}, [&pid](pid_t group) { pid = group; }));
   await_end(pid);
-  bool before = false;
-  const auto end = command.look([&] { before = kill(pid, 0) == 0; });
-  EXPECT_EQ(end->code, 3);
-  EXPECT_TRUE(before) << "said while the number was still its own";
-  EXPECT_GT(waitpid(-pid, nullptr, 0), 0);
-  EXPECT_FALSE(command.has_remains());
+  EXPECT_EQ(command.look()->code, 3);
+  EXPECT_FALSE(command.forget_if_empty());
+  command.signal(SIGKILL, true);
+  command.signal(SIGTERM);
+  int status = 0;
+  EXPECT_GT(waitpid(-pid, &status, 0), 0);
+  EXPECT_EQ(WTERMSIG(status), SIGTERM) << "a signal for the first process reaches no other";
+  EXPECT_TRUE(command.forget_if_empty());
   prctl(PR_SET_CHILD_SUBREAPER, 0);
 }
 
@@ -119,7 +119,7 @@ TEST(GroupGuard, kills_the_group_at_the_time_that_it_was_told_last) {
   (*guard)->kill_at(at);
   await_end(pid);
   EXPECT_GE(mono_now(), at);
-  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+  EXPECT_EQ(command.look()->signal, SIGKILL);
 }
 
 TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
@@ -133,7 +133,7 @@ TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
   }));
   guard->reset();
   await_end(pid);
-  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+  EXPECT_EQ(command.look()->signal, SIGKILL);
 }
 
 /// Returns the signal that ends a process group with this environment, if it gets SIGTERM after the guard has acted.
@@ -151,7 +151,7 @@ int signal_for_other_group(const std::function<std::string(const std::string&)>&
   other.signal(SIGTERM);
   other.signal(SIGCONT);
   await_end(other.pid());
-  return other.look(nothing)->signal;
+  return other.look()->signal;
 }
 
 TEST(GroupGuard, kills_other_groups_only_if_they_have_its_variable) {
@@ -184,7 +184,7 @@ TEST(GroupGuard, keeps_its_deadline_without_a_timer) {
   guard->kill_at(at);
   await_end(pid);
   EXPECT_GE(mono_now(), at);
-  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+  EXPECT_EQ(command.look()->signal, SIGKILL);
 }
 
 TEST(GroupGuard, kills_nothing_once_it_is_done) {
@@ -200,7 +200,7 @@ TEST(GroupGuard, kills_nothing_once_it_is_done) {
   EXPECT_EQ(kill(pid, 0), 0);
   command.signal(SIGTERM);
   await_end(pid);
-  EXPECT_EQ(command.look(nothing)->signal, SIGTERM) << "not by the guard";
+  EXPECT_EQ(command.look()->signal, SIGTERM) << "not by the guard";
 }
 
 TEST(GroupGuard, is_started_again_where_somebody_killed_it) {
@@ -216,7 +216,7 @@ TEST(GroupGuard, is_started_again_where_somebody_killed_it) {
   EXPECT_NE((*guard)->pid(), first);
   (*guard)->kill_at(mono_now() + milliseconds{10});
   await_end(pid);
-  EXPECT_EQ(command.look(nothing)->signal, SIGKILL);
+  EXPECT_EQ(command.look()->signal, SIGKILL);
 }
 
 TEST(NameLock, gives_a_name_to_one_at_a_time) {

@@ -1,0 +1,119 @@
+#include "kondctl/os/foreground.hpp"
+
+#include "kondctl/os/inheritance.hpp"
+
+#include <csignal>
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+/// The terminal sends these to a whole background group, when one of its processes uses the terminal.
+sigset_t request_signals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGTTIN);
+  sigaddset(&signals, SIGTTOU);
+  return signals;
+}
+
+// Runs in a child whose signals are all blocked, while the parent may have other threads.
+[[noreturn]] void await_interrupt(pid_t parent) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != parent) _exit(0);
+  prctl(PR_SET_NAME, "run-sentinel");
+  close_files_from(0);
+  sigset_t others;
+  sigfillset(&others);
+  if (std::signal(SIGINT, SIG_DFL) != SIG_IGN) sigdelset(&others, SIGINT);
+  while (true) sigsuspend(&others);  // NOLINT(concurrency-mt-unsafe): the child has one thread
+}
+
+pid_t start_sentinel(pid_t group) {
+  sigset_t all;
+  sigset_t mask;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &mask);
+  const pid_t parent = getpid();
+  const pid_t child = fork();
+  if (child == 0) await_interrupt(parent);
+  pthread_sigmask(SIG_SETMASK, &mask, nullptr);
+  if (child > 0) setpgid(child, group);
+  return child;
+}
+
+}  // namespace
+
+Foreground::Foreground() : terminal_(open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)) {}
+
+Foreground::~Foreground() {
+  end_sentinel();
+  if (terminal_ >= 0) close(terminal_);
+}
+
+bool Foreground::is_ours() const {
+  return terminal_ >= 0 && tcgetpgrp(terminal_) == getpgrp();
+}
+
+bool Foreground::is_free() const {
+  return !is_shared_ && is_ours() && isatty(STDIN_FILENO) != 0 && isatty(STDOUT_FILENO) != 0;
+}
+
+void Foreground::lend(pid_t group) {
+  // From now on our group is in the background. Ignored, these signals suspend neither us nor a credential plugin.
+  // Blocked as well, they stay pending for open_requests().
+  const sigset_t requests = request_signals();
+  std::signal(SIGTTIN, SIG_IGN);
+  std::signal(SIGTTOU, SIG_IGN);
+  pthread_sigmask(SIG_BLOCK, &requests, nullptr);
+  if (sentinel_ < 0) sentinel_ = start_sentinel(group);
+  borrower_ = group;
+  tcsetpgrp(terminal_, group);
+}
+
+void Foreground::take_back() {
+  if (std::exchange(borrower_, -1) > 0) tcsetpgrp(terminal_, getpgrp());
+}
+
+int Foreground::open_requests() const {
+  const sigset_t requests = request_signals();
+  return terminal_ < 0 ? -1 : signalfd(-1, &requests, SFD_CLOEXEC | SFD_NONBLOCK);
+}
+
+void Foreground::serve_request(int file) {
+  bool is_requested = false;
+  for (signalfd_siginfo request{}; read(file, &request, sizeof request) > 0;) is_requested = true;
+  if (!is_requested) return;
+  is_shared_ = true;
+  // If the signal has suspended a script that runs us, its shell may have taken the foreground already.
+  if (tcgetpgrp(terminal_) != borrower_) borrower_ = -1;
+  take_back();
+  if (is_ours()) kill(0, SIGCONT);
+}
+
+bool Foreground::poll_interrupt() {
+  collect_sentinel(WNOHANG);
+  return std::exchange(is_interrupted_, false);
+}
+
+void Foreground::end_sentinel() {
+  if (sentinel_ < 0) return;
+  kill(sentinel_, SIGKILL);
+  collect_sentinel(0);
+}
+
+void Foreground::collect_sentinel(int flags) {
+  if (sentinel_ < 0) return;
+  int status = 0;
+  if (TEMP_FAILURE_RETRY(waitpid(sentinel_, &status, flags)) == 0) return;
+  sentinel_ = -1;
+  is_interrupted_ = is_interrupted_ || (WIFSIGNALED(status) && WTERMSIG(status) == SIGINT);
+}
+
+}  // namespace konductor::kondctl

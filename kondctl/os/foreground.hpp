@@ -1,0 +1,49 @@
+#pragma once
+
+#include <sys/types.h>
+
+namespace konductor::kondctl {
+
+/// Lends the foreground of our terminal to a command's process group, and takes it back. Only the foreground group
+/// may read from the terminal, and only it gets Ctrl-C and Ctrl-Z.
+class Foreground {
+ public:
+  Foreground();
+  ~Foreground();
+  Foreground(const Foreground&) = delete;
+  Foreground& operator=(const Foreground&) = delete;
+
+  [[nodiscard]] bool has_terminal() const { return terminal_ >= 0; }
+  [[nodiscard]] bool is_ours() const;
+  [[nodiscard]] bool is_lent() const { return borrower_ > 0; }
+  /// Returns whether the command may have the foreground before it asks. In a pipeline, other processes of our group
+  /// may read from the terminal.
+  [[nodiscard]] bool is_free() const;
+
+  void lend(pid_t group);
+  void take_back();
+
+  /// Returns a file that gets readable when the terminal suspends a process of our own group, or -1. The caller
+  /// closes it.
+  [[nodiscard]] int open_requests() const;
+  /// Call this when that file is readable. Gives the foreground to such a process, such as the pager behind us.
+  void serve_request(int file);
+
+  /// A sentinel process in the command's group dies at Ctrl-C, which the command itself may handle. Call this after
+  /// SIGCHLD. Returns true once after such a death.
+  [[nodiscard]] bool poll_interrupt();
+  /// Ends the sentinel: before we send SIGINT ourselves, and before the group must be empty.
+  void end_sentinel();
+  [[nodiscard]] pid_t sentinel() const { return sentinel_; }
+
+ private:
+  void collect_sentinel(int flags);
+
+  int terminal_ = -1;  // -1: this process has no terminal
+  pid_t borrower_ = -1;
+  bool is_shared_ = false;  // another process of our group has used the terminal
+  pid_t sentinel_ = -1;
+  bool is_interrupted_ = false;  // until poll_interrupt() has returned it
+};
+
+}  // namespace konductor::kondctl

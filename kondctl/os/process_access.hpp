@@ -1,0 +1,23 @@
+#pragma once
+
+#include <sys/types.h>
+
+namespace konductor::kondctl {
+
+/// Lets this thread read /proc/PID of a process that has changed from root to another user, as after gosu. Root in a
+/// container lacks CAP_SYS_PTRACE, so Linux compares its file system user with that of the process. This object takes
+/// on that user while it lives. It does nothing unless we are root, and is safe after fork().
+class ProcessAccess {
+ public:
+  /// `directory` is /proc/PID, opened.
+  explicit ProcessAccess(int directory) noexcept;
+  ~ProcessAccess();
+  ProcessAccess(const ProcessAccess&) = delete;
+  ProcessAccess& operator=(const ProcessAccess&) = delete;
+
+ private:
+  bool has_changed_user_ = false;
+  int parent_death_signal_ = 0;  // Linux clears it at each change of the user
+};
+
+}  // namespace konductor::kondctl

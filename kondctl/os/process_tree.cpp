@@ -1,0 +1,169 @@
+#include "kondctl/os/process_tree.hpp"
+
+#include "kondctl/os/group_guard.hpp"
+#include "kondctl/os/process_access.hpp"
+#include "kube/os/child_process.hpp"
+#include "kube/os/environment.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <fcntl.h>
+#include <filesystem>
+#include <fmt/format.h>
+#include <iterator>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace konductor::kondctl {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns nothing if the directory is gone, or belongs to another user.
+std::vector<fs::path> entries_of(const std::string& directory) {
+  std::vector<fs::path> entries;
+  std::error_code error;
+  for (fs::directory_iterator entry(directory, error); !error && entry != fs::end(entry); entry.increment(error))
+    entries.push_back(entry->path());
+  return entries;
+}
+
+std::optional<std::vector<pid_t>> children_of_thread(const std::string& directory) {
+  auto text = kube::read_file(directory + "/children");
+  if (!text) return std::nullopt;
+  std::istringstream children(std::move(*text));
+  return std::vector<pid_t>{std::istream_iterator<pid_t>(children), {}};
+}
+
+/// Our first thread starts the command, and gets the orphans. Returns nothing without /proc, and with the /proc of
+/// another PID namespace.
+std::optional<std::vector<pid_t>> own_children() {
+  return children_of_thread(fmt::format("/proc/self/task/{}", getpid()));
+}
+
+std::vector<pid_t> children_of(pid_t process) {
+  std::vector<pid_t> children;
+  for (const fs::path& thread : entries_of(fmt::format("/proc/{}/task", process)))
+    std::ranges::copy(children_of_thread(thread).value_or(std::vector<pid_t>{}), std::back_inserter(children));
+  return children;
+}
+
+/// Returns the inode of the pipe behind a link of /proc/PID/fd, or 0. The link's mode says how the pipe was opened.
+std::uint64_t pipe_behind(const fs::path& link, mode_t mode) {
+  struct stat status{};
+  if (lstat(link.c_str(), &status) != 0 || (status.st_mode & (S_IRUSR | S_IWUSR)) != mode) return 0;
+  return stat(link.c_str(), &status) == 0 && S_ISFIFO(status.st_mode) ? status.st_ino : 0;
+}
+
+/// An unnamed pipe counts only as standard input: servers read such pipes from themselves and from their children.
+std::uint64_t input_of(const std::string& directory, const std::set<std::uint64_t>& inherited) {
+  for (const fs::path& link : entries_of(directory + "/fd")) {
+    std::error_code error;
+    if (link.filename() != "0" && !fs::read_symlink(link, error).is_absolute()) continue;
+    if (const std::uint64_t pipe = pipe_behind(link, S_IRUSR); pipe != 0 && !inherited.contains(pipe)) return pipe;
+  }
+  return 0;
+}
+
+std::set<std::uint64_t> own_pipes() {
+  std::set<std::uint64_t> pipes;
+  for (const fs::path& link : entries_of("/proc/self/fd")) pipes.insert(pipe_behind(link, S_IRUSR));
+  return pipes;
+}
+
+/// Fills in what /proc shows. The process stays in the work if that is nothing: no permission does not mean gone.
+void inspect(WorkProcess& process, const std::set<std::uint64_t>& inherited) {
+  const std::string directory = fmt::format("/proc/{}", process.pid);
+  const int opened = open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const ProcessAccess access(opened);
+  if (opened >= 0) close(opened);
+  if (const auto text = kube::read_file(directory + "/stat")) parse_process_stat(*text, process);
+  process.input = input_of(directory, inherited);
+  process.output = pipe_behind(directory + "/fd/1", S_IWUSR);
+}
+
+/// The guard of a `run` inside the command ends by itself, and so does a `hold --stdio`.
+bool is_ours(const WorkProcess& daemon) {
+  std::array<char, 16> own_name{};
+  prctl(PR_GET_NAME, own_name.data());
+  return daemon.name == guard_name || daemon.name == own_name.data();
+}
+
+}  // namespace
+
+void ProcessTree::adopt_orphans() {
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  older_groups_.insert(getpgrp());
+  for (std::vector<pid_t> left = own_children().value_or(std::vector<pid_t>{}); !left.empty();) {
+    const pid_t process = left.back();
+    left.pop_back();
+    older_groups_.insert(getpgid(process));
+    std::ranges::copy(children_of(process), std::back_inserter(left));
+  }
+}
+
+ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pid_t>& own) const {
+  auto children = own_children();
+  if (!children) {
+    const int refusal = kill(-command_group, 0) == 0 ? 0 : errno;
+    if (refusal == ESRCH) return {};
+    return {{{.pid = -command_group, .group = command_group, .is_in_command_group = true, .may_signal = refusal == 0}},
+            {}};
+  }
+  while (true) {
+    Listing listing = walk(*children, command_group, own);
+    if (!listing.work.empty()) return listing;
+    // The children of a process that has ended during the walk are ours by now.
+    const auto walked = std::exchange(children, own_children());
+    if (!children || children == walked) return listing;
+  }
+}
+
+ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t command_group,
+                                       const std::vector<pid_t>& own) const {
+  std::erase_if(children, [&](pid_t child) {
+    const pid_t group = getpgid(child);
+    const bool is_foreign = older_groups_.contains(group) || kube::ChildProcess::awaits(group);
+    return std::ranges::count(own, child) > 0 || (is_foreign && group != command_group);
+  });
+  Listing listing;
+  if (children.empty()) return listing;
+  const std::set<std::uint64_t> inherited = own_pipes();
+  std::vector<std::pair<pid_t, pid_t>> queue;  // a process, and its parent
+  for (const pid_t child : children) queue.emplace_back(child, getpid());
+  for (std::size_t next = 0; next < queue.size(); ++next) {
+    const auto [pid, parent] = queue[next];
+    WorkProcess process{.pid = pid, .parent = parent, .group = getpgid(pid)};
+    const pid_t session = getsid(pid);
+    const bool is_daemon = session != getsid(0);
+    if (process.group <= 0 || session < 0) continue;
+    for (const pid_t child : children_of(pid)) queue.emplace_back(child, pid);
+    if (is_daemon ? parent != getpid() : process.group == getpgrp()) continue;
+    process.is_in_command_group = process.group == command_group;
+    process.may_signal = kill(pid, 0) == 0 || errno != EPERM;
+    inspect(process, inherited);
+    if (process.is_zombie || (is_daemon && is_ours(process))) continue;
+    (is_daemon ? listing.daemons : listing.work).push_back(std::move(process));
+  }
+  return listing;
+}
+
+void collect_orphans(const std::vector<pid_t>& but) {
+  while (true) {
+    siginfo_t seen{};
+    if (waitid(P_ALL, 0, &seen, WEXITED | WNOHANG | WNOWAIT) != 0 || seen.si_pid == 0) return;
+    if (std::ranges::find(but, seen.si_pid) != but.end() || kube::ChildProcess::awaits(seen.si_pid)) return;
+    waitid(P_PID, static_cast<id_t>(seen.si_pid), &seen, WEXITED | WNOHANG);
+  }
+}
+
+}  // namespace konductor::kondctl
