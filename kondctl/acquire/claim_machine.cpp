@@ -43,6 +43,14 @@ bool was_lost(const core::Claim& claim) {
   return claim.status.token != 0 && (phase == core::Phase::expired || phase == core::Phase::revoked);
 }
 
+constexpr const char* truncate_path = "spec.truncate";
+
+/// Returns whether the kind has denied a claim for its length, and can accept it with the longest time that it allows.
+bool is_truncatable(const core::Claim& claim, const core::KindDeclaration& kind) {
+  return claim.status.phase == core::Phase::denied && claim.status.reason.ends_with("TooLong") &&
+         std::ranges::count(kind.claim_fields, truncate_path, &core::FieldDeclaration::path) > 0;
+}
+
 /// Decides how an existing claim with the wished name can be used.
 ExistingClaim judge(const json& object, const ClaimSnapshot& view, const ClaimWish& wish) {
   using Use = ExistingClaim::Use;
@@ -125,6 +133,7 @@ class ClaimMachine::Impl {
   Withdrawal withdrawal_;
   // Only with counts_once, after a create without an answer: when the operator may have granted and deleted the claim.
   std::optional<MonoTime> trace_gone_at_;
+  std::optional<ClaimOutcome> too_long_;  // the denial after which the machine has asked again with spec.truncate
   bool said_silent_ = false;
   bool was_signalled_ = false;
 };
@@ -280,6 +289,15 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
 }
 
 void ClaimMachine::Impl::advance(GrantWait::Next next) {
+  ClaimWish& wish = context_.wish;
+  const auto* given_up = std::get_if<GrantWait::GiveUp>(&next);
+  const auto* verdict = given_up != nullptr ? &given_up->verdict : std::get_if<ClaimOutcome>(&next);
+  // Only this second claim has the field, because CRDs and operators of earlier releases refuse it.
+  if (verdict != nullptr && wish.may_truncate && !too_long_ && is_truncatable(waiting_.view().claim, *wish.kind)) {
+    too_long_ = *verdict;
+    wish.fields.push_back({truncate_path, "true"});
+    next = GrantWait::AskAgain{};
+  }
   if (std::holds_alternative<GrantWait::AskAgain>(next)) {
     waiting_.end();
     stage_ = Stage::establishing;
@@ -400,6 +418,11 @@ void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
 
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   stage_ = Stage::finished;
+  if (too_long_ && !was_signalled_) {
+    too_long_->message += outcome.grant ? "; the longest allowed time was accepted instead"
+                                        : "; the request for the longest allowed time failed too: " + outcome.message;
+    outcome = std::move(*too_long_);
+  }
   if (outcome.grant) outcome.grant->claim = context_.wish.claim.name;
   if (outcome.grant && !outcome.grant->is_used_up && waiting_.was_found_holding() && !context_.wish.is_exclusive)
     context_.note(shared_claim_warning(context_.wish));

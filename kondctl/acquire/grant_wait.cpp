@@ -29,6 +29,7 @@ GrantWait::GrantWait(ClaimContext& context)
 GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
   using Origin = EstablishedClaim::Origin;
   claim_ = {};
+  is_refused_ = false;
   claim_.view = claim.view;
   claim_.created_after = claim.origin == Origin::created ? sent : context_.started;
   if (claim.origin == Origin::created) claim_.not_granted_at = sent;

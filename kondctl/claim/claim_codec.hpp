@@ -35,7 +35,8 @@ struct PodReference {
   std::string uid;
 };
 
-/// The claim that the user wants. After the first request is sent, only its name, user, intent and work can change.
+/// The claim that the user wants. After the first request is sent, only its name, user, intent and work can change,
+/// and spec.truncate can join its fields.
 struct ClaimWish {
   const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
@@ -58,6 +59,7 @@ struct ClaimWish {
   bool starts_work = true;    // false: the grant itself is all that the user wants, so it cannot come too late
   bool counts_once = false;   // it reports spent units, so no second claim may follow one that was perhaps granted
   bool leaves_denial = true;  // a claim that does not wait stays after its denial, so that `status` can show why
+  bool may_truncate = false;  // after a denial for a time that is too long, it asks again with spec.truncate
   // From flags and fixed values of the command; paths start at the claim's root.
   std::vector<core::FixedValue> fields;
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits

@@ -94,7 +94,8 @@ Result<bool> resolve_retry_after(Invocation& invocation, kube::WallTime now) {
   }
   if (*delay == kube::Duration{0}) return false;
   const kube::Duration rounded = std::chrono::ceil<std::chrono::milliseconds>(*delay);
-  const auto value = parse_declared_flag(*flag, kube::to_string(std::max(rounded, kube::Duration{flag->minimum})));
+  const kube::Duration allowed = std::clamp(rounded, kube::Duration{flag->minimum}, kube::Duration{flag->maximum});
+  const auto value = parse_declared_flag(*flag, kube::to_string(allowed));
   if (!value) return value.error();
   invocation.fields.push_back({flag->path, *value});
   return true;

@@ -155,6 +155,7 @@ ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
   wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
   wish.counts_once = !wish.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
   wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
+  wish.may_truncate = invocation.claim.retry_after.has_value();
   wish.fields = invocation.fields;
   wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   wish.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));

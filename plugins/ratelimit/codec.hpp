@@ -46,6 +46,7 @@ struct State {
 inline constexpr std::size_t key_field = 0;
 inline constexpr std::size_t pause_field = 1;
 inline constexpr std::size_t charge_field = 2;
+inline constexpr std::size_t truncate_field = 3;
 
 /// Returns false for a pause and for a charge. Neither waits in line.
 inline bool takes_units(const plugin::Claim& claim) {

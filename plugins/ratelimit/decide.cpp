@@ -41,7 +41,7 @@ bool refuse(const Claim& claim, const Spec& spec, const Sink& sink) {
     return deny("ChargeNotAllowed", "no claim may charge the rate limit; to allow that, set spec.maxDebt (--max-debt)");
   if (pause && spec.max_pause == 0)
     return deny("PauseNotAllowed", "no claim may pause the rate limit; to allow that, set spec.maxPause (--max-pause)");
-  if (pause > spec.max_pause)
+  if (pause > spec.max_pause && !claim.boolean(truncate_field).value_or(false))
     return deny("PauseTooLong", "a pause may last at most " + spec.max_pause_text +
                                     "; ask for a shorter one, or raise spec.maxPause (--max-pause)");
   if (takes_units(claim) && was_accepted(claim)) return false;
@@ -96,7 +96,8 @@ class Round {
     }
     const auto key = key_of(claim, spec_);
     if (const auto pause = claim.duration(pause_field)) {
-      if ((!key || has_room(claim, *key)) && grant(claim)) buckets_.pause(key, std::max(*pause, shortest_pause));
+      if ((!key || has_room(claim, *key)) && grant(claim))
+        buckets_.pause(key, std::clamp(*pause, shortest_pause, spec_.max_pause));
       return;
     }
     if (const auto units = claim.integer(charge_field)) {

@@ -136,11 +136,13 @@ constexpr std::string_view claim_schema = R"json({
       "x-kubernetes-validations": [{
         "rule": "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1ms') && duration(self) <= duration('744h')",
         "message": "pause is a duration from 1ms to 744h, such as 30s"}],
-      "description": "pause is a duration of at most the RateLimit's maxPause. A claim with it takes no units. From its grant on, the RateLimit grants nothing for so long; with key, nothing to that key. It cannot be changed."}}})json";
+      "description": "pause is a duration of at most the RateLimit's maxPause. A claim with it takes no units. From its grant on, the RateLimit grants nothing for so long; with key, nothing to that key. It cannot be changed."},
+    "truncate": {"type": "boolean",
+      "description": "truncate shortens a pause above the RateLimit's maxPause to maxPause. It cannot be changed. Default: such a claim is denied with PauseTooLong."}}})json";
 
-constexpr konductor_field claim_fields[] = {field("spec.key", KONDUCTOR_STRING),
-                                            field("spec.pause", KONDUCTOR_DURATION),
-                                            field("spec.charge", KONDUCTOR_INTEGER)};
+constexpr konductor_field claim_fields[] = {
+    field("spec.key", KONDUCTOR_STRING), field("spec.pause", KONDUCTOR_DURATION),
+    field("spec.charge", KONDUCTOR_INTEGER), field("spec.truncate", KONDUCTOR_BOOLEAN)};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -177,4 +179,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.6.0", 4, &konductor::ratelimit::ratelimit);
+KONDUCTOR_PLUGIN("ratelimit", "0.7.0", 4, &konductor::ratelimit::ratelimit);

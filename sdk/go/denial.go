@@ -64,7 +64,9 @@ func RetryAfter(err error) (after time.Duration, ok bool) {
 }
 
 // exceedsLimit reports whether a claim asked for more than the primitive ever grants at once.
-func exceedsLimit(err error) bool {
+func exceedsLimit(err error) bool { return isDeniedFor(err, "ExceedsLimit") }
+
+func isDeniedFor(err error, reason string) bool {
 	var d denial
-	return errors.As(err, &d) && d.why.Reason == "ExceedsLimit"
+	return errors.As(err, &d) && d.why.Reason == reason
 }

@@ -77,7 +77,23 @@ func (l RateLimit) take(ctx context.Context, n int, wait bool) error {
 	return line.take(ctx, n, wait)
 }
 
-const largestCharge = 1_000_000_000
+const (
+	largestCharge = 1_000_000_000
+	largestPause  = 744 * time.Hour // no spec.maxPause is longer
+)
+
+// outlast returns the context for a report of what has happened already. It ends only some time after ctx.
+func outlast(ctx context.Context) (context.Context, context.CancelFunc) {
+	longer, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		select {
+		case <-longer.Done():
+		case <-time.After(patience):
+			cancel(fmt.Errorf("%w within %v: %w", ErrNoAnswer, patience, context.Cause(ctx)))
+		}
+	})
+	return longer, func() { stop(); cancel(nil) }
+}
 
 // Charge counts n units that the work has already spent, such as the tokens of an answer. It does not wait for the
 // rate, but may put it into debt, which later callers wait for. Units that clients have drawn stay valid.
@@ -85,7 +101,10 @@ const largestCharge = 1_000_000_000
 // remainder is the larger rest. If n is 0, Charge does nothing.
 //
 // Charge returns [ErrRefused] if n is negative, or if the RateLimit has no spec.maxDebt. It waits ten seconds for the
-// operator's answer, or longer by [WithWaitTimeout]. If that time or ctx ends, the units were counted once or not at all.
+// operator's answer, or longer by [WithWaitTimeout]. If that time ends, the units were counted once or not at all.
+//
+// The units are spent, so Charge also counts them if ctx has ended, and then returns no error for that.
+// It continues for at most ten seconds after the end of ctx.
 func (l RateLimit) Charge(ctx context.Context, n int) (remainder int, err error) {
 	r := l.withField("charge", int64(n)).request(false)
 	if n < 0 || n > largestCharge {
@@ -97,6 +116,8 @@ func (l RateLimit) Charge(ctx context.Context, n int) (remainder int, err error)
 	if r.waitTimeout < patience { // a short wait for units must not lose charges
 		r.waitTimeout = 0
 	}
+	ctx, cancel := outlast(ctx)
+	defer cancel()
 	err = r.ask(ctx, func(_ context.Context, g grant) error {
 		g.stopWatching()
 		remainder = g.state.Status.Remainder
@@ -114,7 +135,14 @@ func (l RateLimit) Charge(ctx context.Context, n int) (remainder int, err error)
 // This client drops the units that it has drawn. Other clients use theirs for a second at most.
 // Pause returns [ErrRefused] if d is not positive, or if spec.maxPause of the RateLimit is absent or shorter.
 // It waits ten seconds for the operator's answer, and then returns [ErrNoAnswer].
+// Like [RateLimit.Charge], it continues after the end of ctx.
 func (l RateLimit) Pause(ctx context.Context, d time.Duration) error {
+	ctx, cancel := outlast(ctx)
+	defer cancel()
+	return l.pause(ctx, d)
+}
+
+func (l RateLimit) pause(ctx context.Context, d time.Duration) error {
 	r := l.withField("pause", max(d.Round(time.Millisecond), time.Second).String()).request(false)
 	if d <= 0 {
 		r.refuse(because(ErrRefused, "Pause needs a positive duration, not %v", d))
@@ -138,6 +166,7 @@ func (l RateLimit) Pause(ctx context.Context, d time.Duration) error {
 // PauseRetryAfter is [RateLimit.Pause] for the value of an HTTP header Retry-After: seconds, also with a fraction, or a
 // date, which it compares with this machine's clock. For 0 or a past date it does nothing.
 // It returns [ErrRefused] if the value is empty, or names no time.
+// For a time above spec.maxPause it pauses for spec.maxPause, and then returns [ErrRefused] too.
 func (l RateLimit) PauseRetryAfter(ctx context.Context, value string) error {
 	d, ok := parseRetryAfter(value, time.Now())
 	if !ok {
@@ -146,5 +175,17 @@ func (l RateLimit) PauseRetryAfter(ctx context.Context, value string) error {
 	if d == 0 {
 		return nil
 	}
-	return l.Pause(ctx, d)
+	ctx, cancel := outlast(ctx)
+	defer cancel()
+	d = min(d, largestPause)
+	err := l.pause(ctx, d)
+	if !isDeniedFor(err, "PauseTooLong") {
+		return err
+	}
+	// Only this second claim has the field, because CRDs and operators from before Konductor 0.6.0 refuse it.
+	l.primitive = l.withField("truncate", true)
+	if failed := l.pause(ctx, d); failed != nil {
+		return fmt.Errorf("%w; the pause for spec.maxPause failed too: %w", err, failed)
+	}
+	return fmt.Errorf("%w; it is paused for spec.maxPause instead", err)
 }

@@ -22,7 +22,7 @@ type claimSpec struct {
 	Permits, Count, Charge, Priority, Round int
 	Key, Mode, Participant                  string
 	Pause                                   metav1.Duration
-	Wait                                    bool
+	Wait, Truncate                          bool
 }
 
 func newClaim(o *object) *claim {

@@ -69,7 +69,7 @@ func (r rateRules) refusal(c *claim) verdict {
 		return cmp.Or(wrongKey(c, r.spec.PerKey > 0), excess(c, min(r.buckets(c)[0].burst, r.total.burst)))
 	case r.spec.MaxPause == 0:
 		return verdict{"PauseNotAllowed", "no claim may pause the rate limit; to allow that, set MaxPause"}
-	case pause > r.spec.MaxPause:
+	case pause > r.spec.MaxPause && !c.asks.Truncate:
 		return verdict{"PauseTooLong", fmt.Sprintf("a pause may last at most %v", r.spec.MaxPause)}
 	}
 	return wrongKey(c, r.spec.PerKey > 0 && c.asks.Key != "")
@@ -96,7 +96,7 @@ func (r rateRules) obstacle(c *claim, _ []*claim, now time.Time) *obstacle {
 func (r rateRules) grant(c *claim, _ []*claim, now time.Time) bool {
 	if pause := c.asks.Pause.Duration; pause > 0 {
 		b := r.buckets(c)[0]
-		b.pausedUntil = later(b.pausedUntil, now.Add(pause))
+		b.pausedUntil = later(b.pausedUntil, now.Add(min(pause, r.spec.MaxPause)))
 		return false
 	}
 	for _, b := range r.buckets(c) {

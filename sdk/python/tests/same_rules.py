@@ -382,6 +382,52 @@ def charge_fills_the_debt_of_its_key_and_of_the_total(stage):
 
 
 @case
+def only_a_header_above_max_pause_pauses_for_max_pause(stage):
+    stage.rate_limit("r", limit=1000, burst=9, per_key=1000, max_pause="1h")
+    for key, length in enumerate((7200, "2h", "7200", b"2h", "Fri, 31 Dec 9999 23:59:59 GMT")):
+        rate = kondctl.rate_limit("r", key=key)
+        with pytest.raises(kondctl.Refused, match="at most"):
+            asyncio.run(rate.pause_async(length)) if key % 2 else rate.pause(length)
+        if length in (7200, "2h"):
+            rate.take(blocking=False)
+            continue
+        with pytest.raises(kondctl.Busy) as busy:
+            rate.take(blocking=False)
+        assert busy.value.retry_after == pytest.approx(3600, abs=PATIENCE)
+
+
+def cancel_at_each_await(work):
+    """As a cancel scope of anyio does."""
+
+    async def main():
+        task = asyncio.ensure_future(work)
+        await asyncio.sleep(0)
+        while task.cancel():
+            await asyncio.sleep(0.001)
+
+    asyncio.run(main())
+
+
+@case
+def reports_outlast_a_repeated_cancellation(stage):
+    stage.rate_limit("r", limit=1, per="1h", burst=20, per_key=1, max_pause="5h", max_debt=10)
+    stage.barrier("b", expected=1)
+    stage.once("o")
+    charged, paused = (kondctl.rate_limit("r", key=key) for key in "ab")
+    cancel_at_each_await(charged.charge_async(3))
+    cancel_at_each_await(paused.pause_async("7200"))
+    cancel_at_each_await(kondctl.barrier("b").arrive_async("a", wait=False))
+    cancel_at_each_await(kondctl.once("o").acquire().release_async(succeeded=True))
+    for rate, hours in ((charged, 3), (paused, 2)):
+        with pytest.raises(kondctl.Busy) as busy:
+            rate.take(blocking=False)
+        assert round(busy.value.retry_after / 3600) == hours
+    kondctl.barrier("b").wait(timeout=PATIENCE)
+    with pytest.raises(kondctl.AlreadyDone):
+        enter(kondctl.once("o"))
+
+
+@case
 def charge_needs_max_debt_and_is_no_refund(stage):
     stage.rate_limit("r", limit=1, per="1h")
     rate = kondctl.rate_limit("r")

@@ -2,16 +2,20 @@
 
 import asyncio
 import email.utils
+import logging
 import pickle
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
+from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 import kondctl
 from kondctl.testing import Fake
+from kondctl.testing._queues import FakeRate
 
 PATIENCE = 60
 
@@ -203,6 +207,53 @@ def test_a_pause_also_stops_the_units_that_the_process_has_drawn(fake):
     for wrong in (None, "", "soon", False, float("nan")):
         with pytest.raises(kondctl.UsageError, match="a pause"):
             rate.pause(wrong)
+
+
+def test_a_header_pauses_with_a_kondctl_that_lacks_its_flag(fake, monkeypatch):
+    fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="1h")
+    ask = FakeRate._ask
+    monkeypatch.setattr(FakeRate, "_ask", lambda queue, player: (
+        player.fail(kondctl.UsageError, "unknown flag") if "retry-after" in player.command.flags else ask(queue, player)))
+    a, b = (kondctl.rate_limit("llm", key=key) for key in "ab")
+    a.pause("1800")
+    asyncio.run(b.pause_async("1800"))
+    for rate in (a, b):
+        with pytest.raises(kondctl.Busy):
+            rate.take(blocking=False)
+
+
+@pytest.mark.parametrize("max_debt", [9, None])
+def test_a_cancelled_charge_raises_only_after_its_answer(fake, monkeypatch, caplog, max_debt):
+    queue = fake.rate_limit("llm", limit=1, per="24h", burst=1, max_debt=max_debt)
+    ask, players = FakeRate._ask, []
+    monkeypatch.setattr(FakeRate, "_ask", lambda _, player: players.append(player))
+
+    async def main():
+        task = asyncio.ensure_future(kondctl.rate_limit("llm").charge_async(5))
+        for _ in range(5):
+            await asyncio.sleep(0)
+            assert task.cancel()
+        monkeypatch.undo()
+        with queue._lock:
+            ask(queue, *players)
+        with pytest.raises(asyncio.CancelledError):
+            await task
+
+    asyncio.run(main())
+    if max_debt:
+        assert_used_up()
+    assert ("no claim may charge" in caplog.text) == (max_debt is None)
+
+
+def test_the_manuals_pause_passes_a_missing_and_a_long_header(fake):
+    page = Path(__file__).parents[3] / "docs/sdk/python-rates.md"
+    example = page.read_text().partition("## Back off after a 429")[2].split("```")[1].removeprefix("python")
+    fake.rate_limit("llm", limit=1000, burst=9, per_key=1000, max_pause="1h")
+    for key, headers in enumerate(({}, {"Retry-After": "7200"})):
+        rate, response = kondctl.rate_limit("llm", key=key), SimpleNamespace(status_code=429, headers=headers)
+        exec(example, {"kondctl": kondctl, "logging": logging, "rate": rate, "response": response})  # noqa: S102
+        with pytest.raises(kondctl.Busy):
+            rate.take(blocking=False)
 
 
 def test_a_charge_leaves_the_units_that_the_process_has_drawn(fake, monkeypatch):

@@ -2,6 +2,7 @@
 import concurrent.futures
 import email.utils
 import json
+import re
 import sys
 import time
 
@@ -84,6 +85,16 @@ def test_a_pause_takes_the_value_of_retry_after(world, ns, operator):
     assert "pause 30m" in api.kondctl("pause", "--key=a", "--retry-after", " 1800.0\r").stdout
     api.kondctl("pause", "--key=b", "--retry-after", email.utils.formatdate(time.time() + 1800, usegmt=True))
     assert "paused its key" in api.kondctl("take", "--key=b", expect=3).stderr
+
+
+def test_only_a_retry_after_above_max_pause_pauses_for_max_pause(world, ns, operator):
+    api = Primitive(world, ns, RATE_LIMIT, "api").create(**KEYED, maxPause="1h")
+    for key, *flags in (("a", "--retry-after=7200"), ("b", "--retry-after=Fri, 31 Dec 9999 23:59:59 GMT", "--wait")):
+        said = api.kondctl("pause", f"--key={key}", *flags, expect=5).stderr
+        assert "at most 1h" in said and "accepted instead" in said, said
+        assert re.search(r"paused its key; try again in 3[56]\d\ds", api.kondctl("take", f"--key={key}", expect=3).stderr)
+    assert "instead" not in api.kondctl("pause", "--key=c", "--for=2h", expect=5).stderr
+    api.kondctl("take", "--key=c")
 
 
 def test_python_takes_with_a_key_and_pauses(world, ns, operator):

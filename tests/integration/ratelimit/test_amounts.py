@@ -4,7 +4,7 @@ import json
 import pytest
 from harness.kinds import RATE_LIMIT, phase
 from harness.primitive import Primitive
-from harness.releases import V0_4_0, Release, crds_as_before, needs_release
+from harness.releases import V0_4_0, V0_5_0, Release, crds_as_before, needs_release
 from harness.transitions import watched
 
 HOURLY = {"limit": 1, "per": "1h", "burst": 1}
@@ -48,6 +48,24 @@ def test_next_operator_publishes_the_recorded_remainders(world, ns):
         with world.operator():
             assert history.wait(lambda: len(published()) == 60, 120)
     assert published() == {100: 90} | {charge: charge for charge in range(101, 160)}
+
+
+@needs_release
+def test_retry_after_pauses_as_before_if_the_crd_or_the_operator_is_of_0_5_0(world):
+    def check(ns, cause):
+        rate = Primitive(world, ns, RATE_LIMIT).create(**HOURLY, maxPause="1h")
+        said = rate.kondctl("pause", "--retry-after=7200", expect=5).stderr
+        assert "at most 1h" in said and "failed too" in said and cause in said, said
+        rate.kondctl("pause", "--retry-after=1800")
+        assert "paused" in rate.kondctl("take", expect=3).stderr
+
+    release = Release(world, V0_5_0)
+    with world.operator(program=release.konductor, plugin_dir=release.plugins), world.namespace() as ns:
+        check(ns, "truncate")
+    with crds_as_before(world):
+        release.apply_manifests(release.plugins)
+        with world.operator(program=release.konductor, plugin_dir=release.plugins), world.namespace() as ns:
+            check(ns, "CRDs are older")
 
 
 @needs_release

@@ -24,6 +24,12 @@ USES = """
     kondctl.rate_limit("r").take()
     print(getattr(error_of(kondctl.rate_limit("r", blocking=False)), "retry_after", 0) > 3000)
 
+    try:
+        kondctl.rate_limit("paused").pause("1800")
+        print(type(error_of(kondctl.rate_limit("paused", blocking=False))).__name__)
+    except (AttributeError, kondctl.NotInstalled):
+        print("no pause")
+
     async def until_lost():
         async with kondctl.lease("l"):
             print("held")
@@ -50,9 +56,11 @@ def test_package_works_with_kondctl_of_another_release(world, ns, operator, monk
     stage.once("o")
     stage.barrier("b", expected=1)
     stage.rate_limit("r", limit=1, per="1h")
+    stage.rate_limit("paused", limit=1, per="1h", max_pause="1h")
+    paused_rate = "no pause" if commit == V0_3_0 else "Busy"
     has_retry_after = (previous, commit) != ("package", V0_3_0)
     with Program(USES) as program:
-        for line in (source / "kondctl", "item", "Busy Timeout", "ran None", has_retry_after, "held"):
+        for line in (source / "kondctl", "item", "Busy Timeout", "ran None", has_retry_after, paused_rate, "held"):
             program.says(str(line))
         lease.lose()
         said = program.end(1)

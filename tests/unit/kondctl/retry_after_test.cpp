@@ -57,7 +57,7 @@ TEST(RetryAfter, sets_the_field_of_the_other_flag_within_its_range) {
   EXPECT_EQ(rest_with({"--retry-after", "2.0001"}), R"(spec.rest="2.001s")");
   EXPECT_EQ(rest_with({"--retry-after", "0.001"}), R"(spec.rest="5ms")");
   EXPECT_EQ(rest_with({"--retry-after", "-1"}), "nothing");
-  EXPECT_THAT(rest_with({"--retry-after", "61"}), testing::HasSubstr("from 5ms to 1m"));
+  EXPECT_EQ(rest_with({"--retry-after", "61"}), R"(spec.rest="1m")");
   EXPECT_THAT(rest_with({"--retry-after", ""}), testing::HasSubstr("no such header, use --for"));
 }
 

@@ -108,6 +108,16 @@ TEST_F(RateLimitKeys, a_pause_comes_before_the_line_and_no_burst_follows_it) {
   EXPECT_EQ(resumed.look_again_at, world_.now + second / 10);
 }
 
+TEST_F(RateLimitKeys, truncate_shortens_only_a_pause_above_max_pause) {
+  const auto paused_until = [this](std::int64_t time, bool truncates) {
+    answer_to(ask("pause", "").set_number("spec.pause", time).set_number("spec.truncate", truncates ? 1 : 0));
+    return ratelimit::parse_state(world_.state).value().total.paused_until - world_.now;
+  };
+  EXPECT_EQ(paused_until(30 * second, true), 30 * second);
+  EXPECT_EQ(paused_until(3600 * second, false), 30 * second);
+  EXPECT_EQ(paused_until(3600 * second, true), 60 * second);
+}
+
 TEST_F(RateLimitKeys, a_pause_of_all_blames_no_key) {
   pause(30 * second);
   ask("waits", "a");

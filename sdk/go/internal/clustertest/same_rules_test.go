@@ -235,6 +235,37 @@ func TestPauseStopsOneKeyOrAll(t *testing.T) {
 	})
 }
 
+func TestOnlyAHeaderAboveMaxPausePausesForMaxPause(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Limit: 1000, Per: time.Second, Burst: 100, PerKey: 1000, MaxPause: time.Hour})
+		rate := client.RateLimit(w.name)
+		for key, header := range map[string]string{"number": "7200", "date": "Fri, 31 Dec 9999 23:59:59 GMT"} {
+			w.wantError(rate.Key(key).PauseRetryAfter(w.ctx, header), konductor.ErrRefused, "PauseTooLong")
+			w.wantRetryAfter(rate.Key(key).TryN(w.ctx, 1), time.Hour)
+		}
+		w.wantError(rate.Pause(w.ctx, 2*time.Hour), konductor.ErrRefused, "PauseTooLong")
+		w.must(rate.Key("free").TryN(w.ctx, 1))
+	})
+}
+
+func TestChargeAndPauseOutlastTheirContext(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		w.rateLimit(konductortest.RateLimitSpec{Limit: 1, Per: time.Hour, Burst: 20, PerKey: 1, MaxPause: 5 * time.Hour, MaxDebt: 10})
+		rate := client.RateLimit(w.name)
+		cancelled, cancel := context.WithCancel(w.ctx)
+		cancel()
+		expired, cancel := context.WithTimeout(w.ctx, 0)
+		defer cancel()
+		_, err := rate.Key("a").Charge(cancelled, 3)
+		w.must(err)
+		w.must(rate.Key("b").Pause(expired, 2*time.Hour))
+		w.must(rate.Key("c").PauseRetryAfter(cancelled, "3600"))
+		for key, hours := range map[string]time.Duration{"a": 3, "b": 2, "c": 1} {
+			w.wantRetryAfter(rate.Key(key).TryN(w.ctx, 1), hours*time.Hour)
+		}
+	})
+}
+
 func TestPauseDropsTheUnitsThatWereDrawn(t *testing.T) {
 	onBoth(t, func(w twin, client *konductor.Client) {
 		w.rateLimit(konductortest.RateLimitSpec{Limit: 100000, Per: time.Second, Burst: 10000, MaxPause: time.Hour})

@@ -81,6 +81,25 @@ class Call:
             await self.end_async()
             raise
 
+    async def outlast_cancellation(self) -> BaseException | None:
+        """Asks, and waits until `answer_async` need not. Returns a cancellation that has come meanwhile.
+
+        It uses no shielded task, because `asyncio.run` cancels that too. anyio repeats its cancellation at each await.
+        """
+        from asyncio import CancelledError
+
+        cancelled = None
+        try:
+            while not self._advance():
+                try:
+                    await self._wait_async(self._seconds_to_answer())
+                except CancelledError as error:
+                    cancelled, self._answer_by = error, min(self._answer_by, now() + _PATIENCE)
+        except BaseException:
+            self.close()
+            raise
+        return cancelled
+
     def loss(self) -> str | None:
         """Why the work must stop, or None. It looks at the clock itself, because kondctl may be frozen."""
         with self._lock:
@@ -262,10 +281,15 @@ class Call:
             self._child.give_up(kills=True)
 
 
-def run(command: Command) -> Event:
-    """For a verb that holds nothing."""
+def run(command: Command, fallback: Command | None = None) -> Event:
+    """For a verb that holds nothing. `fallback` is for a kondctl that lacks a flag of `command`."""
     call = Call(command)
-    answer = call.answer()
+    try:
+        answer = call.answer()
+    except UsageError:
+        if fallback is None:
+            raise
+        return run(fallback)
     call.end()
     return answer
 
@@ -274,4 +298,25 @@ async def run_async(command: Command) -> Event:
     call = Call(command)
     answer = await call.answer_async()
     await call.end_async()
+    return answer
+
+
+async def report_async(command: Command, fallback: Command | None = None) -> Event:
+    """As `run`, for what has happened already. A cancellation does not withdraw it, and is raised afterwards."""
+    call = Call(command)
+    cancelled = await call.outlast_cancellation()
+    try:
+        try:
+            answer = await call.answer_async()
+        except UsageError:
+            if fallback is None:
+                raise
+            answer = await report_async(fallback)
+        await call.end_async()
+    except Error as error:
+        if cancelled is None:
+            raise
+        log.warning("%s: `%s` has failed in a cancelled task: %s", command, command.verb, error)
+    if cancelled:
+        raise cancelled
     return answer

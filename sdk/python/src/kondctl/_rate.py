@@ -15,7 +15,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar, cast
 
 from . import _status
-from ._call import run, run_async
+from ._call import report_async, run
 from ._child import now
 from ._command import (
     Command,
@@ -25,6 +25,7 @@ from ._command import (
     KeyFunction,
     duration,
     refuse_unknown,
+    seconds_in,
 )
 from ._errors import Timeout, UsageError
 from ._keys import with_keys
@@ -39,6 +40,7 @@ R = TypeVar("R")
 
 _LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
 _LARGEST_CHARGE = 1_000_000_000
+_LONGEST_PAUSE = 744 * 3600.0  # seconds; no maxPause is longer
 
 
 @dataclass(frozen=True)
@@ -96,23 +98,30 @@ class RateLimit:
         return int(run(command).get("remainder", 0)) if count else 0
 
     async def charge_async(self, count: int, *, timeout: Duration | None = None) -> int:
+        """As `charge`. A cancellation is raised only after the answer, because the units are spent."""
         command = self._charging(count, timeout)
-        return int((await run_async(command)).get("remainder", 0)) if count else 0
+        return int((await report_async(command)).get("remainder", 0)) if count else 0
 
     def pause(self, seconds: Duration | bytes) -> None:
         """Makes the RateLimit grant nothing for so long, or nothing to this object's key. It needs `maxPause`.
 
         `seconds` may be the value of a Retry-After header, also a date. 0 or a past date does nothing.
-        The call returns when the pause has begun.
+        The call returns when the pause has begun. Above `maxPause` it raises Refused. A header has then paused for
+        `maxPause`. A number, a timedelta or a text such as "90s" has paused nothing.
         """
-        if command := self._pausing(seconds):
-            run(command)
-            drop_stocks(self._command)
+        if commands := self._pausing(seconds):
+            try:
+                run(*commands)
+            finally:
+                drop_stocks(self._command)
 
     async def pause_async(self, seconds: Duration | bytes) -> None:
-        if command := self._pausing(seconds):
-            await run_async(command)
-            drop_stocks(self._command)
+        """As `pause`. A cancellation is raised only after the answer."""
+        if commands := self._pausing(seconds):
+            try:
+                await report_async(*commands)
+            finally:
+                drop_stocks(self._command)
 
     def status(self) -> _status.Status:
         """The waiting claims, of all keys. A process has one for all its callers."""
@@ -171,8 +180,8 @@ class RateLimit:
         flags = {"count": units, "timeout": duration("timeout", timeout)}
         return replace(self._command, verb="charge", flags={**self._command.flags, **flags})
 
-    def _pausing(self, given: Duration | bytes) -> Command | None:
-        """None: there is nothing to do. The command has `--for`, because kondctl 0.4.0 has no `--retry-after`."""
+    def _pausing(self, given: Duration | bytes) -> list[Command]:
+        """Empty: there is nothing to do. A header has a fallback, because kondctl 0.4.0 has no `--retry-after`."""
         value = given.decode("latin-1") if isinstance(given, bytes) else given
         seconds = parse_retry_after(value, time.time()) if isinstance(value, str) else value
         if isinstance(seconds, timedelta):
@@ -182,9 +191,11 @@ class RateLimit:
         if isinstance(value, int | float):
             seconds = seconds_from(value, time.time())
         if seconds <= 0:
-            return None
-        length = duration("a pause", seconds)
-        return replace(self._command, verb="pause", flags={**self._command.flags, "for": [length]})
+            return []
+        is_header = isinstance(given, bytes) or (isinstance(given, str) and seconds_in(given) is None)
+        length = duration("a pause", min(seconds, _LONGEST_PAUSE) if is_header else seconds)
+        ways: list[dict[str, object]] = [{"retry-after": length}, {"for": [length]}] if is_header else [{"for": [length]}]
+        return [replace(self._command, verb="pause", flags={**self._command.flags, **way}) for way in ways]
 
     def _taking(self, count: int | None, blocking: bool | None, timeout: Duration | None) -> _Taking:
         return _Taking(

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from ._call import run, run_async
+from ._call import report_async, run, run_async
 from ._command import Command, Connection, Duration, duration, refuse_unknown
 from ._errors import UsageError
 
@@ -39,7 +39,8 @@ class Barrier:
         wait: bool = True,
         timeout: Duration | None = None,
     ) -> None:
-        await run_async(self._arrival(participant, round, wait, timeout))
+        """As `arrive`. With `wait=False`, a cancellation is raised only after the arrival."""
+        await (run_async if wait else report_async)(self._arrival(participant, round, wait, timeout))
 
     def wait(self, *, round: int | None = None, timeout: Duration | None = None) -> None:
         """Waits until the Barrier opens, without arriving."""

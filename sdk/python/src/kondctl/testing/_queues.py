@@ -163,7 +163,7 @@ class FakeRate(FakeQueue):
             if isinstance(answer := self._rules.charge(key, flags["count"]), str):
                 return player.fail(Refused, answer)
             player.say("granted", usedUp=True, remainder=answer)
-        elif refusal := self._rules.pause(key, flags["for"][0].total_seconds()):
+        elif refusal := self._rules.pause(key, (flags.get("retry-after") or flags["for"][0]).total_seconds(), "retry-after" in flags):
             return player.fail(Refused, refusal)
         return player.end()
 

@@ -148,15 +148,14 @@ class RateRules(Rules):
             return "no claim may charge the rate limit; to allow that, set max_debt"
         return self.refusal(Request(key=key)) or max(bucket.charge(units, self.max_debt) for bucket in self._buckets(key))
 
-    def pause(self, key: str | None, seconds: float) -> str | None:
+    def pause(self, key: str | None, seconds: float, truncates: bool) -> str | None:
         """Returns why the pause is refused."""
         if not self.max_pause:
             return "no claim may pause the rate limit; to allow that, set max_pause"
-        if seconds > self.max_pause:
-            return f"a pause may last at most {self.max_pause:g}s"
-        if not (refusal := self._unexpected(key)):
-            self._buckets(key)[-1].pause(seconds)
-        return refusal
+        too_long = f"a pause may last at most {self.max_pause:g}s" if seconds > self.max_pause else None
+        if not self._unexpected(key) and (truncates or not too_long):
+            self._buckets(key)[-1].pause(min(seconds, self.max_pause))
+        return too_long or self._unexpected(key)
 
     def fits_key(self, request: Request, holders: Sequence[Request]) -> bool:
         return all(bucket.lacking(request.units) <= 0 for bucket in self._buckets(request.key)[1:])

@@ -4169,7 +4169,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.6.0"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4628,7 +4628,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.6.0"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4832,6 +4832,12 @@ spec:
                 minLength: 1
                 pattern: "^(\\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)$"
                 type: string
+              truncate:
+                description: "truncate shortens a pause above the RateLimit's maxPause to maxPause. It cannot be changed. Default: such a claim is denied with PauseTooLong."
+                type: boolean
+                x-kubernetes-validations:
+                - message: "spec.truncate cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
               ttl:
                 description: ttl is how long the claim lasts without a renewal, as a duration from 1s to 8760h. The ttl of the object that it asks is the limit and the default. It can be changed only while the claim waits.
                 maxLength: 32
@@ -4864,6 +4870,8 @@ spec:
               rule: "has(self.pod) == has(oldSelf.pod)"
             - message: "spec.requestedAt cannot be changed; delete this claim and create a new one"
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
+            - message: "spec.truncate cannot be changed; delete this claim and create a new one"
+              rule: "has(self.truncate) == has(oldSelf.truncate)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
           status:
