@@ -17,6 +17,8 @@ namespace {
 
 constexpr int lost_code = static_cast<int>(ExitCode::lost);
 constexpr Duration hurry_grace = std::chrono::seconds{2};
+// timeout(1) signals its child and then the child's group. Such an echo is no second SIGINT.
+constexpr Duration echo_window = std::chrono::milliseconds{15};
 constexpr Duration time_to_die = std::chrono::seconds{1};  // after SIGKILL
 constexpr Duration silent_wait = std::chrono::seconds{10};
 // No signal says that a process has become a daemon, or that a grandchild has ended.
@@ -43,6 +45,8 @@ RunStep RunMachine::resume(const RunEvent& event, MonoTime now) {
   if (kill_at_ && !killed_at_ && now >= *kill_at_) {
     killed_at_ = list_at_ = now;
     step_.actions.emplace_back(SignalCommand{SIGKILL});
+    if (stage_ == Stage::running) step_.errors.emplace_back("killing the command: kondctl has got SIGINT again");
+    report_killed(leftovers_);
   }
   step_.lists_processes = list_at_ && now >= *list_at_;
   if (step_.lists_processes) list_at_ = now + max_poll;
@@ -87,6 +91,7 @@ void RunMachine::on(const CommandEnded& event) {
   if (!is_working()) return;
   first_end_ = {event.code, now_};
   if (event.leftovers.empty()) return finish(event.signal == SIGKILL);
+  if (!signalled_.empty()) step_.actions.emplace_back(SignalCommand{SIGCONT});  // or a suspended one would never end
   on(ProcessesListed{event.leftovers});
 }
 
@@ -96,12 +101,15 @@ void RunMachine::on(const ProcessesListed& event) {
   const MonoTime since = killed_at_ ? *killed_at_ : first_end_->time;
   list_at_ = now_ + std::clamp(std::chrono::duration_cast<Duration>(now_ - since) / 4, min_poll, max_poll);
   if (killed_at_) return kill_all(event.processes);
-  stop_strays(await_leftovers(event.processes));
+  leftovers_ = event.processes;
+  stop_strays(await_leftovers(leftovers_));
 }
 
 // The first SIGINT is only passed on. After the second, the work has a moment to end. The third kills it.
 void RunMachine::on(const SignalCame& event) {
-  const bool is_repeated = event.number == SIGINT && !event.is_from_terminal && ++interrupts_ > 1;
+  const bool is_interrupt = event.number == SIGINT && !event.is_from_terminal;
+  if (is_interrupt && now_ < std::exchange(interrupted_at_, now_) + echo_window) return;
+  const bool is_repeated = is_interrupt && ++interrupts_ > 1;
   if (is_repeated && stage_ == Stage::releasing) step_.actions.emplace_back(Exit{exit_code_});
   if (!is_working()) return;
   if (first_end_) {
@@ -200,6 +208,7 @@ void RunMachine::stop_strays(const WorkProcesses& strays) {
                                 : "stopping {} of the command");
   for (const WorkProcess& process : recipients) {
     if (process.may_signal) terminated_.insert(process.pid);
+    told_to_end_ = told_to_end_ || process.pid < 0;  // without /proc, a reader may be among them
   }
   if (std::ranges::none_of(strays, &WorkProcess::may_signal)) return;
   if (!kill_strays_at_) kill_strays_at_ = now_ + settings_.stop_grace;
@@ -218,11 +227,7 @@ void RunMachine::kill_all(const WorkProcesses& processes) {
     if (process.may_signal && groups.insert(process.group).second)
       step_.actions.emplace_back(SignalProcess{-process.group, SIGKILL});
   }
-  const WorkProcesses unnamed = filter(processes, [this](const WorkProcess& process) {
-    const bool is_leftover = !process.is_in_command_group || (first_end_ && first_end_->time < *killed_at_);
-    return is_leftover && process.may_signal && killed_.insert(process.pid).second;
-  });
-  if (!unnamed.empty()) step_.errors.push_back(fmt::format("killing {} of the command", describe(unnamed)));
+  report_killed(filter(processes, std::not_fn(&WorkProcess::is_in_command_group)));
   if (stage_ == Stage::running || now_ < claims_end_at_) return report_denied(processes);
   if (processes.empty() || now_ < *killed_at_ + time_to_die) return;
   const bool is_denied = !std::ranges::all_of(processes, &WorkProcess::may_signal);
@@ -243,6 +248,13 @@ void RunMachine::send(const WorkProcesses& processes, int number, std::string_vi
   if (!permitted.empty() && !announcement.empty())
     step_.errors.push_back(fmt::format(fmt::runtime(announcement), describe(permitted)));
   report_denied(processes);
+}
+
+void RunMachine::report_killed(const WorkProcesses& processes) {
+  const WorkProcesses killed = filter(processes, [this](const WorkProcess& process) {
+    return process.may_signal && killed_.insert(process.pid).second;
+  });
+  if (!killed.empty()) step_.errors.push_back(fmt::format("killing {} of the command", describe(killed)));
 }
 
 void RunMachine::report_denied(const WorkProcesses& processes) {

@@ -107,6 +107,7 @@ class RunMachine {
   void stop_strays(const WorkProcesses& strays);
   void kill_all(const WorkProcesses& processes);
   void send(const WorkProcesses& processes, int number, std::string_view announcement);
+  void report_killed(const WorkProcesses& processes);
   void report_denied(const WorkProcesses& processes);
   void finish(bool may_be_killed_by_guard);
   void release(WorkEnded end, int code);
@@ -126,8 +127,10 @@ class RunMachine {
   bool has_sigterm_ = false;           // the first process got SIGTERM
   bool is_group_stopping_ = false;     // the command's process group got SIGTERM because of the claim
   int interrupts_ = 0;
+  MonoTime interrupted_at_;
 
   std::optional<FirstEnd> first_end_;
+  WorkProcesses leftovers_;  // as last listed
   std::optional<MonoTime> list_at_;
   std::optional<MonoTime> terminate_strays_at_;  // absent while there are none
   std::optional<MonoTime> kill_strays_at_;       // absent until they have got SIGTERM

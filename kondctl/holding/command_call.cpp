@@ -43,6 +43,11 @@ void CommandCall::pass_on_interrupt() {
 
 // ---- carry out what the machine decides
 
+void CommandCall::on_notice(const Notice& notice) {
+  if (!notice.allows_work()) list_work();  // the tree must see each parent before a signal ends it
+  tell_run(notice);
+}
+
 std::optional<MonoTime> CommandCall::tell_run(const RunEvent& event) {
   const RunStep step = run_.resume(event, kube::mono_now());
   for (const RunAction& action : step.actions) execute(action);

@@ -117,6 +117,7 @@ std::optional<CommandEnd> CommandGroup::look() {
   foreground_.take_back();
   foreground_.end_sentinel();
   if (seen.si_code == CLD_EXITED) return CommandEnd{seen.si_status, 0, had_terminal};
+  if (had_terminal) foreground_.restore_modes();
   return CommandEnd{signal_base + seen.si_status, seen.si_status, had_terminal};
 }
 

@@ -73,12 +73,17 @@ void Foreground::lend(pid_t group) {
   std::signal(SIGTTOU, SIG_IGN);
   pthread_sigmask(SIG_BLOCK, &requests, nullptr);
   if (sentinel_ < 0) sentinel_ = start_sentinel(group);
+  if (termios modes{}; !modes_ && tcgetattr(terminal_, &modes) == 0) modes_ = modes;
   borrower_ = group;
   tcsetpgrp(terminal_, group);
 }
 
 void Foreground::take_back() {
   if (std::exchange(borrower_, -1) > 0) tcsetpgrp(terminal_, getpgrp());
+}
+
+void Foreground::restore_modes() const {
+  if (modes_ && !is_shared_) tcsetattr(terminal_, TCSANOW, &*modes_);
 }
 
 int Foreground::open_requests() const {

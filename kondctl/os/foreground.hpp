@@ -1,6 +1,8 @@
 #pragma once
 
+#include <optional>
 #include <sys/types.h>
+#include <termios.h>
 
 namespace konductor::kondctl {
 
@@ -22,6 +24,8 @@ class Foreground {
 
   void lend(pid_t group);
   void take_back();
+  /// Call this if a signal has ended the borrower, which then could not leave raw mode. A shell does the same.
+  void restore_modes() const;
 
   /// Returns a file that gets readable when the terminal suspends a process of our own group, or -1. The caller
   /// closes it.
@@ -41,7 +45,8 @@ class Foreground {
 
   int terminal_ = -1;  // -1: this process has no terminal
   pid_t borrower_ = -1;
-  bool is_shared_ = false;  // another process of our group has used the terminal
+  std::optional<termios> modes_;  // from before the first lend()
+  bool is_shared_ = false;        // another process of our group has used the terminal
   pid_t sentinel_ = -1;
   bool is_interrupted_ = false;  // until poll_interrupt() has returned it
 };

@@ -91,6 +91,23 @@ void inspect(WorkProcess& process, const std::set<std::uint64_t>& inherited) {
   process.output = pipe_behind(directory + "/fd/1", S_IWUSR);
 }
 
+/// Returns whether a child with a session of its own is no daemon, but the work of `su -c`, `sudo` or `setsid -w`: it
+/// has another user than its parent, or the same output without being a script's background job.
+bool works_for_parent(const WorkProcess& child) {
+  const auto compare = [&child](const char* file, auto is_match) {
+    struct stat own{};
+    struct stat parents{};
+    if (stat(fmt::format("/proc/{}/{}", child.pid, file).c_str(), &own) != 0) return errno == EACCES;
+    return stat(fmt::format("/proc/{}/{}", child.parent, file).c_str(), &parents) == 0 && is_match(own, parents);
+  };
+  const auto is_other_user = [](const struct stat& a, const struct stat& b) { return a.st_uid != b.st_uid; };
+  const auto is_same_file = [](const struct stat& a, const struct stat& b) {
+    return a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+  };
+  return child.name.empty() || compare(".", is_other_user) ||
+         (!child.ignores_interrupt && (compare("fd/1", is_same_file) || compare("fd/2", is_same_file)));
+}
+
 /// The guard of a `run` inside the command ends by itself, and so does a `hold --stdio`.
 bool is_ours(const WorkProcess& daemon) {
   std::array<char, 16> own_name{};
@@ -102,6 +119,7 @@ bool is_ours(const WorkProcess& daemon) {
 
 void ProcessTree::adopt_orphans() {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
+  sessions_.insert(getsid(0));
   older_groups_.insert(getpgrp());
   for (std::vector<pid_t> left = own_children().value_or(std::vector<pid_t>{}); !left.empty();) {
     const pid_t process = left.back();
@@ -111,7 +129,7 @@ void ProcessTree::adopt_orphans() {
   }
 }
 
-ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pid_t>& own) const {
+ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pid_t>& own) {
   auto children = own_children();
   if (!children) {
     const int refusal = kill(-command_group, 0) == 0 ? 0 : errno;
@@ -129,7 +147,7 @@ ProcessTree::Listing ProcessTree::list(pid_t command_group, const std::vector<pi
 }
 
 ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t command_group,
-                                       const std::vector<pid_t>& own) const {
+                                       const std::vector<pid_t>& own) {
   std::erase_if(children, [&](pid_t child) {
     const pid_t group = getpgid(child);
     const bool is_foreign = older_groups_.contains(group) || kube::ChildProcess::awaits(group);
@@ -140,19 +158,25 @@ ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t comman
   const std::set<std::uint64_t> inherited = own_pipes();
   std::vector<std::pair<pid_t, pid_t>> queue;  // a process, and its parent
   for (const pid_t child : children) queue.emplace_back(child, getpid());
+  std::set<pid_t> work;
   for (std::size_t next = 0; next < queue.size(); ++next) {
     const auto [pid, parent] = queue[next];
     WorkProcess process{.pid = pid, .parent = parent, .group = getpgid(pid)};
     const pid_t session = getsid(pid);
-    const bool is_daemon = session != getsid(0);
     if (process.group <= 0 || session < 0) continue;
     for (const pid_t child : children_of(pid)) queue.emplace_back(child, pid);
-    if (is_daemon ? parent != getpid() : process.group == getpgrp()) continue;
     process.is_in_command_group = process.group == command_group;
     process.may_signal = kill(pid, 0) == 0 || errno != EPERM;
     inspect(process, inherited);
-    if (process.is_zombie || (is_daemon && is_ours(process))) continue;
-    (is_daemon ? listing.daemons : listing.work).push_back(std::move(process));
+    const bool is_known = sessions_.contains(session);
+    if (process.is_zombie || process.group == getpgrp() || (!is_known && is_ours(process))) continue;
+    if (is_known || (work.contains(parent) && works_for_parent(process))) {
+      sessions_.insert(session);
+      work.insert(pid);
+      listing.work.push_back(std::move(process));
+    } else if (parent == getpid()) {
+      listing.daemons.push_back(std::move(process));
+    }
   }
   return listing;
 }

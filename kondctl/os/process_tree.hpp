@@ -13,8 +13,8 @@ namespace konductor::kondctl {
 class ProcessTree {
  public:
   struct Listing {
-    WorkProcesses work;     // in our session
-    WorkProcesses daemons;  // orphans in other sessions
+    WorkProcesses work;
+    WorkProcesses daemons;  // orphans in sessions that are not the work's
   };
 
   /// Call this before the command starts. From now on orphans become children of this process, which must collect them.
@@ -22,12 +22,14 @@ class ProcessTree {
   void adopt_orphans();
 
   /// `own` are children that this process has started for itself; a kube::ChildProcess need not be among them.
-  [[nodiscard]] Listing list(pid_t command_group, const std::vector<pid_t>& own) const;
+  /// Call this also before a signal that may end a parent, because only the parent shows whose a new session is.
+  [[nodiscard]] Listing list(pid_t command_group, const std::vector<pid_t>& own);
 
  private:
-  [[nodiscard]] Listing walk(std::vector<pid_t> children, pid_t command_group, const std::vector<pid_t>& own) const;
+  [[nodiscard]] Listing walk(std::vector<pid_t> children, pid_t command_group, const std::vector<pid_t>& own);
 
   std::set<pid_t> older_groups_;
+  std::set<pid_t> sessions_;  // of the work: ours, and those that `su -c` and the like have made
 };
 
 /// Collects orphaned processes that have ended. Process 1 of a container must do that, and so must a subreaper.

@@ -181,10 +181,9 @@ def test_a_second_interrupt_hurries(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
     with Command(world, ns, "q", script="trap 'echo x >> $D/heard' INT; " + UNTIL_TOLD) as command:
         command.wait_for("pid")
-        for count in (1, 2):
-            command.signal(signal.SIGINT)
-            wait_for("it is passed on", lambda: command.text("heard").count("x") >= count)
-        command.end(137)
+        for count in (1, 2):  # a SIGINT right after another one does not count
+            wait_for("it is passed on", lambda: command.text("heard").count("x") >= count or command.signal(signal.SIGINT), every=0.5)
+        assert "SIGINT again" in command.end(137)
         assert permits(world, ns) == []
 
 

@@ -14,7 +14,7 @@ from harness.world import BUILD, wait_for
 # Each late part is later than --leftover-grace, unless it is a background job that ends in time.
 SCRIPTS = {
     "dump": "seq 100000 | tee >(sleep 1.5; gzip -n > dump.gz) > /dev/null",
-    "small dump": "seq 9 > >(cat > half; exec < /dev/null; sleep 1.5; mv half whole)",
+    "small dump": "seq 9 > >(cat > half; sleep 1.5; mv half whole)",
     "log through tee": 'exec > >(while read -r line; do sleep 0.5; echo "> $line"; done | tee log) 2>&1; seq 3; exit 3',
     "named pipe": "mkfifo pipe; perl -e 'open F, q(pipe); @all = <F>; sleep 2; print @all' > copy & seq 9 > pipe; rm pipe",
     "background job": "(sleep 0.2; echo late; touch job) & echo early",
@@ -103,6 +103,18 @@ def test_a_once_records_no_success_if_a_reader_is_stopped(world, operator, ns):
         command.signal(signal.SIGTERM)
         assert "output may be incomplete" in command.end(0)
     assert [world.kondctl("once", "run", "o", "-n", ns, "--", "echo", "ran").stdout for _ in range(2)] == ["ran\n", ""]
+
+
+@pytest.mark.parametrize("wrapper", [("setsid", "-w", "sh"), pytest.param(("su", "-s", "/bin/sh", "nobody"), marks=pytest.mark.root)], ids=["setsid", "su"])
+def test_foreground_work_in_a_session_of_its_own_is_no_daemon(world, operator, ns, wrapper):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    ends = {143: lambda command: command.signal(signal.SIGTERM),
+            125: lambda _: world.api.delete(ns, "permits", permits(world, ns)[0]["metadata"]["name"])}
+    for code, end in ends.items():
+        with Command(world, ns, "q", "--wait", "--leftover-grace", "0s", words=(*wrapper, "-c", "sh -c 'echo $$; exec sleep 60'; true")) as command:
+            work = int(command.process.stdout.readline())
+            end(command)
+            assert f" {work} (" in command.end(code) and is_gone(work)
 
 
 def test_the_guard_stays_until_the_last_process_has_ended(world, operator, ns):

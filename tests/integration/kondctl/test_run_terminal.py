@@ -7,6 +7,7 @@ import re
 import shlex
 import signal
 import subprocess
+import termios
 import threading
 
 import pytest
@@ -188,6 +189,14 @@ def test_a_pager_gets_its_keys_after_the_command_has_prompted(world, operator, n
         shell.types("echo code=$?\n")
         shell.shows(r"code=0\r?\n")
         assert "Stopped" not in shell.shown and world.api.list(ns, "permits") == []
+
+
+def test_a_killed_command_does_not_leave_the_terminal_raw(world, operator, ns):
+    world.api.create(ns, "semaphores", semaphore("q", 1))
+    line = run_line(world, ns, "stty raw -echo; kill -9 $$")
+    with shell_for(world, ns, "raw", words=("sh", "-c", f"{line}echo $? > $D/code; read line")) as shell:
+        assert shell.file("code") == "137\n"
+        assert termios.tcgetattr(shell.master)[3] & termios.ECHO
 
 
 @pytest.mark.root

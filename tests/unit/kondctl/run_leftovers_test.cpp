@@ -204,6 +204,11 @@ TEST(RunMachine, awaits_readers_and_stops_strays_after_the_first_process) {
        {},
        "3s TERM 11, 3s TERM 15, 6s TERM 16, 6s success",
        {"stopping processes 11 (p), 15 (p), which", "stopping process 16"}},
+      {"without /proc",
+       {short_script, background.with(&WorkProcess::pid, -first_pid)},
+       {},
+       "3s TERM -10, 3s release 0",
+       {"stopping process group 10"}},
       {"another user", {short_script, of_other_user.ending_at(seconds{50})}, {}, "50s success", {"no permission"}},
   });
 }
@@ -243,7 +248,7 @@ TEST(RunMachine, gives_no_second_signal_and_no_timer_to_a_process_that_was_asked
        {short_script, reader.stopping_in(never)},
        {{seconds{2}, Cause::sigint}, {seconds{3}, Cause::sigint}},
        "2s INT 12, 3s INT 12, 5s KILL 12, 5s release 0",
-       {"may be incomplete"}},
+       {"may be incomplete", "SIGINT again", "killing process 12"}},
   });
 }
 
@@ -260,12 +265,12 @@ TEST(RunMachine, keeps_each_deadline_of_the_claim_for_all_processes) {
        {script.stopping_in(seconds{1}), deaf},
        at_2s(Cause::hand_over),
        "2s TERM 10, 2s TERM 11, 12s KILL 11, 12s release 125",
-       {"leave"}},
+       {"leave", "killing process 11"}},
       {"after a passed-on SIGTERM",
        {script.stopping_in(seconds{5}), deaf},
        {{seconds{1}, Cause::sigterm}, {seconds{2}, Cause::hand_over}},
        "1s TERM 10, 1s TERM 11, 12s KILL 11, 12s release 125",
-       {"leave"}},
+       {"leave", "killing process 11"}},
       {"another group does not linger",
        {script, timeout},
        at_2s(Cause::hand_over),

@@ -254,15 +254,17 @@ TEST(RunMachine, hurries_at_the_second_interrupt_and_kills_at_the_third) {
   EXPECT_THAT(run.tell(CommandEnded{137, SIGKILL}, seconds{5}), ElementsAre("release 137"));
   Told impatient;
   impatient.running().tell(SignalCame{SIGINT}, seconds{1});
-  impatient.tell(SignalCame{SIGINT}, seconds{1});
-  EXPECT_THAT(impatient.tell(SignalCame{SIGINT}, seconds{1}), ElementsAre("signal 2", "signal 9"));
+  EXPECT_THAT(impatient.tell(SignalCame{SIGINT}, milliseconds{1003}), IsEmpty()) << "timeout(1) sends each twice";
+  impatient.tell(SignalCame{SIGINT}, milliseconds{1100});
+  EXPECT_THAT(impatient.tell(SignalCame{SIGINT}, milliseconds{1200}), ElementsAre("signal 2", "signal 9"));
+  EXPECT_THAT(impatient.errors, ElementsAre(HasSubstr("SIGINT again")));
 }
 
 TEST(RunMachine, does_not_wait_for_the_release_after_two_interrupts) {
   Told run;
   run.releasing();
   EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), IsEmpty());
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), ElementsAre("exit"));
+  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{3}), ElementsAre("exit"));
 }
 
 TEST(RunMachine, starts_nothing_in_the_last_part_of_a_ttl) {
