@@ -157,6 +157,7 @@ ProcessTree::Listing ProcessTree::walk(std::vector<pid_t> children, pid_t comman
   if (children.empty()) return listing;
   const std::set<std::uint64_t> inherited = own_pipes();
   std::vector<std::pair<pid_t, pid_t>> queue;  // a process, and its parent
+  queue.reserve(children.size());
   for (const pid_t child : children) queue.emplace_back(child, getpid());
   std::set<pid_t> work;
   for (std::size_t next = 0; next < queue.size(); ++next) {
