@@ -49,13 +49,18 @@ void CommandCall::on_notice(const Notice& notice) {
 }
 
 std::optional<MonoTime> CommandCall::tell_run(const RunEvent& event) {
-  const RunStep step = run_.resume(event, kube::mono_now());
-  for (const RunAction& action : step.actions) execute(action);
-  const auto wake_at = step.lists_processes ? tell_run(ProcessesListed{list_work()}) : step.wake_at;
+  std::vector<RunStep> steps{run_.resume(event, kube::mono_now())};
+  while (true) {
+    for (const RunAction& action : steps.back().actions) execute(action);
+    if (!steps.back().lists_processes) break;
+    steps.push_back(run_.resume(ProcessesListed{list_work()}, kube::mono_now()));
+  }
   // Messages come last, because their reader may have stopped reading.
-  for (const std::string& sentence : step.errors) session().console.error(sentence);
-  for (const std::string& sentence : step.notes) session().console.note(sentence);
-  return wake_at;
+  for (const RunStep& step : steps) {
+    for (const std::string& sentence : step.errors) session().console.error(sentence);
+    for (const std::string& sentence : step.notes) session().console.note(sentence);
+  }
+  return steps.back().wake_at;
 }
 
 void CommandCall::execute(const RunAction& action) {

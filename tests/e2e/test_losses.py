@@ -1,4 +1,5 @@
 """A permit that is being lost stops its work before anybody else works: kondctl frozen, the API server gone."""
+import os
 import shutil
 import signal
 import time
@@ -50,14 +51,16 @@ def test_work_of_another_user_below_timeout_dies_with_its_claim(world, ns):
     entry_point = f"kondctl semaphore run q -- nsenter -S 65534 -G 65534 sh -c \"/gnu/timeout 300 sh -c '{AT_WORK}'; true\"; sleep 2"
     main = container("main", "sh", "-c", entry_point, securityContext={"runAsUser": 0}, volumeMounts=[{"name": "gnu", "mountPath": "/gnu/timeout"}])
     world.api.create(ns, "pods", pod("user", [main], volumes=[{"name": "gnu", "hostPath": {"path": shutil.which("timeout")}}]))
-    world.wait_for_pod(ns, "user", "works", lambda one: state(one) == "running" and times(world.logs(ns, "user")))
+    working = world.wait_for_pod(ns, "user", "works", lambda one: state(one) == "running" and times(world.logs(ns, "user")))
+    timeout, = processes(working, name="timeout")
+    assert (os.getpgid(timeout), os.stat(f"/proc/{timeout}").st_uid) == (timeout, 65534)
     claim, = world.api.list(ns, "permits")
     deleted = log_time()
     world.api.delete(ns, "permits", claim["metadata"]["name"])
     world.wait_for_pod(ns, "user", "has ended", is_finished)
     log = world.logs(ns, "user")
     outlasts = (times(log)[-1] - deleted) / 1e9
-    assert "(timeout)" in log and "continues without the claim" not in log, log[-500:]
+    assert "the claim is lost" in log and "continues without the claim" not in log, log[-500:]
     in_time(outlasts < 1, f"at work {outlasts:.1f} s after the deletion")
     print(f"      at work {outlasts:.2f} s after the deletion")
 
