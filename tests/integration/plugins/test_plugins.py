@@ -218,7 +218,7 @@ def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
 
 def test_a_bad_plugin_does_not_hide_that_another_has_no_crds(world):
     path = folder(world, "minimal")
-    shutil.copy(next(BUILD.glob("**/minimal.so")), path)
+    shutil.copy(BUILD / "tests/plugins/minimal/minimal.so", path)
     (path / "minimal.so").chmod(0o644)
     operator = Operator(world, plugin_dir=path)
     try:
