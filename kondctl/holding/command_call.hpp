@@ -48,7 +48,7 @@ class CommandCall : public ClaimCall {
   RunMachine run_;
   ExitCode exit_code_ = ExitCode::failed;
   bool holds_nothing_ = false;         // each claim was used up by its grant
-  bool is_interrupted_ = false;        // we or the command have got SIGINT
+  bool is_interrupted_ = false;        // this process has got SIGINT
   bool has_missed_interrupt_ = false;  // only the command has got Ctrl-C
 };
 

@@ -66,19 +66,13 @@ Result<void> CommandGroup::start(std::vector<std::string> words, const std::vect
   std::vector<std::string> variables = kube::merged_environment(environment);
   std::vector<char*> word_list = kube::pointers_to(words);
   std::vector<char*> variable_list = kube::pointers_to(variables);
-  sigset_t all;
-  sigset_t mask;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &mask);
   const ToRun what{word_list.data(), variable_list.data(), &inheritance_, getpid(), go.read_end(), failure.write_end()};
-  const pid_t child = fork();
+  const pid_t child = fork_with_signals_blocked();
   if (child == 0) {
     close(go.write_end());
     become(what);
   }
-  const int fork_failed = errno;
-  pthread_sigmask(SIG_SETMASK, &mask, nullptr);
-  if (child < 0) return why_not_run(words[0], fork_failed);
+  if (child < 0) return why_not_run(words[0], errno);
   pid_ = group_ = child;
   setpgid(child, child);  // parent and child both do this, so that the group exists before it can be killed
   is_empty_ = false;

@@ -36,14 +36,9 @@ sigset_t request_signals() {
 }
 
 pid_t start_sentinel(pid_t group) {
-  sigset_t all;
-  sigset_t mask;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &mask);
   const pid_t parent = getpid();
-  const pid_t child = fork();
+  const pid_t child = fork_with_signals_blocked();
   if (child == 0) await_interrupt(parent);
-  pthread_sigmask(SIG_SETMASK, &mask, nullptr);
   if (child > 0) setpgid(child, group);
   return child;
 }

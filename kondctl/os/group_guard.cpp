@@ -204,14 +204,9 @@ Result<void> GroupGuard::spawn() {
   };
   std::array<int, 2> ends{-1, -1};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return failed("socketpair");
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);  // our signal handlers must not run in the guard
-  const pid_t child = fork();
+  const pid_t child = fork_with_signals_blocked();
   if (child == 0) stand_guard(ends[1], variable_);
   const int why = errno;
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
   close(ends[1]);
   if (child < 0) {
     close(ends[0]);

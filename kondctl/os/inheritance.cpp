@@ -58,6 +58,16 @@ int Inheritance::exec(char** words, char** environment) const {
   return errno;
 }
 
+pid_t fork_with_signals_blocked() {
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  const pid_t child = fork();
+  if (child != 0) pthread_sigmask(SIG_SETMASK, &before, nullptr);  // it does not change errno
+  return child;
+}
+
 void close_files_from(int first) {
   if (syscall(SYS_close_range, first, ~0U, 0) == 0) return;
   rlimit limit{};

@@ -2,6 +2,7 @@
 
 #include <bitset>
 #include <csignal>
+#include <sys/types.h>
 #include <vector>
 
 namespace konductor::kondctl {
@@ -23,6 +24,9 @@ class Inheritance {
   std::bitset<last_signal + 1> ignored_;
   sigset_t blocked_{};
 };
+
+/// As fork(), but the child has all signals blocked, so that none of our handlers runs in it.
+[[nodiscard]] pid_t fork_with_signals_blocked();
 
 /// Closes all descriptors from `first` on, in a child that does not call exec().
 void close_files_from(int first);
