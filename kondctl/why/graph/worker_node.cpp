@@ -138,7 +138,7 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
                        label + " has started, but has no Pod. A ResourceQuota may be full, also of gated Pods",
                        {hint("Its Events say why", kubectl_command("describe", node.ref))},
                        *facts.lacks_pod_since + std::chrono::minutes{1}};
-  if (facts.is_paused)
+  if (node.is_running && facts.is_paused)
     node.cause = Cause{no_pod_reason,
                        label + " has started, but runs no Pod, because it has parallelism: 0",
                        {fix("To let it run, raise spec.parallelism", kubectl_command("edit", node.ref))}};
