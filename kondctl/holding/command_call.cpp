@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <csignal>
 #include <functional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -39,6 +41,8 @@ void CommandCall::pass_on_interrupt() {
   if (!has_missed_interrupt_) return;
   std::signal(SIGINT, SIG_IGN);
   kill(0, SIGINT);
+  // GNU make fails with "wait: No child processes" if the signal and the end of its child come together.
+  std::this_thread::sleep_for(std::chrono::milliseconds{100});
 }
 
 // ---- carry out what the machine decides
