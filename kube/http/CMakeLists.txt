@@ -11,6 +11,7 @@ konductor_library(kube_http
     kube_client.cpp
     name_lookup.cpp
     pem.cpp
+    probe_protocol.cpp
     probe_server.cpp
     server.cpp
     server_clock.cpp
@@ -31,6 +32,7 @@ konductor_library(kube_http
     kube_client.hpp
     name_lookup.hpp
     pem.hpp
+    probe_protocol.hpp
     probe_server.hpp
     server.hpp
     server_clock.hpp

@@ -20,7 +20,6 @@
 #include <chrono>
 #include <cstddef>
 #include <exception>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -46,62 +45,6 @@ constexpr ConnectionLimits limits_of_browsers{std::size_t{256} << 10U, std::chro
 constexpr int send_buffer_for_slow_readers = 128 << 10;
 constexpr std::size_t max_connections = 32;
 constexpr Duration accept_pause = std::chrono::milliseconds{100};
-
-struct RequestLine {
-  std::string_view method;
-  ProbeRequest request;
-};
-
-std::string_view host_in(std::string_view head) {
-  constexpr std::string_view name = "\r\nhost:";
-  const std::string lower = in_lower_case(head);
-  const std::size_t at = lower.find(name);
-  if (at == std::string::npos || at != lower.rfind(name)) return {};
-  const std::string_view rest = head.substr(at + name.size());
-  return trimmed(rest.substr(0, rest.find("\r\n")));
-}
-
-std::optional<RequestLine> parse_request_line(std::string_view head) {
-  const std::string_view line = head.substr(0, head.find("\r\n"));
-  const auto first = line.find(' ');
-  const auto last = line.rfind(' ');
-  if (first == std::string_view::npos || last == first) return std::nullopt;
-  const std::string_view target = line.substr(first + 1, last - first - 1);
-  if (!line.substr(last + 1).starts_with("HTTP/1.") || !target.starts_with('/')) return std::nullopt;
-  if (target.find(' ') != std::string_view::npos) return std::nullopt;
-  const std::string_view path = target.substr(0, target.find('?'));
-  return RequestLine{line.substr(0, first),
-                     {path, target.substr(std::min(path.size() + 1, target.size())), host_in(head)}};
-}
-
-std::string_view reason_of(int status) {
-  switch (status) {
-    case 200: return "OK";
-    case 400: return "Bad Request";
-    case 403: return "Forbidden";
-    case 404: return "Not Found";
-    case 405: return "Method Not Allowed";
-    case 500: return "Internal Server Error";
-    case 503: return "Service Unavailable";
-    default: return "Status";
-  }
-}
-
-/// The body stays apart, because metrics can have several megabytes, and grants wait while they are copied.
-struct Reply {
-  std::string head;
-  std::string body;
-};
-
-Reply reply_of(ProbeAnswer answer, bool with_body) {
-  std::string head = "HTTP/1.1 " + std::to_string(answer.status) + " ";
-  head.append(reason_of(answer.status)).append("\r\nContent-Type: ").append(answer.content_type);
-  if (answer.status == 405) head += "\r\nAllow: GET, HEAD";
-  head += "\r\nContent-Length: " + std::to_string(answer.body.size()) + "\r\nConnection: close\r\n";
-  head.append(answer.headers).append("\r\n");
-  if (!with_body) answer.body.clear();
-  return {std::move(head), std::move(answer.body)};
-}
 
 // An address as the user gave it, and its flag.
 struct Given {
@@ -172,7 +115,6 @@ class ProbeServer::Impl : public std::enable_shared_from_this<Impl> {
   struct Session;
   asio::awaitable<void> accept(std::shared_ptr<Impl> self);
   asio::awaitable<void> serve(std::shared_ptr<Impl> self, tcp::socket socket);
-  Reply answer(std::string_view head);
   void make_room();
   void forget(const Session* session) { std::erase(sessions_, session); }
 
@@ -251,14 +193,6 @@ asio::awaitable<void> ProbeServer::Impl::accept(std::shared_ptr<Impl> self) {
   }
 }
 
-Reply ProbeServer::Impl::answer(std::string_view head) {
-  const auto request = parse_request_line(head);
-  if (!request) return reply_of({.status = 400, .body = "not an HTTP/1 request\n"}, true);
-  const bool is_get = request->method == "GET";
-  if (!is_get && request->method != "HEAD") return reply_of({.status = 405, .body = "only GET and HEAD\n"}, true);
-  return reply_of(answerer_(request->request), is_get);
-}
-
 asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::socket socket) {
   const auto session = std::make_shared<Session>(*self, std::move(socket));
   session->limit_time();
@@ -268,8 +202,7 @@ asio::awaitable<void> ProbeServer::Impl::serve(std::shared_ptr<Impl> self, tcp::
   // The connection was cut, was too slow, or was closed by us. A head over the limit gets an answer.
   if (failed && failed != asio::error::not_found) co_return;
   session->answering = true;
-  const std::string text = failed ? std::string() : head.substr(0, size);
-  const Reply reply = answer(text);
+  const ProbeReply reply = reply_to(std::string_view(head).substr(0, failed ? 0 : size), answerer_);
   std::array<asio::const_buffer, 2> rest{asio::buffer(reply.head), asio::buffer(reply.body)};
   while (asio::buffer_size(rest) > 0) {
     if (limits_.serves_slow_readers) session->limit_time();

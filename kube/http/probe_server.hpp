@@ -1,5 +1,6 @@
 #pragma once
 
+#include "kube/http/probe_protocol.hpp"
 #include "kube/values/error.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
@@ -7,23 +8,9 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <string>
 #include <string_view>
 
 namespace konductor::kube {
-
-struct ProbeAnswer {
-  int status = 200;
-  std::string body;
-  std::string content_type = "text/plain; charset=utf-8";
-  std::string_view headers = {};  // more lines of the head, each with its CRLF
-};
-
-struct ProbeRequest {
-  std::string_view path;
-  std::string_view query;  // without the question mark
-  std::string_view host;   // empty unless the request has exactly one such header
-};
 
 /// A small HTTP server for /healthz, /readyz, /metrics and the dashboard. A connection serves one request. It lives for
 /// at most five seconds; a browser's lives until it has taken nothing of the answer for 30 seconds. At most 32
@@ -32,7 +19,6 @@ class ProbeServer {
  public:
   /// Answers GET and HEAD. `path` has no query.
   using Answerer = std::function<ProbeAnswer(std::string_view path)>;
-  using RequestAnswerer = std::function<ProbeAnswer(const ProbeRequest& request)>;
 
   /// Serves until it is destroyed. `address` is "IP:PORT", "[IPv6]:PORT" or ":PORT" (all addresses); port 0 takes a
   /// free one. An error names `flag`, which the address is from.

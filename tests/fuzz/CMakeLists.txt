@@ -57,4 +57,5 @@ target_link_libraries(claim_fuzz PRIVATE konductor::operator_policies)
 # Pure, in folders that are not: compiled by themselves, without Asio.
 konductor_fuzzer(declarations SOURCES ${PROJECT_SOURCE_DIR}/operator/program/manifests.cpp LINK konductor_fuzz_semaphore konductor::jobs_manifests)
 konductor_fuzzer(pem SOURCES ${PROJECT_SOURCE_DIR}/kube/http/pem.cpp LINK konductor::kube_values)
+konductor_fuzzer(probe_protocol SOURCES ${PROJECT_SOURCE_DIR}/kube/http/probe_protocol.cpp LINK konductor::kube_values)
 target_link_libraries(yaml_printer_fuzz PRIVATE konductor::kube_config yaml-cpp::yaml-cpp)

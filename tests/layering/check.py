@@ -3,7 +3,7 @@
 
 Which folder may include which (docs/internals/architecture.md), its namespace, which libraries only some folders know, clocks only in os/ and http/, no
 braces, lambda or ?: in a statement with co_await (g++ 12 destroys temporaries twice), no kind's name outside plugins/,
-files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most three files.
+files and terminals of kondctl and all environment variables only by these two, JSON only behind its forward header, TLS and HTTP in at most four files.
 No test file is imported. No executable or archive is in git, and generated YAML says so in its first line and in .gitattributes.
 """
 import pathlib
@@ -165,8 +165,8 @@ def main():
     for path, what in (*breaches_in_git(), *breaches_in_python()):
         print(f"{path}:1: {what}")
         found += 1
-    if len(network_files) > 3:
-        print("HTTP or TLS in more than three .cpp files: " + ", ".join(network_files))
+    if len(network_files) > 4:
+        print("HTTP or TLS in more than four .cpp files: " + ", ".join(network_files))
         found += 1
     print(f"layering: {found} breaches")
     return 1 if found else 0

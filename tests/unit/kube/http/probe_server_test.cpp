@@ -73,18 +73,34 @@ TEST_F(Probe, answers_head_without_a_body) {
 }
 
 TEST_F(Probe, refuses_other_methods) {
-  EXPECT_THAT(ask("POST /healthz HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
+  for (const char* bytes : {"POST /healthz HTTP/1.1\r\n\r\n", "get /healthz HTTP/1.1\r\n\r\n",
+                            "PUT /healthz HTTP/1.1\r\nContent-Length: 9999999\r\n\r\n"}) {
+    EXPECT_THAT(ask(bytes), StartsWith("HTTP/1.1 405 ")) << bytes;
+  }
 }
 
 TEST_F(Probe, answers_400_to_what_is_not_http) {
   for (const char* bytes : {"hello\r\n\r\n", "GET /healthz\r\n\r\n", "GET healthz HTTP/1.1\r\n\r\n", " \r\n\r\n",
-                            "GET /a b HTTP/1.1\r\n\r\n", "GET /healthz SMTP/1.0\r\n\r\n", "\r\n\r\n"}) {
+                            "GET /a b HTTP/1.1\r\n\r\n", "GET /healthz SMTP/1.0\r\n\r\n", "\r\n\r\n",
+                            "GET /healthz HTTP/1.1\r\nHost : x\r\n\r\n"}) {
     EXPECT_THAT(ask(bytes), StartsWith("HTTP/1.1 400 ")) << bytes;
   }
 }
 
 TEST_F(Probe, answers_400_to_an_endless_head) {
   EXPECT_THAT(ask("GET /healthz HTTP/1.1\r\nX: " + std::string(8192 - 26, 'x')), StartsWith("HTTP/1.1 400 "));
+}
+
+TEST_F(Probe, gives_the_host_only_if_a_browser_names_exactly_one) {
+  const auto echo = [](const ProbeRequest& request) {
+    return ProbeAnswer{.body = "[" + std::string(request.host) + "]" + std::string(request.query)};
+  };
+  server_ = ProbeServer::listen_for_browsers(context_.get_executor(), 0, echo).value();
+  EXPECT_THAT(ask("GET /?a=b?c HTTP/1.1\r\nhOST:  x:80 \r\n\r\n"), EndsWith("[x:80]a=b?c"));
+  EXPECT_THAT(ask("GET / HTTP/1.1\r\nX-Host: x\r\n\r\n"), EndsWith("[]"));
+  EXPECT_THAT(ask("GET / HTTP/1.1\r\nHost: x\r\nHost: x\r\n\r\n"), EndsWith("[]"));
+  const std::string cookies = "GET / HTTP/1.1\r\nCookie: " + std::string(200'000, 'c') + "\r\nHost: x\r\n\r\n";
+  EXPECT_THAT(reply_to(cookies, echo).body, "[x]");
 }
 
 // Forty connect and say nothing, or not all of it: who asks is answered, in the place of the one that came first.
