@@ -50,13 +50,19 @@ ObservedWatches::ObservedWatches(asio::any_io_executor executor, kube::KubeClien
 
 void ObservedWatches::follow(const std::set<WatchTarget>& targets, bool seeks_types) {
   if (stopped_) return;
-  std::erase_if(drivers_, [&](const auto& running) {
-    const bool over = !targets.contains(running.first);
-    if (over) running.second->stop();
-    return over;
-  });
-  for (const auto& target : targets)
-    if (!drivers_.contains(target)) start(target);
+  // Both are sorted, so one pass finds the differences.
+  auto running = drivers_.begin();
+  for (auto wanted = targets.begin(); wanted != targets.end() || running != drivers_.end();) {
+    if (wanted != targets.end() && running != drivers_.end() && *wanted == running->first) {
+      ++wanted;
+      ++running;
+    } else if (running == drivers_.end() || (wanted != targets.end() && *wanted < running->first)) {
+      start(*wanted++);
+    } else {
+      running->second->stop();
+      running = drivers_.erase(running);
+    }
+  }
   seeks_types_ = seeks_types;
   if (seeks_types_ && !std::exchange(asking_, true)) kube::run_in_background(executor_, find_types());
 }

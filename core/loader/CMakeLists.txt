@@ -29,6 +29,7 @@ konductor_library(core_loader
     declarations.hpp
     elf_note.hpp
     facts_sink.hpp
+    failure_backoff.hpp
     foreign_code.hpp
     growing.hpp
     memory_budget.hpp

@@ -14,10 +14,10 @@
 namespace konductor::core {
 
 /// Injected: measures how long a decide takes. Processor time of the thread is right: a process that is stopped, or
-/// does not get the processor, is no fault of a plugin, and a quarantine lasts until a restart.
+/// does not get the processor, is no fault of a plugin.
 using MonoClock = std::function<kube::MonoTime()>;
 
-/// A decide that takes longer quarantines its kind.
+/// A decide that takes longer quarantines its primitive.
 inline constexpr kube::Duration decide_limit = std::chrono::seconds{1};
 
 /// The C++ face of a plugin's `decide`. It hands the observation over in the structs of the ABI, collects what the

@@ -1,5 +1,6 @@
 #include "core/loader/plugin_process.hpp"
 
+#include "core/loader/failure_backoff.hpp"
 #include "core/loader/foreign_code.hpp"
 #include "core/loader/patience.hpp"
 #include "core/loader/plugin_child.hpp"
@@ -7,16 +8,20 @@
 #include "core/loader/wire_input.hpp"
 #include "core/loader/wire_output.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <fmt/format.h>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace konductor::core {
 namespace {
+
+using namespace std::chrono_literals;
 
 std::string copy_of(konductor_str text) {
   return text.size == 0 ? std::string{} : std::string(text.data, text.size);
@@ -36,9 +41,16 @@ class RemotePlugin {
   /// `kind` is an index into the plugin's kinds. `who` starts every reason.
   Result<Returned> decide(std::size_t kind, const std::string& who, const konductor_input& input,
                           const konductor_sink& sink) {
-    if (const auto known = timeouts_.find(kind); known != timeouts_.end()) return known->second;
-    if (const Error* known = former_crash(ChildTask::decide, input)) return *known;
+    const Call call{ChildTask::decide, kind, input};
+    if (const Error* known = known_failure(call)) return *known;
     const auto began = now();
+    for (const FailureBackoff* backoff : {&hangs_, &crashes_}) {
+      const auto pause = backoff->pause_for(copy_of(input.namespace_name), began);
+      if (pause == FailureBackoff::Pause::of_namespace)
+        return Error{Errc::too_many_requests, who + ": several decisions in this namespace have hung or crashed"};
+      if (pause == FailureBackoff::Pause::of_plugin)
+        return Error{Errc::unavailable, who + ": decisions hang in several namespaces, so it pauses briefly"};
+    }
     if (!may_ask(began))
       return Error{Errc::unavailable, who + ": its process has failed often, and is started again soon"};
     question_.clear();
@@ -53,17 +65,16 @@ class RemotePlugin {
     auto error = returned ? too_slow(returned->took) : returned.error();
     if (error.code == Errc::plugin_incompatible || start_failed_) budget_.note_failure(began, now());
     error.detail = start_failed_ ? who + ": " + error.detail : decision_name(who, input) + " " + error.detail;
-    if (error.code == Errc::timeout) timeouts_.emplace(kind, error);
-    note_crash(ChildTask::decide, input, error);
+    note_failure(call, error, error.code == Errc::timeout ? hangs_ : crashes_);
     return error;
   }
 
-  /// After a hang the kind is not asked again. Nor does a controller ask after a crash: each would end the child that
-  /// also makes its decisions.
   Result<Facts> describe(std::size_t kind, const konductor_question& asked) {
-    if (const auto known = silenced_.find(kind); known != silenced_.end()) return known->second;
     const konductor_input& input = *asked.input;
-    if (const Error* known = former_crash(ChildTask::describe, input, asked.status)) return *known;
+    const Call call{ChildTask::describe, kind, input, asked.status, asked.value};
+    if (const Error* known = known_failure(call)) return *known;
+    if (descriptions_.pause_for(copy_of(input.namespace_name), now()) != FailureBackoff::Pause::none)
+      return Error{Errc::unavailable, "has failed on several objects, and is called again within a minute"};
     if (!may_ask(now())) return Error{Errc::unavailable, "cannot be called until its process is started again"};
     question_.clear();
     question_.number(ChildTask::describe);
@@ -78,29 +89,42 @@ class RemotePlugin {
     if (start_failed_) error.detail.insert(0, "was not called: ");
     if (error.code == Errc::unavailable) return error;
     if (input.name.size > 0) error.detail += " on " + copy_of(input.namespace_name) + "/" + copy_of(input.name);
-    if (error.code == Errc::timeout || !settings_.is_client) silenced_.emplace(kind, error);
-    note_crash(ChildTask::describe, input, error, asked.status);
+    note_failure(call, error, descriptions_);
     return error;
   }
 
  private:
-  struct Crash {
-    std::int64_t generation = 0;
-    std::string status;
+  struct Call {
+    ChildTask task;
+    std::size_t kind;
+    const konductor_input& input;
+    konductor_str status = {};
+    konductor_str value = {};
+
+    [[nodiscard]] auto key() const { return std::tuple(task, copy_of(input.uid), copy_of(value)); }
+    /// Changes with the object.
+    [[nodiscard]] std::size_t version() const {
+      return std::hash<std::string>{}(std::to_string(input.generation) + " " + copy_of(status));
+    }
+  };
+  struct Failure {
+    std::size_t version = 0;
     Error error;
   };
 
-  [[nodiscard]] const Error* former_crash(ChildTask task, const konductor_input& input,
-                                          konductor_str status = {}) const {
-    const auto known = crashes_.find({task, copy_of(input.uid)});
-    if (known == crashes_.end()) return nullptr;
-    const Crash& crash = known->second;
-    return crash.generation == input.generation && crash.status == copy_of(status) ? &crash.error : nullptr;
+  [[nodiscard]] const Error* known_failure(const Call& call) const {
+    if (const auto hung = hung_.find({call.task, call.kind}); hung != hung_.end()) return &hung->second;
+    const auto known = failures_.empty() ? failures_.end() : failures_.find(call.key());
+    return known != failures_.end() && known->second.version == call.version() ? &known->second.error : nullptr;
   }
 
-  void note_crash(ChildTask task, const konductor_input& input, const Error& error, konductor_str status = {}) {
-    if (settings_.is_client && error.code == Errc::plugin_incompatible && input.uid.size > 0)
-      crashes_.insert_or_assign({task, copy_of(input.uid)}, Crash{input.generation, copy_of(status), error});
+  void note_failure(const Call& call, const Error& error, FailureBackoff& backoff) {
+    constexpr std::size_t max_failures = 10'000;
+    if (error.code == Errc::unavailable) return;
+    if (!settings_.is_client) backoff.note_failure(copy_of(call.input.namespace_name), now());
+    if (settings_.is_client && error.code == Errc::timeout) hung_.emplace(std::pair(call.task, call.kind), error);
+    if (failures_.size() >= max_failures) failures_.clear();
+    if (call.input.uid.size > 0) failures_.insert_or_assign(call.key(), Failure{call.version(), error});
   }
 
   bool may_ask(kube::MonoTime time) { return child_.check_alive() || !settings_.elapsed || budget_.allows(time); }
@@ -144,9 +168,11 @@ class RemotePlugin {
   StartBudget budget_;
   bool start_failed_ = false;  // the last one
   WireWriter question_;
-  std::map<std::size_t, Error> timeouts_;  // by kind. A standby has no quarantine, and must pause only once too
-  std::map<std::size_t, Error> silenced_;  // by kind: why its `describe` is no longer called
-  std::map<std::pair<ChildTask, std::string>, Crash> crashes_;  // by the object's UID; only in a client
+  std::map<std::tuple<ChildTask, std::string, std::string>, Failure> failures_;
+  std::map<std::pair<ChildTask, std::size_t>, Error> hung_;  // by kind; only in a client, whose user waits
+  FailureBackoff hangs_{1min, 10s};
+  FailureBackoff crashes_{1s, 0s};  // a crash takes two starts, so one namespace gets half of the StartBudget
+  FailureBackoff descriptions_{1min, 10s};
 };
 
 /// Returns `in_child`, which also warns of failures, because many callers just go on without an answer. `here` is the

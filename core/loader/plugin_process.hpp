@@ -14,8 +14,8 @@ struct ChildSettings {
   std::function<void(const std::string& sentence)> warn;
   /// A monotonic clock. With it, each child is started only a few times a second.
   MonoClock elapsed = {};
-  /// A client has no quarantine. So a call that has crashed is not repeated until its object changes. And a client runs
-  /// anywhere: if no child can be started, it calls the plugin in its own process.
+  /// A client serves one user, so after a hang it does not call that kind again. And a client runs anywhere: if no
+  /// child can be started, it calls the plugin in its own process.
   bool is_client = false;
   /// Drops what children print. Otherwise it goes to `output`.
   bool is_muted = false;
@@ -25,8 +25,9 @@ struct ChildSettings {
 /// Replaces the `decide` of each kind by one that asks a child process. Each plugin has one child, which starts at the
 /// plugin's first decision and ends with the last copy of its kinds. Beside the errors of adapt_decide():
 ///  - a crash, exit() or lack of memory is Errc::plugin_incompatible, and the next decision starts a new child;
-///  - a decision that uses more than decide_limit of processor time, or sleeps for 4 s, is Errc::timeout. All later
-///    decisions of this kind return the same error at once;
+///  - a decision that uses more than decide_limit of processor time, or sleeps for 4 s, is Errc::timeout;
+///  - until its object changes, a call that has failed in one of these ways returns the same error at once;
+///  - Errc::too_many_requests means that the object's namespace pauses after such failures: see FailureBackoff;
 ///  - Errc::unavailable means that no child can be asked now. It says nothing about the plugin.
 /// The same child serves `describe`. Its failures do not stop decisions.
 /// Call this before the kinds are copied. Decide only on the main thread: a child ends with the thread that started it.

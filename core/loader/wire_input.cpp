@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <span>
+#include <unordered_map>
 
 namespace konductor::core {
 namespace {
@@ -97,6 +98,9 @@ constexpr std::size_t least_value = 4;
 constexpr std::size_t least_observed = 10;
 constexpr std::size_t least_partition = 2;
 
+// An object that several needs share is sent once, if its JSON has so many bytes.
+constexpr std::size_t least_shared = 128;
+
 }  // namespace
 
 void write_input(WireWriter& to, const konductor_input& input) {
@@ -108,7 +112,16 @@ void write_input(WireWriter& to, const konductor_input& input) {
     for (const auto& value : std::span(claim->fields, claim->field_count)) carry_value(to, value);
   }
   to.number(input.observed_count);
-  for (const auto* object : std::span(input.observed, input.observed_count)) carry_observed(to, *object);
+  std::unordered_map<const char*, std::size_t> first_with;  // by its JSON, counted from 1
+  for (std::size_t i = 0; i < input.observed_count; ++i) {
+    konductor_observed object = *input.observed[i];
+    const std::size_t first =
+        object.json.size < least_shared ? i + 1 : first_with.try_emplace(object.json.data, i + 1).first->second;
+    const bool is_repeated = first <= i && input.observed[first - 1]->json.size == object.json.size;
+    if (is_repeated) object.json = {};
+    carry_observed(to, object);
+    to.number(is_repeated ? first : 0);
+  }
   to.number(input.partition_count);
   for (const auto& partition : std::span(input.partitions, input.partition_count)) carry_partition(to, partition);
 }
@@ -153,6 +166,10 @@ void InputReader::read_observed(WireReader& from) {
   for (auto& object : observed_) {
     object.struct_size = sizeof(object);
     carry_observed(from, object);
+    std::size_t first = 0;
+    from.number(first);
+    if (first > observed_pointers_.size()) return from.fail();
+    if (first > 0) object.json = observed_[first - 1].json;
     observed_pointers_.push_back(&object);
   }
   input_.observed = observed_pointers_.data();

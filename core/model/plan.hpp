@@ -4,6 +4,7 @@
 #include "core/model/intent.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -72,7 +73,7 @@ struct ObservedObject {
   std::string need_id;
   std::string name;
   std::string uid;
-  std::string json;
+  std::string_view json;
   std::string message = {};  // for people: why there is nothing to show, or which list of values was cut
   FoundType type = {};
   bool has_status = false;  // the object has a status that is not empty
@@ -80,6 +81,7 @@ struct ObservedObject {
   Availability availability = {};
   std::string phases = {};
   std::int64_t changes_at = 0;
+  std::shared_ptr<const std::string> json_owner = {};  // needs that ask for the same fields of an object share it
 };
 
 /// A decision sees so many holders of a partition one by one, and so many partitions in which no claim waits.

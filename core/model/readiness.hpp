@@ -19,6 +19,7 @@ namespace konductor::core {
 inline constexpr const char* invalid_spec = "InvalidSpec";
 inline constexpr const char* ledger_unreadable = "LedgerUnreadable";
 inline constexpr const char* plugin_quarantined = "PluginQuarantined";
+inline constexpr const char* input_too_large = "InputTooLarge";
 
 // Reasons of the condition Ready that a new leader cannot confirm before it has tried for itself.
 inline constexpr const char* ledger_dropped = "LedgerNotStored";

@@ -13,6 +13,14 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::size_t object_overhead = 384;
+constexpr std::size_t small_value = 1024;
+
+std::size_t value_bytes(const std::pair<const std::string, std::string>& value) {
+  constexpr std::size_t overhead = 96;
+  return overhead + value.first.size() + value.second.size();
+}
+
 const std::string& name_of(const kube::ViewEvent& event) {
   return kube::text_at(*event.object, "metadata.name");
 }
@@ -40,8 +48,27 @@ ObservedState trouble_of(const kube::ViewEvent& event, const WatchTarget& target
 
 }  // namespace
 
-ObjectWatch::ObjectWatch(WatchTarget target, std::set<std::string> names, const FieldNames& fields)
-    : target_(std::move(target)), names_(std::move(names)) {
+std::size_t KeptObject::bytes() const {
+  std::size_t sum = object_overhead;
+  for (const auto& value : values) sum += value_bytes(value);
+  return sum;
+}
+
+void KeptObjects::add(const std::string& name, KeptObject object) {
+  for (const auto& value : object.values) field_bytes[value.first] += value_bytes(value);
+  bytes += object.bytes();
+  by_name.emplace(name, std::move(object));
+}
+
+bool KeptObjects::remove(const std::string& name) {
+  const auto removed = by_name.extract(name);
+  if (removed.empty()) return false;
+  for (const auto& value : removed.mapped().values) field_bytes[value.first] -= value_bytes(value);
+  bytes -= removed.mapped().bytes();
+  return true;
+}
+
+ObjectWatch::ObjectWatch(WatchTarget target, const FieldNames& fields) : target_(std::move(target)) {
   for (const auto& field : fields) {
     std::optional<kube::JsonPath> path;
     if (field.starts_with('{'))
@@ -50,12 +77,47 @@ ObjectWatch::ObjectWatch(WatchTarget target, std::set<std::string> names, const 
   }
 }
 
-bool ObjectWatch::has(const std::string& name, const FieldNames& fields) const {
-  return (names_.empty() || names_.contains(name)) &&
-         std::ranges::all_of(fields, [this](const auto& field) { return fields_.contains(field); });
+bool ObjectWatch::has(const FieldNames& fields) const {
+  return std::ranges::all_of(fields, [this](const auto& field) { return fields_.contains(field); });
+}
+
+bool ObjectWatch::has_evicted(const FieldNames& fields) const {
+  return is_given_up_ || std::ranges::any_of(fields, [this](const auto& field) { return evicted_.contains(field); });
+}
+
+std::size_t ObjectWatch::bytes_of(const FieldNames& fields) const {
+  if (state() != ObservedState::present) return 0;
+  const auto& field_bytes = store_.objects().field_bytes;
+  std::size_t sum = objects().size() * object_overhead;
+  for (const auto& field : fields)
+    if (const auto found = field_bytes.find(field); found != field_bytes.end()) sum += found->second;
+  return sum;
+}
+
+/// Returns a field and its bytes. The empty name stands for the bare objects.
+std::pair<std::string, std::size_t> ObjectWatch::largest() {
+  const KeptObjects& objects = store_.target();
+  std::pair<std::string, std::size_t> found{"", objects.by_name.size() * object_overhead};
+  for (const auto& field : objects.field_bytes)
+    if (field.second > found.second) found = field;
+  return found;
+}
+
+void ObjectWatch::evict(const std::string& field) {
+  if (field.empty()) {
+    store_ = {};
+    bare_ = false;
+    is_given_up_ = true;
+  }
+  evicted_.insert(field);
+  KeptObjects& objects = store_.target();
+  for (auto& [name, object] : objects.by_name) object.values.erase(field);
+  objects.bytes -= std::exchange(objects.field_bytes[field], 0);
+  bytes_ = objects.bytes;
 }
 
 ObservedState ObjectWatch::state() const {
+  if (is_given_up_) return ObservedState::too_many;
   if (trouble_ != ObservedState::present) return trouble_;
   if (!store_.is_synced()) return ObservedState::unsynced;
   return bare_ ? ObservedState::too_many : ObservedState::present;
@@ -66,45 +128,67 @@ const KeptObject* ObjectWatch::find(const std::string& name) const {
   return found == objects().end() ? nullptr : &found->second;
 }
 
-KeptObject ObjectWatch::reduce(const json& whole) const {
+KeptObject ObjectWatch::reduce(const json& whole) {
   const json secret = is_secrets(target_.resource) ? without_secret_values(whole) : json();
   const json& object = secret.is_null() ? whole : secret;
   KeptObject kept{kube::text_at(object, "metadata.uid"), {}};
   const json* status = kube::member(object, "status");
   kept.has_status = status != nullptr && !status->empty();
+  std::size_t bytes = 0;
   for (const auto& [name, path] : fields_) {
+    if (evicted_.contains(name)) continue;
+    std::string text;
     if (path) {
       auto matches = path->find_all(object);
       if (matches.is_cut) kept.cut.insert(name);
-      kept.values.emplace(name, std::move(matches.json));
+      text = std::move(matches.json);
     } else if (const json* value = kube::find_path(object, name)) {
-      kept.values.emplace(name, text_of(*value));
+      text = text_of(*value);
+    }
+    // Many paths can match the same large value, so one object may exceed the limit.
+    if (bytes > max_bytes && text.size() > small_value) {
+      evict(name);
+    } else if (!text.empty()) {
+      bytes += text.size();
+      kept.values.emplace(name, std::move(text));
     }
   }
   return kept;
 }
 
 /// Keeps an object, or only its name if there are too many objects. Returns whether something changed.
-bool ObjectWatch::take(Objects& objects, const std::string& name, const json& object) const {
-  const bool is_full = names_.empty() && objects.size() >= most_objects && !objects.contains(name);
-  KeptObject now = is_full ? KeptObject{} : reduce(object);
-  const auto [known, is_new] = objects.try_emplace(name);
+bool ObjectWatch::take(const std::string& name, const json& object) {
+  KeptObjects& objects = store_.target();
+  const auto known = objects.by_name.find(name);
+  const bool is_new = known == objects.by_name.end();
+  KeptObject now = is_new && objects.by_name.size() >= most_objects ? KeptObject{} : reduce(object);
   if (!is_new && known->second == now) return false;
-  known->second = std::move(now);
+  objects.remove(name);
+  objects.add(name, std::move(now));
   return true;
 }
 
 ObjectWatch::Change ObjectWatch::apply(const kube::ViewEvent& event) {
+  if (is_given_up_) return {};
+  const auto evicted = evicted_.size();
+  Change change = on_event(event);
+  bytes_ = store_.target().bytes;
+  while (bytes_ > max_bytes) evict_largest();
+  change.all = change.all || evicted_.size() > evicted;
+  return change;
+}
+
+ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
   switch (event.kind) {
     case kube::ViewEvent::Kind::begin: store_.begin_list(); return {};
     case kube::ViewEvent::Kind::apply: {
       const auto& name = name_of(event);
-      if (!names_.empty() && !names_.contains(name)) return {};
+      if (!target_.object_name.empty() && name != target_.object_name) return {};
       if (!target_.owner.empty() && !is_owned_by(*event.object, target_.owner))
         return store_.is_listing() ? Change{} : drop(event);
-      const bool changed = take(store_.target(), name, *event.object);
+      const bool changed = take(name, *event.object);
       if (store_.is_listing() || !changed) return {};
-      const bool was_bare = std::exchange(bare_, bare_ || (names_.empty() && objects().size() > most_objects));
+      const bool was_bare = std::exchange(bare_, bare_ || objects().size() > most_objects);
       if (bare_) return {!was_bare, {}, {}};
       return {false, {name}, {}};
     }
@@ -118,7 +202,7 @@ ObjectWatch::Change ObjectWatch::apply(const kube::ViewEvent& event) {
 
 ObjectWatch::Change ObjectWatch::drop(const kube::ViewEvent& event) {
   const auto& name = name_of(event);
-  if (store_.target().erase(name) == 0) return {};
+  if (!store_.target().remove(name)) return {};
   return {false, {name}, bare_ ? std::nullopt : std::optional(reduce(*event.object))};
 }
 
@@ -128,11 +212,11 @@ ObjectWatch::Change ObjectWatch::finish_list() {
   Change change;
   change.all = !store_.is_synced() || trouble_ != ObservedState::present;
   const auto before = store_.finish_list();
-  const bool was_bare = std::exchange(bare_, names_.empty() && objects().size() > most_objects);
+  const bool was_bare = std::exchange(bare_, objects().size() > most_objects);
   change.all = change.all || bare_ != was_bare;
   trouble_ = ObservedState::present;
   message_.clear();
-  if (!change.all) change.names = kube::changed_keys(before, objects());
+  if (!change.all) change.names = kube::changed_keys(before.by_name, objects());
   return change;
 }
 

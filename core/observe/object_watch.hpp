@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace konductor::core {
@@ -27,15 +28,29 @@ struct KeptObject {
   FieldNames cut = {};                        // the JSONPaths that match more values than are kept
   bool has_status = false;                    // it has a status that is not empty
   bool operator==(const KeptObject&) const = default;
+
+  /// Returns about how much memory it takes.
+  [[nodiscard]] std::size_t bytes() const;
 };
 
-/// The objects that one watch shows. It keeps only the objects and fields for which it was started.
+/// Kept objects, and the sums of their bytes.
+struct KeptObjects {
+  std::map<std::string, KeptObject> by_name;
+  std::map<std::string, std::size_t> field_bytes;
+  std::size_t bytes = 0;
+
+  void add(const std::string& name, KeptObject object);
+  bool remove(const std::string& name);
+};
+
+/// The objects that one watch shows. It keeps only the fields for which it was started. If they take too much memory,
+/// it evicts the largest field, so that readers of the others are not affected.
 class ObjectWatch {
  public:
   static constexpr std::size_t most_objects = 1000;  // if there are more, decisions see `too_many`
+  static constexpr std::size_t max_bytes = std::size_t{32} << 20U;
 
-  /// Only the objects in `names` are kept. Empty: all objects are.
-  ObjectWatch(WatchTarget target, std::set<std::string> names, const FieldNames& fields);
+  ObjectWatch(WatchTarget target, const FieldNames& fields);
 
   /// The changes that an event made for decisions.
   struct Change {
@@ -45,35 +60,48 @@ class ObjectWatch {
   };
   Change apply(const kube::ViewEvent& event);
 
+  /// Returns about how much memory the objects take. During a list, the previous objects do not count.
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  /// Returns the part of these bytes that evict_largest() would free.
+  [[nodiscard]] std::size_t largest_bytes() { return largest().second; }
+  /// Stops keeping the largest field. If the bare objects are larger than that, the watch is given up.
+  void evict_largest() { evict(largest().first); }
+  [[nodiscard]] bool is_given_up() const { return is_given_up_; }
+  [[nodiscard]] bool has_evicted(const FieldNames& fields) const;
+  /// Returns about how many bytes a decision gets that asks for these fields.
+  [[nodiscard]] std::size_t bytes_of(const FieldNames& fields) const;
+
   [[nodiscard]] const WatchTarget& target() const { return target_; }
-  /// Returns whether this watch was started for this object and these fields. An empty name means all objects that a
-  /// selector finds.
-  [[nodiscard]] bool has(const std::string& name, const FieldNames& fields) const;
+  /// Returns whether this watch was started for these fields.
+  [[nodiscard]] bool has(const FieldNames& fields) const;
   /// Returns true if objects were kept without fields, because there were too many, and now there are few enough. Only
   /// a new list has the missing fields.
   [[nodiscard]] bool is_incomplete() const { return bare_ && objects().size() <= most_objects; }
   /// Returns whether the watch has shown its objects, or a reason why there are none to show.
-  [[nodiscard]] bool is_answered() const { return store_.is_synced() || trouble_ != ObservedState::present; }
+  [[nodiscard]] bool is_answered() const { return state() != ObservedState::unsynced; }
   /// Returns `present` if find() and objects() show what exists. Otherwise returns the reason why they do not.
   [[nodiscard]] ObservedState state() const;
   /// Returns the server's message about why there is no answer, or nothing to show.
   [[nodiscard]] const std::string& message() const { return message_; }
   [[nodiscard]] const KeptObject* find(const std::string& name) const;
-  [[nodiscard]] const std::map<std::string, KeptObject>& objects() const { return store_.objects(); }
+  [[nodiscard]] const std::map<std::string, KeptObject>& objects() const { return store_.objects().by_name; }
 
  private:
-  using Objects = std::map<std::string, KeptObject>;  // by name
-
-  [[nodiscard]] KeptObject reduce(const nlohmann::json& whole) const;
-  bool take(Objects& objects, const std::string& name, const nlohmann::json& object) const;
+  KeptObject reduce(const nlohmann::json& whole);
+  [[nodiscard]] std::pair<std::string, std::size_t> largest();
+  void evict(const std::string& field);
+  Change on_event(const kube::ViewEvent& event);
+  bool take(const std::string& name, const nlohmann::json& object);
   Change drop(const kube::ViewEvent& event);
   Change finish_list();
   Change fail(const kube::ViewEvent& event);
 
   WatchTarget target_;
-  std::set<std::string> names_;
   std::map<std::string, std::optional<kube::JsonPath>> fields_;  // nullopt: the field is a path with dots
-  kube::Store<Objects> store_;
+  FieldNames evicted_;
+  bool is_given_up_ = false;
+  std::size_t bytes_ = 0;
+  kube::Store<KeptObjects> store_;
   bool bare_ = false;                               // some objects have no fields, because there were too many
   ObservedState trouble_ = ObservedState::present;  // `present`: no trouble
   std::string message_;

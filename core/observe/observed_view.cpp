@@ -12,8 +12,13 @@ namespace {
 
 using nlohmann::json;
 
-WatchTarget place_of(const WatchTarget& target) {
-  return {target.resource, target.ns, {}, target.label_selector, 0, target.owner, target.with_secret_keys};
+WatchTarget place_of(WatchTarget target) {
+  target.edition = 0;
+  return target;
+}
+
+std::string in_mebibytes(std::size_t bytes) {
+  return std::to_string(bytes >> 20U) + " MiB";
 }
 
 /// Returns the values of these fields as one JSON object.
@@ -49,6 +54,8 @@ ObservedView::Wanted ObservedView::resolve(const kube::NamespacedName& primitive
                 resolve_need(need, primitive.ns, types_.get(), types_unknown_, settings_.reach),
                 {need.fields.begin(), need.fields.end()},
                 {}};
+  wanted.at.place.object_name = need.object_name;
+  wanted.at.place.tenant = primitive.ns;
   wanted.is_shared =
       settings_.reach.shared != nullptr && !wanted.at.place.ns.empty() && wanted.at.place.ns != primitive.ns;
   if (wanted.is_shared) wanted.fields.insert(SharedObjects::list_field);
@@ -79,78 +86,112 @@ void ObservedView::replace(const kube::NamespacedName& primitive, Wants wants) {
   auto& known = wants_[primitive];
   const auto before = std::exchange(known, std::move(wants));
   const auto is_same = [](const Wanted& left, const Wanted& right) {
-    return left.at.is_watched() && left.at == right.at && left.need.id == right.need.id &&
-           left.need.object_name == right.need.object_name;
+    return left.at.is_watched() && left.at == right.at && left.need.id == right.need.id;
   };
   std::set<WatchTarget> places;
+  for (const auto& old : before) {
+    if (!old.at.is_watched()) continue;
+    tenants_.at(primitive.ns).groups.at(old.at.place).remove({primitive, old.need.id});
+    places.insert(old.at.place);
+  }
   for (auto& one : known) {
     if (!one.at.is_watched()) continue;
-    auto& group = groups_.try_emplace(one.at.place, one.at.place, settings_.singles).first->second;
-    group.add(one.need.object_name, {primitive, one.need.id}, one.fields);
+    auto& group = tenants_[primitive.ns].groups.try_emplace(one.at.place, one.at.place).first->second;
+    group.add({primitive, one.need.id}, one.fields);
     places.insert(one.at.place);
     const auto same = std::ranges::find_if(before, [&](const Wanted& old) { return is_same(old, one); });
     if (same != before.end()) one.gone = same->gone;
     one.is_hidden = hides_all(primitive.ns, one);
   }
-  for (const auto& old : before) {
-    if (!old.at.is_watched()) continue;
-    if (std::ranges::any_of(known, [&](const Wanted& one) { return is_same(old, one); })) continue;
-    groups_.at(old.at.place).remove(old.need.object_name, {primitive, old.need.id});
-    places.insert(old.at.place);
-  }
   seeking_.erase(primitive);
   if (std::ranges::any_of(known, [](const Wanted& one) { return one.at.seeks_type(); })) seeking_.insert(primitive);
   if (known.empty()) wants_.erase(primitive);
-  arrange(places);
+  for (const auto& place : places) arrange(place);
+  arrange_pool();
 }
 
-/// Starts and ends the watches of these groups. If this frees watches, groups that lack one get them.
-void ObservedView::arrange(const std::set<WatchTarget>& places) {
-  const auto before = targets_.size();
-  for (const auto& place : places) {
-    const auto group = groups_.find(place);
-    if (group == groups_.end()) continue;
-    arrange(group->second);
-    if (!group->second.is_read()) groups_.erase(group);
+/// Starts and ends the watches of this group. A group without readers is dropped.
+void ObservedView::arrange(const WatchTarget& place) {
+  Tenant& tenant = tenants_.at(place.tenant);
+  WatchGroup& group = tenant.groups.at(place);
+  tenant.kept_bytes -= group.bytes();
+  if (group.arrange(pool_, edition_)) {
+    for (const auto& reader : group.readers())
+      if (update_hidden(reader, place.ns)) moved_.insert(reader.primitive);
   }
-  if (targets_.size() >= before) return;
-  for (auto& [place, group] : groups_)
-    if (group.is_short()) arrange(group);
+  tenant.kept_bytes += group.bytes();
+  if (!group.is_read()) tenant.groups.erase(place);
+  if (tenant.groups.empty()) tenants_.erase(place.tenant);
 }
 
-void ObservedView::arrange(WatchGroup& group) {
-  for (const auto& watch : group.watches()) targets_.erase(watch.target());
-  const auto room = settings_.watches - std::min(settings_.watches, targets_.size() + group.watches().size());
-  const bool moved = group.arrange(room, edition_);
-  for (const auto& watch : group.watches()) targets_.insert(watch.target());
-  if (!moved) return;
-  for (const auto& reader : group.readers())
-    if (update_hidden(reader, group.ns())) moved_.insert(reader.primitive);
+void ObservedView::arrange_pool() {
+  for (const auto& ns : pool_.arrange())
+    for (auto at = wants_.lower_bound({ns, {}}); at != wants_.end() && at->first.ns == ns; ++at)
+      if (why_limited(at->first)) moved_.insert(at->first);
 }
 
 ObservedView::Primitives ObservedView::on_event(const WatchTarget& target, const kube::ViewEvent& event) {
-  const auto place = place_of(target);
-  const auto group = groups_.find(place);
-  if (group == groups_.end()) return {};
-  const auto change = group->second.on_event(target, event);
-  Primitives affected;
-  for (const auto& reader : change.readers) {
-    if (change.last && settings_.last_states) remember(reader, change.name, *change.last);
-    if (update_hidden(reader, place.ns)) affected.insert(reader.primitive);
-  }
-  // The type may now be served in another version, or be uninstalled. So the types are read again.
-  if (event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::not_installed)
-    seeking_.merge(Primitives(affected));
-  if (change.arrange) arrange({place});
-  affected.merge(take_moved());
-  return affected;
+  for (const auto& receiver : pool_.route(target, event)) deliver(receiver, event);
+  arrange_pool();
+  return take_moved();
 }
 
-void ObservedView::remember(const Reader& reader, const std::string& name, const KeptObject& last) {
-  for (auto& one : wants_.at(reader.primitive)) {
-    if (one.need.id != reader.need_id || one.gone.size() >= ObjectWatch::most_objects) continue;
-    if (!may_see(reader.primitive.ns, one, last)) continue;
-    one.gone.push_back({name, last, ++moment_});
+void ObservedView::deliver(const WatchTarget& target, const kube::ViewEvent& event) {
+  const auto place = place_of(target);
+  const auto found = tenants_.find(place.tenant);
+  if (found == tenants_.end() || !found->second.groups.contains(place)) return;
+  Tenant& tenant = found->second;
+  WatchGroup& group = tenant.groups.at(place);
+  tenant.kept_bytes -= group.bytes();
+  auto change = group.on_event(target, event);
+  tenant.kept_bytes += group.bytes();
+  remember(place.tenant, change);
+  // The type may now be served in another version, or be uninstalled. So the types are read again.
+  const bool lost_type = event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::not_installed;
+  for (const auto& reader : change.readers) {
+    if (!update_hidden(reader, place.ns)) continue;
+    moved_.insert(reader.primitive);
+    if (lost_type) seeking_.insert(reader.primitive);
+  }
+  if (change.arrange) arrange(place);
+  evict_beyond_limit(tenant);
+}
+
+void ObservedView::evict_beyond_limit(Tenant& tenant) {
+  while (tenant.kept_bytes > max_tenant_bytes) {
+    std::vector<ObjectWatch*> watches;
+    for (auto& [place, group] : tenant.groups)
+      for (auto& watch : group.watches()) watches.push_back(&watch);
+    ObjectWatch& largest = **std::ranges::max_element(watches, {}, &ObjectWatch::largest_bytes);
+    tenant.kept_bytes -= largest.bytes();
+    largest.evict_largest();
+    tenant.kept_bytes += largest.bytes();
+    const auto place = place_of(largest.target());
+    for (const auto& reader : tenant.groups.at(place).readers())
+      if (update_hidden(reader, place.ns)) moved_.insert(reader.primitive);
+    arrange(place);
+  }
+}
+
+/// Keeps the last state of a deleted object for its readers in the namespace `ns`. Beyond the limits, the object is
+/// absent at once.
+void ObservedView::remember(const std::string& ns, WatchGroup::Affected& change) {
+  if (!change.last || !settings_.last_states) return;
+  auto& bytes = tenants_.at(ns).gone_bytes;
+  if (bytes > max_input_bytes) {
+    bytes = 0;
+    for (auto at = wants_.lower_bound({ns, {}}); at != wants_.end() && at->first.ns == ns; ++at)
+      for (const auto& one : at->second)
+        for (const auto& gone : one.gone) bytes += gone.last->bytes() / static_cast<std::size_t>(gone.last.use_count());
+    if (bytes > max_input_bytes) return;
+  }
+  const auto last = std::make_shared<const KeptObject>(std::move(*change.last));
+  bytes += last->bytes();
+  for (const auto& reader : change.readers) {
+    for (auto& one : wants_.at(reader.primitive)) {
+      if (one.need.id != reader.need_id || one.gone.size() >= ObjectWatch::most_objects) continue;
+      if (may_see(ns, one, *last)) one.gone.push_back({change.name, last, ++moment_});
+    }
   }
 }
 
@@ -205,9 +246,85 @@ ObservedView::Primitives ObservedView::on_namespace(const std::string& ns) {
   return affected;
 }
 
+const ObservedView::Wants& ObservedView::wants_of(const kube::NamespacedName& primitive) const {
+  static const Wants none;
+  const auto found = wants_.find(primitive);
+  return found == wants_.end() ? none : found->second;
+}
+
+/// The need must be watched.
+const WatchGroup& ObservedView::group_of(const Wanted& wanted) const {
+  return tenants_.at(wanted.at.place.tenant).groups.at(wanted.at.place);
+}
+
 const ObjectWatch* ObservedView::source(const Wanted& wanted) const {
-  const auto group = groups_.find(wanted.at.place);
-  return group == groups_.end() ? nullptr : group->second.source(wanted.need.object_name, wanted.fields);
+  return wanted.at.is_watched() ? group_of(wanted).source(wanted.fields) : nullptr;
+}
+
+bool ObservedView::is_evicted(const Wanted& wanted) const {
+  const auto* watch = source(wanted);
+  return watch != nullptr && !wanted.is_hidden && watch->has_evicted(wanted.fields);
+}
+
+/// An object counts once for each need, because the plugin reads it so often.
+std::size_t ObservedView::bytes_of(const Wants& wants) const {
+  std::size_t sum = 0;
+  for (const auto& wanted : wants) {
+    const auto* watch = source(wanted);
+    if (watch != nullptr && !wanted.is_hidden) sum += watch->bytes_of(wanted.fields);
+    for (const auto& gone : wanted.gone) sum += gone.last->bytes();
+  }
+  return sum;
+}
+
+std::size_t ObservedView::input_bytes(const kube::NamespacedName& primitive) const {
+  const Wants& wants = wants_of(primitive);
+  return why_too_large(wants) ? 0 : bytes_of(wants);
+}
+
+std::optional<PlanCondition> ObservedView::why_too_large(const Wants& wants) const {
+  const bool lacks_fields = std::ranges::any_of(wants, [this](const Wanted& one) { return is_evicted(one); });
+  if (!lacks_fields && bytes_of(wants) <= max_input_bytes) return std::nullopt;
+  std::string why = "the fields that it reads take more than " + in_mebibytes(max_input_bytes);
+  if (lacks_fields) why += ", or are the largest of over " + in_mebibytes(max_tenant_bytes) + " in its namespace";
+  return PlanCondition{"Ready", ConditionStatus::false_, input_too_large,
+                       why + "; select fewer objects, or read smaller fields"};
+}
+
+std::optional<PlanCondition> ObservedView::why_no_watch(const Wanted& wanted) const {
+  const WatchQuota& quota = pool_.quota();
+  const auto& ns = wanted.at.place.tenant;
+  const auto shortage = quota.shortage_of(ns);
+  if (shortage == WatchQuota::Shortage::none || !wanted.at.is_watched() || source(wanted) != nullptr)
+    return std::nullopt;
+  if (shortage == WatchQuota::Shortage::exhausted) {
+    return PlanCondition{
+        "Ready", ConditionStatus::false_, watches_exhausted,
+        "all " + std::to_string(settings_.watches) + " watches of this kind are in use; it continues when others end"};
+  }
+  return PlanCondition{"Ready", ConditionStatus::false_, watch_quota_exceeded,
+                       "watches are short, and namespace " + ns + " already has its share of " +
+                           std::to_string(quota.share()) +
+                           "; it continues when others end. Delete objects of this kind that wait in vain"};
+}
+
+std::optional<PlanCondition> ObservedView::why_limited(const kube::NamespacedName& primitive) const {
+  const Wants& wants = wants_of(primitive);
+  if (auto why = why_too_large(wants)) return why;
+  for (const auto& wanted : wants)
+    if (auto why = why_no_watch(wanted)) return why;
+  return std::nullopt;
+}
+
+kube::MonoTime ObservedView::retry_evicted(const kube::NamespacedName& primitive, kube::MonoTime now) {
+  auto next = kube::MonoTime::max();
+  for (const auto& wanted : wants_of(primitive)) {
+    if (!is_evicted(wanted)) continue;
+    next = std::min(next, tenants_.at(primitive.ns).groups.at(wanted.at.place).retry(now));
+    arrange(wanted.at.place);
+  }
+  arrange_pool();
+  return next;
 }
 
 /// Returns whether a primitive of the namespace `ns` may see this object.
@@ -245,11 +362,11 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wa
   if (!wanted.at.is_watched()) return entry;
   const auto* watch = source(wanted);
   if (watch == nullptr) {
-    const auto& group = groups_.at(wanted.at.place);
-    entry.state = group.is_short() ? ObservedState::too_many : ObservedState::unsynced;
-    if (group.is_short()) entry.message = "too many types and selectors are observed already";
-    for (const auto& one : group.watches())
-      if (entry.message.empty() && one.has(wanted.need.object_name, wanted.fields)) entry.message = one.message();
+    auto shortage = why_no_watch(wanted);
+    entry.state = shortage ? ObservedState::too_many : ObservedState::unsynced;
+    if (shortage) entry.message = std::move(shortage->message);
+    for (const auto& one : group_of(wanted).watches())
+      if (entry.message.empty() && one.has(wanted.fields)) entry.message = one.message();
     return entry;
   }
   entry.state = watch->state() == ObservedState::present ? ObservedState::absent : watch->state();
@@ -273,22 +390,26 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wa
 }
 
 /// Adds the objects that a primitive in the namespace `ns` sees for this need, or an entry that says why there is none.
-void ObservedView::show(const std::string& ns, const Wanted& wanted, kube::WallTime now,
+void ObservedView::show(const std::string& ns, const Wanted& wanted, kube::WallTime now, Texts& texts,
                         std::vector<ObservedObject>& all) const {
   const auto before = all.size();
   const FieldNames asked(wanted.need.fields.begin(), wanted.need.fields.end());  // the host keeps more for itself
   const auto* kind = kind_to_ask(wanted);
+  auto& known = texts[asked];
   const auto add = [&](ObservedState state, const std::string& name, const KeptObject& object) {
-    all.push_back({state, wanted.need.id, name, object.uid, shown(object, asked), why_cut(object, wanted.fields),
-                   wanted.at.type, object.has_status});
+    auto& text = known[&object];
+    if (!text) text = std::make_shared<const std::string>(shown(object, asked));
+    all.push_back({state, wanted.need.id, name, object.uid, *text, why_cut(object, wanted.fields), wanted.at.type,
+                   object.has_status});
+    all.back().json_owner = text;
     if (kind != nullptr && wanted.need.awaited)
       add_availability(all.back(), *kind, wanted.at.place.ns, object, *wanted.need.awaited,
                        now.time_since_epoch().count());
   };
   const bool by_name = !wanted.need.object_name.empty();
   for (const auto& [name, last, moment] : wanted.gone)
-    if (!by_name || all.size() == before) add(ObservedState::deleted, name, last);
-  const auto* watch = wanted.at.is_watched() ? source(wanted) : nullptr;
+    if (!by_name || all.size() == before) add(ObservedState::deleted, name, *last);
+  const auto* watch = source(wanted);
   const bool is_shown = watch != nullptr && watch->state() == ObservedState::present;
   if (is_shown && !by_name) {
     for (const auto& [name, object] : watch->objects()) add(ObservedState::present, name, object);
@@ -302,26 +423,27 @@ void ObservedView::show(const std::string& ns, const Wanted& wanted, kube::WallT
 }
 
 std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& primitive, kube::WallTime now) const {
+  const Wants& wants = wants_of(primitive);
+  const auto refusal = why_too_large(wants);
   std::vector<ObservedObject> all;
-  const auto found = wants_.find(primitive);
-  if (found == wants_.end()) return all;
-  for (const auto& wanted : found->second) show(primitive.ns, wanted, now, all);
+  Texts texts;
+  for (const auto& wanted : wants) {
+    if (refusal) {
+      all.push_back(
+          {ObservedState::too_many, wanted.need.id, wanted.need.object_name, {}, {}, refusal->message, wanted.at.type});
+    } else {
+      show(primitive.ns, wanted, now, texts, all);
+    }
+  }
   return all;
 }
 
 bool ObservedView::is_unanswered(const kube::NamespacedName& primitive) const {
-  const auto found = wants_.find(primitive);
-  if (found == wants_.end()) return false;
-  return std::ranges::any_of(found->second, [&](const Wanted& wanted) {
+  return std::ranges::any_of(wants_of(primitive), [&](const Wanted& wanted) {
     if (!wanted.at.is_watched()) return wanted.at.refused == ObservedState::unsynced;
     if (wanted.is_shared && !settings_.reach.shared->knows(primitive.ns)) return true;
-    return source(wanted) == nullptr && !groups_.at(wanted.at.place).is_short();
+    return source(wanted) == nullptr && !why_no_watch(wanted);
   });
-}
-
-std::size_t ObservedView::left_out() const {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(groups_, [](const auto& named) { return named.second.is_short(); }));
 }
 
 }  // namespace konductor::core

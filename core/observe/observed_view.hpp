@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,9 +25,13 @@
 namespace konductor::core {
 
 /// The objects that decisions asked to see. The driver runs one watch for each of targets(), and asks the API server
-/// for its types while seeks_types() is true.
+/// for its types while seeks_types() is true. The primitives of one namespace are a tenant. They share what is kept for
+/// them, and the limits on it.
 class ObservedView {
  public:
+  static constexpr std::size_t max_input_bytes = ObjectWatch::max_bytes;  // of one decision
+  static constexpr std::size_t max_tenant_bytes = 2 * max_input_bytes;
+
   struct Settings {
     std::size_t watches = 1000;  // limit; a need without a watch is `too_many` until others end
     /// Whether decisions see a deleted object with its last state. Otherwise the object is absent at once.
@@ -34,8 +39,8 @@ class ObservedView {
     /// The end of the message about a missing RBAC rule: it says where to add the rule.
     std::string rule_place;
     Reach reach = {};
-    std::size_t singles = WatchGroup::most_single;  // most objects of one type and namespace with a watch each
-    std::vector<AwaitableKind> kinds = {};          // they answer needs that ask for an availability
+    bool merges = true;                     // many watches of one type may become one, which needs wider permissions
+    std::vector<AwaitableKind> kinds = {};  // they answer needs that ask for an availability
   };
   using Types = std::shared_ptr<const kube::ApiCatalogue>;
   using Primitives = std::set<kube::NamespacedName>;
@@ -51,7 +56,7 @@ class ObservedView {
   Primitives take_moved() { return std::exchange(moved_, {}); }
 
   /// Returns the watches that have to run now.
-  [[nodiscard]] const std::set<WatchTarget>& targets() const noexcept { return targets_; }
+  [[nodiscard]] const std::set<WatchTarget>& targets() const noexcept { return pool_.quota().running(); }
   /// Takes an event of the watch for `target`. Returns the primitives that may see something else now.
   Primitives on_event(const WatchTarget& target, const kube::ViewEvent& event);
 
@@ -80,13 +85,18 @@ class ObservedView {
   /// Drops the last states up to `moment` for all primitives. A standby calls this when the leader has seen them.
   void forget_gone(std::uint64_t moment);
 
-  /// Returns the number of types and selectors that have no watch because of the limit.
-  [[nodiscard]] std::size_t left_out() const;
+  /// Returns about how many bytes shown_to() gives this primitive.
+  [[nodiscard]] std::size_t input_bytes(const kube::NamespacedName& primitive) const;
+  /// Returns the condition Ready if a limit of bytes or of watches keeps this primitive from seeing objects.
+  [[nodiscard]] std::optional<PlanCondition> why_limited(const kube::NamespacedName& primitive) const;
+  /// Lists objects again from time to time that were too large to keep for this primitive. Returns when to call it
+  /// again; max(): there are none.
+  kube::MonoTime retry_evicted(const kube::NamespacedName& primitive, kube::MonoTime now);
 
  private:
   struct Gone {
     std::string name;
-    KeptObject last;
+    std::shared_ptr<const KeptObject> last;  // all readers share it
     std::uint64_t moment = 0;
   };
   struct Wanted {
@@ -98,24 +108,40 @@ class ObservedView {
     bool is_hidden = false;  // the last result of hides_all()
   };
   using Wants = std::vector<Wanted>;
+  struct Tenant {
+    std::map<WatchTarget, WatchGroup> groups;
+    std::size_t kept_bytes = 0;  // of the groups
+    std::size_t gone_bytes = 0;  // at least those of its last states
+  };
+  /// The JSON texts of one input, by the fields that they have and by their object.
+  using Texts = std::map<FieldNames, std::map<const KeptObject*, std::shared_ptr<const std::string>>>;
 
   [[nodiscard]] Wanted resolve(const kube::NamespacedName& primitive, const Need& need) const;
   void replace(const kube::NamespacedName& primitive, Wants wants);
-  void arrange(const std::set<WatchTarget>& places);
-  void arrange(WatchGroup& group);
-  void remember(const Reader& reader, const std::string& name, const KeptObject& last);
+  void arrange(const WatchTarget& place);
+  void arrange_pool();
+  void deliver(const WatchTarget& target, const kube::ViewEvent& event);
+  void evict_beyond_limit(Tenant& tenant);
+  void remember(const std::string& ns, WatchGroup::Affected& change);
+  [[nodiscard]] const Wants& wants_of(const kube::NamespacedName& primitive) const;
+  [[nodiscard]] const WatchGroup& group_of(const Wanted& wanted) const;
   [[nodiscard]] const ObjectWatch* source(const Wanted& wanted) const;
+  [[nodiscard]] bool is_evicted(const Wanted& wanted) const;
+  [[nodiscard]] std::size_t bytes_of(const Wants& wants) const;
+  [[nodiscard]] std::optional<PlanCondition> why_too_large(const Wants& wants) const;
+  [[nodiscard]] std::optional<PlanCondition> why_no_watch(const Wanted& wanted) const;
   [[nodiscard]] bool may_see(const std::string& ns, const Wanted& wanted, const KeptObject& object) const;
   [[nodiscard]] bool hides_all(const std::string& ns, const Wanted& wanted) const;
   bool update_hidden(const Reader& reader, const std::string& ns);
   [[nodiscard]] const AwaitableKind* kind_to_ask(const Wanted& wanted) const;
-  void show(const std::string& ns, const Wanted& wanted, kube::WallTime now, std::vector<ObservedObject>& all) const;
+  void show(const std::string& ns, const Wanted& wanted, kube::WallTime now, Texts& texts,
+            std::vector<ObservedObject>& all) const;
   [[nodiscard]] ObservedObject why_nothing(const std::string& ns, const Wanted& wanted) const;
 
   Settings settings_;
   std::map<kube::NamespacedName, Wants> wants_;
-  std::map<WatchTarget, WatchGroup> groups_;  // by type, namespace and selector
-  std::set<WatchTarget> targets_;
+  std::map<std::string, Tenant> tenants_;
+  WatchPool pool_{settings_.watches, settings_.merges};
   std::uint32_t edition_ = 0;
   std::uint64_t moment_ = 0;
   Types types_;

@@ -1,11 +1,15 @@
 #pragma once
 
 #include "core/observe/object_watch.hpp"
+#include "core/observe/watch_pool.hpp"
+#include "kube/client/clock.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,36 +23,32 @@ struct Reader {
   friend auto operator<=>(const Reader&, const Reader&) = default;
 };
 
-/// The objects of one type in one namespace that decisions read by name, or that one selector finds. The group also has
-/// the watches that serve them, for all readers and all fields.
-///
-/// A few objects have a watch each, so other objects in the namespace cost nothing. For more than `most_single`
-/// objects, one watch of the whole type costs less. Each watch is a connection, and in the API server a goroutine and a
-/// place that gets every change of the type. If a new watch replaces an old one, the old one serves until the new one
-/// has listed.
+/// The readers in one namespace of one object or selection, and the watch that keeps the fields of all of them. If a
+/// reader asks for another field, a new watch replaces the old one, which serves until the new one has listed.
 class WatchGroup {
  public:
-  static constexpr std::size_t most_single = 8;
+  static constexpr std::chrono::minutes retry_interval{5};
 
-  /// `place` has no object name. `singles` is the most objects that have a watch each.
-  WatchGroup(WatchTarget place, std::size_t singles) : place_(std::move(place)), singles_(singles) {}
+  explicit WatchGroup(WatchTarget place) : place_(std::move(place)) {}
 
-  [[nodiscard]] const std::string& ns() const { return place_.ns; }
-
-  /// An empty name means all objects that the selector finds.
-  void add(const std::string& name, const Reader& reader, const FieldNames& fields);
-  void remove(const std::string& name, const Reader& reader);
+  void add(const Reader& reader, const FieldNames& fields);
+  void remove(const Reader& reader);
   [[nodiscard]] bool is_read() const { return !readers_.empty(); }
+  [[nodiscard]] std::vector<Reader> readers() const;
 
-  /// Ends watches that are no longer needed, and starts missing ones, but at most `room`. Returns true if readers may
-  /// see something else, because another watch serves them now.
-  bool arrange(std::size_t room, std::uint32_t& edition);
+  /// Ends watches that are no longer needed, and starts a missing one. Returns true if readers may see something else,
+  /// because another watch serves them now.
+  bool arrange(WatchPool& pool, std::uint32_t& edition);
+  /// Call this if a reader lacks an evicted field. The objects may have shrunk, so after `retry_interval` the next
+  /// arrange() lists them again. Returns when to call it again.
+  kube::MonoTime retry(kube::MonoTime now);
+
+  /// Returns the watch that shows these fields. Null: none has answered yet.
+  [[nodiscard]] const ObjectWatch* source(const FieldNames& fields) const;
+  /// The oldest comes first.
+  [[nodiscard]] std::vector<ObjectWatch>& watches() { return watches_; }
   [[nodiscard]] const std::vector<ObjectWatch>& watches() const { return watches_; }
-  /// Returns whether a watch is missing because there was no room for it.
-  [[nodiscard]] bool is_short() const { return short_; }
-
-  /// Returns the watch that shows this object with these fields. Null: none has answered yet.
-  [[nodiscard]] const ObjectWatch* source(const std::string& name, const FieldNames& fields) const;
+  [[nodiscard]] std::size_t bytes() const;
 
   /// The readers that see something else after an event.
   struct Affected {
@@ -58,22 +58,15 @@ class WatchGroup {
     bool arrange = false;            // arrange() has to be called
   };
   Affected on_event(const WatchTarget& target, const kube::ViewEvent& event);
-  [[nodiscard]] std::vector<Reader> readers() const;
 
  private:
-  using Readers = std::map<Reader, FieldNames>;
-
-  [[nodiscard]] FieldNames fields_of(const std::string& name) const;
-  [[nodiscard]] bool is_spent(std::size_t index) const;
-  [[nodiscard]] std::vector<std::string> missing(bool one_each) const;
-  void start_missing(std::size_t room, std::uint32_t& edition);
-  void start_whole(std::uint32_t edition);
-
   WatchTarget place_;
-  std::size_t singles_;
-  std::map<std::string, Readers> readers_;  // by name of the object; empty: all that the selector finds
-  std::vector<ObjectWatch> watches_;        // the oldest first
-  bool short_ = false;
+  std::map<Reader, FieldNames> readers_;
+  std::map<std::string, std::size_t> readers_by_field_;
+  std::vector<ObjectWatch> watches_;
+  std::set<WatchTarget> pooled_;  // the targets that the pool has
+  std::optional<kube::MonoTime> retry_at_;
+  bool must_list_ = false;
 };
 
 }  // namespace konductor::core

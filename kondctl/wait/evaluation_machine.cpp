@@ -53,7 +53,7 @@ core::ObservedView::Settings users_view(const core::KindDeclaration& kind,
   core::ObservedView::Settings settings;
   settings.reach.cluster_types.reset();
   settings.reach.secrets = kind.min_host_minor >= 3;
-  settings.singles = settings.watches;
+  settings.merges = false;
   settings.kinds = core::awaitable_kinds(kinds);
   return settings;
 }

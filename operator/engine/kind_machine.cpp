@@ -86,7 +86,7 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
   }
   // Each event makes the view of the claims newer. So primitives that wait for a newer view have a turn, even if their
   // own claims did not change.
-  for (auto& [name, known] : primitives_.entries()) known.on_newer_view();
+  primitives_.turns().on_newer_view();
 }
 
 /// Gives a turn to the primitives and claims that this change of the claims concerns.
@@ -132,7 +132,7 @@ void KindMachine::Impl::on_pod(const kube::ViewEvent& event, kube::Now now) {
       break;
     case kube::ViewEvent::Kind::synced:
       pods.finish_list(rv_of(event));
-      for (auto& [name, known] : primitives_.entries()) known.review();
+      for (auto& [name, known] : primitives_.touch_all()) known.review();
       break;
     case kube::ViewEvent::Kind::progress: pods.progress(rv_of(event)); break;
     case kube::ViewEvent::Kind::failed: break;
@@ -180,7 +180,7 @@ void KindMachine::Impl::lead(bool leading, kube::Now now) {
   if (begins) led_since_ = now.mono;
   leading_ = leading;
   statistics_.lead(leading);
-  for (auto& [name, known] : primitives_.entries()) {
+  for (auto& [name, known] : primitives_.touch_all()) {
     known.review();
     if (!begins) continue;
     known.stall.stop();
@@ -196,12 +196,6 @@ bool KindMachine::Impl::synced() const {
   return kind_.mode == core::Mode::observed || (claims_.is_synced() && pods_.is_synced());
 }
 
-/// Returns false before the first lists, and in the middle of a list of primitives. Nothing may be decided or sent
-/// then, because objects are missing.
-bool KindMachine::Impl::can_decide() const {
-  return synced() && !primitives_.is_listing();
-}
-
 std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
   if (kind_.mode == core::Mode::granted && withholding_.announce(now)) {
     const auto time = std::chrono::duration_cast<std::chrono::seconds>(settings_.withhold_grants);
@@ -212,36 +206,28 @@ std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
   auto& outbox = outbox_;
   const auto caught_up = led_since_ + catching_up_time;
   outbox.begin_round(now.mono, leading_ && now.mono < caught_up ? std::optional(caught_up) : std::nullopt);
-  if (!leading_ && can_decide())
+  if (!leading_ && synced())
     decider_.observe_as_standby([&](const Entry& entry) { return policy_->preview(entry, now); }, now);
-  if (leading_ && can_decide() && !outbox.paused_until()) {
-    auto& entries = primitives_.entries();
-    if (const auto turn = outbox.turn(); turn && !entries.contains(*turn)) outbox.end_turn(*turn);
-    const auto first = entries.lower_bound(outbox.turn().value_or(kube::NamespacedName{}));
-    for (auto at = first; at != entries.end(); ++at) serve(at->second, now);
-    for (auto at = entries.begin(); at != first; ++at) serve(at->second, now);
+  if (leading_ && !outbox.paused_until() && synced()) {
+    primitives_.turns().run_round(outbox, now.mono, [&](Entry& entry) {
+      if (entry.begin_turn(claims_, outbox, now.mono)) reconcile(entry, now);
+      report_stall(entry, now);
+    });
+  } else if (leading_ && !outbox.paused_until()) {
+    for (auto& [name, entry] : primitives_.touch_all()) {
+      expect_decision(entry, now);
+      report_stall(entry, now);
+    }
   }
-  if (leading_ && !outbox.paused_until()) report_stalls(now);
   drop_unused();
   return outbox.take();
-}
-
-void KindMachine::Impl::serve(Entry& entry, kube::Now now) {
-  auto& outbox = outbox_;
-  const auto sent_before = outbox.sent();
-  if (entry.begin_turn(claims_, outbox, now.mono)) reconcile(entry, now);
-  // A primitive that found no room at all is served first, until it has found some.
-  if (entry.deferred() && *entry.deferred() < Urgency::tidy && outbox.sent() == sent_before) {
-    outbox.give_turn(entry.name);
-  } else {
-    outbox.end_turn(entry.name);
-  }
 }
 
 void KindMachine::Impl::reconcile(Entry& entry, kube::Now now) {
   keeper_.keep(entry, now);
   if (entry.is_served()) {
     claims_.set_default_priority(entry.name, core::default_priority(kind_, *entry.primitive));
+    decider_.reserve(entry, now.mono);
   } else {
     decider_.retire(entry);
   }
@@ -265,10 +251,10 @@ std::optional<kube::MonoTime> KindMachine::Impl::wake_at() const {
   auto earliest = withholding_.announced() ? withholding_.end() : kube::MonoTime::max();
   if (leading_) {
     if (const auto until = outbox_.paused_until()) return until;
-    const bool has_turns = can_decide();
-    for (const auto& [name, known] : primitives_.entries()) {
-      earliest = std::min({earliest, known.stall.deadline(), has_turns ? known.next_turn() : kube::MonoTime::max()});
-      if (earliest == kube::MonoTime::min()) break;
+    if (synced()) {
+      earliest = std::min(earliest, primitives_.turns().next_deadline());
+    } else {
+      for (const auto& [name, known] : primitives_.entries()) earliest = std::min(earliest, known.stall.deadline());
     }
   }
   return earliest == kube::MonoTime::max() ? std::nullopt : std::optional(earliest);
@@ -279,11 +265,11 @@ KindMachine::Counters KindMachine::Impl::counters() const {
   result.claims = claims_.size();
   result.in_flight = outbox_.in_flight();
   result.throttled = outbox_.throttled();
-  result.quarantined = breaches_.any();
   result.withholds_grants = withholding_.announced().has_value();
   std::set<std::string> unwritable;
   for (const auto& [name, known] : primitives_.entries()) {
     if (known.primitive) ++result.primitives;
+    result.quarantined = result.quarantined || decider_.is_quarantined(known);
     if (!leading_) continue;
     const auto& counts = decider_.counts(known);
     result.holding += counts.holding;

@@ -49,8 +49,6 @@ class KindMachine::Impl {
   [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
   void note(const core::ClaimView::Change& change, kube::Now now);
   void review_claims_of_pod(const std::string& uid, kube::Now now);
-  [[nodiscard]] bool can_decide() const;
-  void serve(Entry& entry, kube::Now now);
   void reconcile(Entry& entry, kube::Now now);
   void drop_unused();
 
@@ -60,7 +58,7 @@ class KindMachine::Impl {
 
   // In kind_machine_stalls.cpp.
   void expect_decision(Entry& entry, kube::Now now) const;
-  void report_stalls(kube::Now now);
+  void report_stall(Entry& entry, kube::Now now);
   [[nodiscard]] std::string stall_cause(const Entry& entry, kube::Now now) const;
 
   // Each member uses only members above it.
@@ -72,7 +70,6 @@ class KindMachine::Impl {
   Journal journal_{kind_.word()};
   Statistics statistics_{kind_, settings_.metrics_objects};
   Recorder recorder_{kind_, settings_.keeps_history};
-  Breaches breaches_;
 
   // Views
   core::ClaimView claims_;
@@ -83,7 +80,7 @@ class KindMachine::Impl {
   core::NamespaceView namespaces_;
   core::SharedObjects shared_{settings_.shared_types, namespaces_};
   core::ObservedView observed_{observed_settings()};
-  PrimitiveView primitives_{{claims_, statistics_, breaches_, journal_}};
+  PrimitiveView primitives_{{kind_, claims_, statistics_, journal_}};
   ClaimTerms terms_{kind_, namespaces_, settings_.default_ttl};
 
   // Requests
@@ -95,8 +92,7 @@ class KindMachine::Impl {
   StatusWriter status_{{kind_, settings_, namespaces_, observed_, reader_, outbox_, announcer_, journal_}};
 
   // The turn of a primitive
-  Decider decider_{
-      {kind_, settings_, claims_, terms_, observed_, primitives_, fields_, breaches_, status_, outbox_, journal_}};
+  Decider decider_{{kind_, settings_, claims_, terms_, observed_, primitives_, fields_, status_, outbox_, journal_}};
   std::unique_ptr<ServingPolicy> policy_ = make_policy();
   AccessKeeper access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
   PodChecker checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};

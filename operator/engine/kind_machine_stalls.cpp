@@ -17,20 +17,16 @@ void KindMachine::Impl::expect_decision(Entry& entry, kube::Now now) const {
   }
 }
 
-void KindMachine::Impl::report_stalls(kube::Now now) {
-  const bool has_turns = can_decide();
-  for (auto& [name, entry] : primitives_.entries()) {
-    if (!has_turns) expect_decision(entry, now);
-    if (!entry.stall.fire(now.mono) || !entry.is_served()) continue;
-    const auto message = fmt::format("claims wait, but the operator could not decide for {} s: {}",
-                                     core::stall_timeout.count(), stall_cause(entry, now));
-    journal_.log(Journal::Level::warning, kube::to_string(name) + ": " + message);
-    if (!status_.is_writing(entry)) status_.refuse(entry, nullptr, {core::decision_stalled, message}, now);
-  }
+void KindMachine::Impl::report_stall(Entry& entry, kube::Now now) {
+  if (!entry.stall.fire(now.mono) || !entry.is_served()) return;
+  const auto message = fmt::format("claims wait, but the operator could not decide for {} s: {}",
+                                   core::stall_timeout.count(), stall_cause(entry, now));
+  journal_.log(Journal::Level::warning, kube::to_string(entry.name) + ": " + message);
+  if (!status_.is_writing(entry)) status_.refuse(entry, nullptr, {core::decision_stalled, message}, now);
 }
 
 std::string KindMachine::Impl::stall_cause(const Entry& entry, kube::Now now) const {
-  if (!can_decide())
+  if (!synced())
     return fmt::format("its list of {} is not complete. Its /readyz and its log say why",
                        pods_.is_synced() ? kind_.names.plural : "pods");
   if (const auto& error = reader_.last_error(entry); !error.empty()) return error;

@@ -1,7 +1,6 @@
 konductor_library(operator_primitives
   SOURCES
     announcer.cpp
-    breaches.cpp
     claim_terms.cpp
     claim_writer.cpp
     decider.cpp
@@ -14,11 +13,11 @@ konductor_library(operator_primitives
     primitive_view.cpp
     refusals.cpp
     status_writer.cpp
+    turn_queue.cpp
     unknown_fields.cpp
     write_outcome.cpp
   HEADERS
     announcer.hpp
-    breaches.hpp
     claim_terms.hpp
     claim_writer.hpp
     decider.hpp
@@ -36,6 +35,7 @@ konductor_library(operator_primitives
     refusals.hpp
     stall_timer.hpp
     status_writer.hpp
+    turn_queue.hpp
     unknown_fields.hpp
     write_outcome.hpp
   LINK konductor::operator_claims konductor::core_observe

@@ -16,22 +16,48 @@ constexpr auto stopped_look = std::chrono::milliseconds{250};  // limit if the d
 constexpr auto longest_look = std::chrono::hours{24};
 constexpr auto unavailable_look = std::chrono::milliseconds{500};
 constexpr const char* plugin_unavailable = "PluginUnavailable";  // reason of the condition Ready
+constexpr const char* namespace_throttled = "NamespaceThrottled";
+constexpr auto throttled_look = std::chrono::seconds{1};
+constexpr std::size_t small_input = std::size_t{64} << 10U;      // bytes that need no reservation
+constexpr std::size_t input_per_second = std::size_t{5} << 20U;  // a plugin reads about ten times as much
+constexpr auto input_burst = std::chrono::seconds{6};
 constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores its decisions sooner, or no longer leads
 
 }  // namespace
 
+void Decider::reserve(const Entry& entry, kube::MonoTime now) {
+  const auto bytes = use_.observed.input_bytes(entry.name);
+  if (bytes <= small_input || states_[entry].reservation) return;
+  std::erase_if(reserved_until_, [now](const auto& one) { return one.second <= now; });
+  auto& until = reserved_until_.try_emplace(entry.name.ns, now).first->second;
+  const kube::Duration cost{static_cast<std::int64_t>(bytes * 1'000'000 / input_per_second)};
+  states_[entry].reservation = {until - input_burst, cost};
+  until += cost;
+}
+
+kube::MonoTime Decider::rest_until(const Entry& entry) const {
+  const auto& reservation = states_[entry].reservation;
+  return std::max({entry.rest_until(), yield_until_, reservation ? reservation->from : kube::MonoTime{}});
+}
+
+bool Decider::is_quarantined(const Entry& entry) const {
+  const auto& quarantine = states_[entry].quarantine;
+  return quarantine && entry.primitive && entry.primitive->uid == quarantine->uid &&
+         entry.primitive->generation == quarantine->generation;
+}
+
 Obstacles Decider::obstacles_of(const Entry& entry, kube::Now now) const {
-  return {.resting = now.mono < entry.rest_until(),
+  return {.resting = now.mono < rest_until(entry),
           .no_room = !use_.outbox.has_room(Urgency::grant),
-          .stopped = use_.breaches.any() && !use_.breaches.why_stopped(entry.name).empty(),
+          .stopped = is_quarantined(entry),
           .ledger_unreadable = !entry.primitive->ledger_error.empty()};
 }
 
 void Decider::hold_back(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now) {
-  if (step == Step::rest) return entry.wake_by(entry.rest_until());
+  if (step == Step::rest) return entry.wake_by(rest_until(entry));
   if (step == Step::wait_for_room) return entry.wait_for_room(Urgency::grant, use_.outbox.more_room_at());
-  if (step == Step::say_stopped)
-    return use_.status.refuse(entry, ledger, {core::plugin_quarantined, use_.breaches.why_stopped(entry.name)}, now);
+  if (const auto& quarantine = states_[entry].quarantine; quarantine && step == Step::say_stopped)
+    return use_.status.refuse(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
   use_.status.refuse(entry, ledger, {core::ledger_unreadable, entry.primitive->ledger_error}, now);
 }
 
@@ -77,8 +103,15 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
   return decision;
 }
 
+void Decider::note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now) {
+  states_[entry].reservation.reset();
+  // Two hangs in one round would keep the operator from renewing its leader lock.
+  if (!decision && decision.error().code == Errc::timeout) yield_until_ = now + shortest_look;
+}
+
 bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core::Decision>& decision, kube::Now now) {
   ++use_.journal.counters.decisions;
+  note_decision(entry, decision, now.mono);
   entry.rest(decision ? decision->looked_at : use_.claims.of(entry.name).size(), now.mono);
   if (decision) {
     unavailable_.clear();
@@ -96,10 +129,17 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
     use_.status.refuse(entry, ledger, {core::invalid_spec, error.detail}, now);
     return false;
   }
-  use_.breaches.add(entry.name, error);
-  const auto why = use_.breaches.why_stopped(entry.name);
+  if (error.code == Errc::too_many_requests) {
+    entry.wake_by(now.mono + throttled_look);
+    const auto why = error.detail + ", so it pauses for up to a minute; correct or delete the objects that show " +
+                     core::plugin_quarantined;
+    use_.status.refuse(entry, ledger, {namespace_throttled, why}, now);
+    return false;
+  }
+  const auto why = error.detail + "; the operator tries again when the object's spec changes, or after a restart";
+  states_[entry].quarantine = {entry.primitive->uid, entry.primitive->generation, why};
+  stop_observing(entry);  // the objects may be the cause, and the next spec may not need them
   use_.journal.log(Journal::Level::error, "quarantined: " + why);
-  if (use_.breaches.stops_kind()) use_.primitives.wake_all();
   use_.status.refuse(entry, ledger, {core::plugin_quarantined, why}, now);
   return false;
 }
@@ -124,13 +164,13 @@ bool Decider::follow(Entry& entry, const core::Decision& decision, kube::Now now
 
 bool Decider::follow_needs(Entry& entry, const std::vector<core::Need>& needs, kube::Now now) {
   auto& observed = use_.observed;
-  const auto left_out = observed.left_out();
   const bool changed = observed.want(entry.name, needs);
+  entry.wake_by(observed.retry_evicted(entry.name, now.mono));
   use_.primitives.look_again(observed.take_moved());
-  if (observed.left_out() > left_out) {
-    use_.journal.log(Journal::Level::warning, kube::to_string(entry.name) + ": asks to see more than the " +
-                                                  std::to_string(use_.settings.watches) + " watches of this kind");
-  }
+  const auto limit = observed.why_limited(entry.name);
+  if (!std::exchange(states_[entry].is_limited, limit.has_value()) && limit)
+    use_.journal.log(Journal::Level::warning,
+                     kube::to_string(entry.name) + ": asks to see more than it may: " + limit->message);
   auto& pending = states_[entry].needs;
   const auto next = pending.after_decision(changed, observed.is_unanswered(entry.name), now.mono);
   if (next == core::PendingNeeds::Next::wait) entry.wake_by(pending.until());
@@ -138,12 +178,18 @@ bool Decider::follow_needs(Entry& entry, const std::vector<core::Need>& needs, k
   return next == core::PendingNeeds::Next::carry_out;
 }
 
-void Decider::retire(const Entry& entry) {
-  states_[entry].counts = {};
+void Decider::stop_observing(const Entry& entry) {
   use_.observed.forget(entry.name);
   use_.primitives.look_again(use_.observed.take_moved());
+  const auto unused = std::exchange(states_[entry].reservation, std::nullopt);
+  if (const auto until = reserved_until_.find(entry.name.ns); unused && until != reserved_until_.end())
+    until->second -= unused->cost;
+}
+
+void Decider::retire(const Entry& entry) {
+  stop_observing(entry);
+  states_.forget(entry.name);
   use_.fields.forget(entry.name);
-  use_.primitives.forget_breach(entry.name);
 }
 
 /// A standby makes decisions only to learn which objects they want to see. So it already sees them when it takes over.
@@ -157,14 +203,15 @@ void Decider::observe_as_standby(const std::function<Result<core::Decision>(cons
     observed.forget_gone(takeover_.moment);
     takeover_ = {observed.moment(), now.mono};
   }
-  for (auto& [name, known] : use_.primitives.entries()) {
-    if (!known.begin_standby_turn()) continue;
-    if (!known.is_served()) {
-      observed.forget(name);
-    } else if (const auto decision = preview(known)) {
-      observed.want(name, decision->plan.needs);
-    }
-  }
+  use_.primitives.turns().run_round(use_.outbox, now.mono, [&](Entry& entry) {
+    if (entry.next_turn() != kube::MonoTime::min()) return;
+    if (entry.is_served()) reserve(entry, now.mono);
+    if ((entry.is_served() && now.mono < rest_until(entry)) || !entry.begin_standby_turn()) return;
+    if (!entry.is_served()) return stop_observing(entry);
+    const auto decision = preview(entry);
+    note_decision(entry, decision, now.mono);
+    if (decision) observed.want(entry.name, decision->plan.needs);
+  });
 }
 
 }  // namespace konductor::engine

@@ -3,7 +3,6 @@
 #include "core/decision/decision.hpp"
 #include "core/observe/observed_view.hpp"
 #include "core/observe/pending_needs.hpp"
-#include "operator/primitives/breaches.hpp"
 #include "operator/primitives/claim_terms.hpp"
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/kind_settings.hpp"
@@ -16,6 +15,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,13 +47,15 @@ class Decider {
     core::ObservedView& observed;
     PrimitiveView& primitives;
     UnknownFields& fields;
-    Breaches& breaches;
     StatusWriter& status;
     const Outbox& outbox;
     Journal& journal;
   };
   explicit Decider(const Uses& uses) : use_(uses) {}
 
+  /// Call this at the begin of a turn. All namespaces wait during a decision, so decisions on many observed objects
+  /// share a rate for each namespace. This reserves the time of the next one.
+  void reserve(const Entry& entry, kube::MonoTime now);
   /// Returns the obstacles that all kinds know.
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, kube::Now now) const;
   /// Takes the step that next_step() gives for one of these obstacles.
@@ -77,11 +79,25 @@ class Decider {
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
+  /// Returns whether a decision on this very spec has crashed, hung or broken the plugin's contract.
+  [[nodiscard]] bool is_quarantined(const Entry& entry) const;
 
  private:
+  struct Quarantine {
+    std::string uid;
+    std::int64_t generation = 0;
+    std::string message;
+  };
+  struct Reservation {
+    kube::MonoTime from;
+    kube::Duration cost;
+  };
   struct State {
     core::PendingNeeds needs;
     Counts counts;
+    std::optional<Quarantine> quarantine;
+    std::optional<Reservation> reservation;
+    bool is_limited = false;  // by the limits on observed objects; it was logged
   };
   /// A standby keeps the last states of deleted objects. It drops those up to `moment` some time after `noted`, because
   /// the leader has certainly seen them by then.
@@ -90,11 +106,16 @@ class Decider {
     kube::MonoTime noted{};
   };
 
+  [[nodiscard]] kube::MonoTime rest_until(const Entry& entry) const;
+  void note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now);
+  void stop_observing(const Entry& entry);
   bool follow_needs(Entry& entry, const std::vector<core::Need>& needs, kube::Now now);
 
   Uses use_;
   PerPrimitive<State> states_;
   Takeover takeover_;
+  std::map<std::string, kube::MonoTime> reserved_until_;  // by namespace
+  kube::MonoTime yield_until_{};                          // after a hang, the round makes no further decision
   std::string unavailable_;  // why the plugin could not be asked, as it was logged; empty after a decision
 };
 

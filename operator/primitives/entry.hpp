@@ -38,8 +38,9 @@ class Entry {
   /// Arranges another look at the claim if a request about it was not sent. For requests that no decision asks for
   /// again.
   void defer(core::KnownClaim& known, const Attempt& attempt);
-  /// The primitive has another turn at the next on_newer_view().
+  /// The primitive has another turn at the next on_newer_view(). Call this only in its turn.
   void wait_for_newer_view() noexcept { waits_for_view_ = true; }
+  [[nodiscard]] bool waits_for_newer_view() const noexcept { return waits_for_view_; }
   /// Call this for each event of the watch of claims, whichever primitive it concerns.
   void on_newer_view() noexcept;
   /// Delays the next decision if this one looked at many claims, in proportion to their number. Otherwise n events on n

@@ -120,12 +120,4 @@ void Outbox::send(InFlight about, kube::Request request) {
   in_flight_.emplace(id, std::move(about));
 }
 
-void Outbox::give_turn(const kube::NamespacedName& primitive) {
-  if (!turn_) turn_ = primitive;
-}
-
-void Outbox::end_turn(const kube::NamespacedName& primitive) {
-  if (turn_ == primitive) turn_.reset();
-}
-
 }  // namespace konductor::engine

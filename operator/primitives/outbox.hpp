@@ -84,16 +84,9 @@ class Outbox {
   [[nodiscard]] Refusals& writes_refused() noexcept { return writes_refused_; }
   [[nodiscard]] const Refusals& writes_refused() const noexcept { return writes_refused_; }
 
-  /// Returns the primitive that is served first, because it found no room at all in its last turn.
-  [[nodiscard]] const std::optional<kube::NamespacedName>& turn() const noexcept { return turn_; }
-  void give_turn(const kube::NamespacedName& primitive);
-  void end_turn(const kube::NamespacedName& primitive);
-
   /// Returns the end of the pause that the server asked for. Nothing is sent before.
   [[nodiscard]] std::optional<kube::MonoTime> paused_until() const noexcept { return paused_until_; }
   [[nodiscard]] std::size_t in_flight() const noexcept { return in_flight_.size(); }
-  /// Returns a number that grows with each request.
-  [[nodiscard]] std::uint64_t sent() const noexcept { return next_id_; }
   /// Returns how many requests the server has answered with 429.
   [[nodiscard]] std::uint64_t throttled() const noexcept { return throttled_; }
 
@@ -111,7 +104,6 @@ class Outbox {
   std::optional<kube::MonoTime> ends_first_until_;
   std::optional<kube::MonoTime> paused_until_;
   std::uint64_t throttled_ = 0;
-  std::optional<kube::NamespacedName> turn_;
   Refusals writes_refused_;
 };
 

@@ -1,5 +1,7 @@
 #include "operator/primitives/primitive_view.hpp"
 
+#include "core/decision/made_for_job.hpp"
+#include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
 #include "kube/values/resource_version.hpp"
 
@@ -9,6 +11,25 @@
 #include <utility>
 
 namespace konductor::engine {
+namespace {
+
+using nlohmann::json;
+
+/// Returns the object without the metadata that the operator does not read, which can take hundreds of kilobytes.
+std::shared_ptr<const json> trimmed(const json& object, const core::KindDeclaration& kind) {
+  json kept = json::object();
+  for (const char* path :
+       {"spec", "status", "metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion",
+        "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp"})
+    if (const json* value = kube::find_path(object, path)) kube::set_path(kept, path, *value);
+  if (core::is_made_for_job(kind, object)) {
+    kept["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));
+    kept["metadata"]["annotations"][std::string(core::api_group) + "/" + kind.for_job.word] = "...";
+  }
+  return std::make_shared<const json>(std::move(kept));
+}
+
+}  // namespace
 
 void PrimitiveView::on_event(const kube::ViewEvent& event) {
   switch (event.kind) {
@@ -30,7 +51,7 @@ void PrimitiveView::on_event(const kube::ViewEvent& event) {
       break;
     case kube::ViewEvent::Kind::synced: {
       const auto rv = kube::parse_resource_version(event.resource_version).value_or(0);
-      for (auto& [name, known] : entries_) {
+      for (auto& [name, known] : touch_all()) {
         known.ask_for_turn();
         if (!known.primitive || listed_.contains(name) || known.primitive->rv > rv) continue;
         known.gone_uid = known.primitive->uid;
@@ -47,7 +68,7 @@ void PrimitiveView::on_event(const kube::ViewEvent& event) {
 }
 
 void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
-  auto parsed = core::parse_primitive(object);
+  auto parsed = core::parse_primitive(trimmed(*object, use_.kind));
   if (!parsed) return use_.journal.log(Journal::Level::warning, "left out: " + parsed.error().detail);
   auto& known = entry(parsed->name);
   const auto& former = known.primitive;
@@ -59,10 +80,7 @@ void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
   if (is_new || former->ttl != parsed->ttl || former->lifetime != parsed->lifetime ||
       former->allowed != parsed->allowed)
     known.review();
-  if (is_new || former->generation != parsed->generation) {
-    forget_breach(parsed->name);
-    use_.claims.open_waiting(parsed->name);
-  }
+  if (is_new || former->generation != parsed->generation) use_.claims.open_waiting(parsed->name);
   known.primitive = std::move(*parsed);
   known.ask_for_turn();
   use_.statistics.put(*known.primitive);
@@ -71,7 +89,13 @@ void PrimitiveView::put(const std::shared_ptr<const nlohmann::json>& object) {
 Entry& PrimitiveView::entry(const kube::NamespacedName& name) {
   const auto [known, is_new] = entries_.try_emplace(name, name);
   if (is_new) maybe_unused_.insert(name);
+  turns_.touch(known->second);
   return known->second;
+}
+
+PrimitiveView::Entries& PrimitiveView::touch_all() {
+  for (auto& [name, known] : entries_) turns_.touch(known);
+  return entries_;
 }
 
 void PrimitiveView::lose(Entry& entry) {
@@ -81,12 +105,8 @@ void PrimitiveView::lose(Entry& entry) {
   use_.statistics.remove(entry.name);
 }
 
-void PrimitiveView::forget_breach(const kube::NamespacedName& primitive) {
-  if (use_.breaches.forget(primitive)) wake_all();
-}
-
 void PrimitiveView::wake_all() {
-  for (auto& [name, known] : entries_) known.ask_for_turn();
+  for (auto& [name, known] : touch_all()) known.ask_for_turn();
 }
 
 void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives) {
@@ -95,16 +115,17 @@ void PrimitiveView::look_again(const std::set<kube::NamespacedName>& primitives)
 
 void PrimitiveView::review_namespace(const std::string& ns) {
   const auto is_there = [&ns](const core::KnownClaim* known) { return known->claim.metadata.name.ns == ns; };
-  for (auto& [name, known] : entries_)
-    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) known.review();
+  for (const auto& [name, known] : entries_)
+    if (name.ns == ns || std::ranges::any_of(use_.claims.of(name), is_there)) entry(name).review();
 }
 
 std::vector<kube::NamespacedName> PrimitiveView::drop_unused(const std::function<bool(const Entry&)>& has_request) {
   std::vector<kube::NamespacedName> dropped;
   std::erase_if(maybe_unused_, [&](const kube::NamespacedName& name) {
-    const Entry& known = entries_.at(name);
+    Entry& known = entries_.at(name);
     if (known.primitive) return true;
     if (has_request(known) || !use_.claims.of(name).empty()) return false;
+    turns_.forget(known);
     entries_.erase(name);
     dropped.push_back(name);
     return true;

@@ -3,9 +3,9 @@
 #include "core/decision/claim_view.hpp"
 #include "kube/client/view_event.hpp"
 #include "operator/claims/statistics.hpp"
-#include "operator/primitives/breaches.hpp"
 #include "operator/primitives/entry.hpp"
 #include "operator/primitives/journal.hpp"
+#include "operator/primitives/turn_queue.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -26,9 +26,9 @@ class PrimitiveView {
 
   /// All of these must outlive this object.
   struct Uses {
+    const core::KindDeclaration& kind;
     core::ClaimView& claims;
     Statistics& statistics;
-    Breaches& breaches;
     Journal& journal;
   };
   explicit PrimitiveView(const Uses& uses) : use_(uses) {}
@@ -40,18 +40,17 @@ class PrimitiveView {
   void put(const std::shared_ptr<const nlohmann::json>& object);
   /// Call this when the primitive of this entry no longer exists.
   void lose(Entry& entry);
-  /// Lets a primitive be decided again, although a decision about it broke the plugin's contract.
-  void forget_breach(const kube::NamespacedName& primitive);
 
   /// Returns true once all primitives were listed.
   [[nodiscard]] bool is_synced() const noexcept { return synced_; }
-  /// Returns true in the middle of a list.
-  [[nodiscard]] bool is_listing() const noexcept { return listing_; }
 
-  /// Returns the entry of this name. Creates it if there is none.
+  /// Returns the entry of this name, which the next round visits. Creates it if there is none.
   Entry& entry(const kube::NamespacedName& name);
-  [[nodiscard]] Entries& entries() noexcept { return entries_; }
+  /// Returns all entries, which the next round visits.
+  Entries& touch_all();
   [[nodiscard]] const Entries& entries() const noexcept { return entries_; }
+  [[nodiscard]] TurnQueue& turns() noexcept { return turns_; }
+  [[nodiscard]] const TurnQueue& turns() const noexcept { return turns_; }
   /// Gives each primitive a turn in the next round.
   void wake_all();
   /// Gives these primitives a turn, because the objects that they observe have changed.
@@ -64,6 +63,7 @@ class PrimitiveView {
  private:
   Uses use_;
   Entries entries_;
+  TurnQueue turns_;
   std::set<kube::NamespacedName> maybe_unused_;  // has the name of each entry without a primitive
   std::set<kube::NamespacedName> listed_;        // names of the primitives in a list that is in progress
   bool listing_ = false;

@@ -27,6 +27,11 @@ void put(std::vector<core::PlanCondition>& conditions, core::PlanCondition condi
   conditions.push_back(std::move(condition));
 }
 
+bool is_final(const core::ShownStatus& shown, const core::WaitDeclaration& wait) {
+  const std::string phase = kube::text_at(json::parse(shown.fields, nullptr, false), "phase");
+  return !phase.empty() && (phase == wait.open_phase || phase == wait.failed_phase);
+}
+
 /// Returns whether the API server may have refused the write because of the plugin's status fields. An error about the
 /// ledger is not about them.
 bool may_be_about_fields(const Error& error) {
@@ -119,6 +124,11 @@ core::ShownStatus StatusWriter::shown_of(const Entry& entry, const core::Decisio
     put(shown.conditions, {"Ready", core::ConditionStatus::false_, "TooManyClaims",
                            fmt::format("{} claims exceed the limit of {} and wait outside of the queue",
                                        decision.left_out, use_.settings.max_claims)});
+  }
+  // The plugin knows only that it sees nothing, and not which limit is the cause.
+  if (const auto limit = use_.observed.why_limited(entry.name); limit && !is_final(shown, use_.kind.wait)) {
+    put(shown.conditions, *limit);
+    put(shown.conditions, {"Stalled", core::ConditionStatus::true_, limit->reason, limit->message});
   }
   const bool is_explained = std::ranges::any_of(shown.conditions, [](const auto& condition) {
     return condition.type == "Ready" && condition.status == core::ConditionStatus::false_;

@@ -27,11 +27,6 @@ constexpr auto oversleep = std::chrono::microseconds{500};
 kube::WatchSettings watch_of(const kube::Resource& resource) {
   kube::WatchSettings settings;
   settings.resource = resource;
-  return settings;
-}
-
-kube::WatchSettings watch_of_claims(const core::KindDeclaration& kind) {
-  auto settings = watch_of(kind.claim_resource());
   settings.by_page = true;
   return settings;
 }
@@ -67,7 +62,7 @@ KindRunner::KindRunner(asio::any_io_executor executor, kube::KubeClient& client,
                   kube::WatchDriver(executor_, client_, watch_of(machine_.kind().primitive_resource()),
                                     feed(&KindMachine::on_primitive, primitives_))},
       claims_{{},
-              kube::WatchDriver(executor_, client_, watch_of_claims(machine_.kind()),
+              kube::WatchDriver(executor_, client_, watch_of(machine_.kind().claim_resource()),
                                 feed(&KindMachine::on_claim, claims_))},
       timer_(executor_),
       observed_(executor_, client_, observe()) {}
@@ -180,7 +175,8 @@ void KindRunner::log_history() {
 core::ObservedWatches::Consumer KindRunner::observe() {
   return {.on_event =
               [this](const core::WatchTarget& target, const kube::ViewEvent& event) {
-                observed_trouble_[target].see(event);
+                if (event.kind == kube::ViewEvent::Kind::failed || observed_trouble_.contains(target))
+                  observed_trouble_[target].see(event);
                 if (machine_.on_observed(target, event, client_.now())) schedule();
               },
           .on_types =

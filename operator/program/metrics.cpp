@@ -46,7 +46,7 @@ constexpr Series series[] = {
     {"konductor_requests_in_flight", "gauge", "Requests without an answer yet",
      [](const Counters& c) { return c.in_flight; }},
     {"konductor_quarantined", "gauge",
-     "1 if the plugin broke its contract and is no longer called, for some primitives or for all",
+     "1 if the plugin is no longer called for some primitives, after a crash, hang or breach of its contract",
      [](const Counters& c) { return std::uint64_t{c.quarantined ? 1U : 0U}; }},
     {"konductor_unwritable_namespaces", "gauge", "Namespaces where the operator lacks the right to write a status",
      [](const Counters& c) { return c.unwritable_namespaces; }},

@@ -3,6 +3,7 @@
 #include "core/decision/holder_reach.hpp"
 #include "core/model/readiness.hpp"
 #include "core/model/wait_verdict.hpp"
+#include "core/observe/watch_quota.hpp"
 #include "kondctl/commands/command_tree.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/why/graph/absence.hpp"
@@ -45,9 +46,12 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
   const std::string subject = subject_in(cluster.inventory.home(), node);
   const KindDeclaration& kind = *node.kind;
   const auto complaint = [&](std::string reason, std::string_view verb, const std::string& message) {
+    const char* advice = reason == core::watches_exhausted
+                             ? "Other namespaces are the cause, so tell an administrator. Its status has more"
+                             : "Correct what the message names. Its status has more";
     return Cause{std::move(reason),
                  fmt::format("{} {}{}", subject, verb, after_colon(message)),
-                 {hint("Correct what the message names. Its status has more", status_command(node.ref))}};
+                 {hint(advice, status_command(node.ref))}};
   };
   if (!core::has_status(object)) {
     return Cause{"NoOperator",

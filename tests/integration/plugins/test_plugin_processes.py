@@ -80,7 +80,7 @@ def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, 
             for name in names:
                 assert f"plugin {bad}: kind Lamp: a decision on {ns}/{name} {words}" in quarantine_of(world, ns, name)
             wait_for("another lamp is served", lambda: "ledger" in (good := world.api.get(ns, "lamps", "good"))["status"]
-                     and ready(good)["reason"] not in ("PluginUnavailable", "PluginQuarantined"), 30)
+                     and ready(good)["reason"] not in ("PluginUnavailable", "PluginQuarantined", "NamespaceThrottled"), 30)
         assert operator.probe("/readyz")[0] == 200
         in_time(max(took) < 30, sorted(took)[-3:])
         assert operator.kill(signal.SIGTERM) == 0
@@ -90,15 +90,19 @@ def test_a_plugin_that_dies_stops_only_those_primitives(world: World, bad: str, 
 @pytest.mark.parametrize(("bad", "words"), [("spins", "hangs: it used more than 1 s of processor time"),
                                             pytest.param("endless", "hangs: it slept for 4 s", marks=pytest.mark.long)],
                          ids=["spins", "endless"])
-def test_a_plugin_that_hangs_pauses_the_others_once(world: World, bad: str, words: str) -> None:
+def test_a_plugin_that_hangs_twice_in_a_namespace_pauses_only_that_one(world: World, bad: str, words: str) -> None:
     plugins = folder(world, f"with-{bad}", bad)
-    with lamps(world, plugins), world.operator(plugin_dir=plugins) as operator, world.namespace() as ns:
+    with lamps(world, plugins), world.operator(plugin_dir=plugins) as operator, world.namespace() as ns, world.namespace() as other:
         with busy_semaphore(world, ns) as took:
-            for name in ("l0", "l1", "l2"):
+            for name in ("l0", "l1"):
                 world.api.create(ns, "lamps", lamp(name))
-                assert f"a decision on {ns}/l0 {words}" in quarantine_of(world, ns, name)
-        in_time(max(took) < 5, sorted(took)[-3:])
-        assert operator.metrics()['konductor_decisions_total{kind="Lamp"}'] == 1
+                assert f"a decision on {ns}/{name} {words}" in quarantine_of(world, ns, name)
+            world.api.create(ns, "lamps", lamp("l2"))
+            paused = wait_for("the namespace pauses", lambda: (said := ready(world.api.get(ns, "lamps", "l2")))["reason"] == "NamespaceThrottled" and said)
+            assert f"{ns}/" not in paused["message"]
+            world.api.create(other, "lamps", lamp("l3"))
+            assert f"a decision on {other}/l3 {words}" in quarantine_of(world, other, "l3"), "another namespace gets its own attempt"
+        in_time(max(took) < 13, sorted(took)[-3:])
         assert f"{bad}.so" not in children(operator)
         assert operator.kill(signal.SIGTERM) == 0
 

@@ -172,7 +172,7 @@ def test_manifests_only_warn_of_a_plugin_whose_kind_an_earlier_directory_has(wor
     assert f"{second / 'lamp.so'} is refused" in done.stderr and all(name in done.stdout for name in LAMPS), done.stderr
 
 
-def quarantined(world, bad, words, whole_kind=False):
+def quarantined(world, bad, words):
     path = folder(world, f"with-{bad}", bad)
     assert listed(world, path)[0] == sorted([*good_ones(world), bad])
     with lamps(world, path), world.operator(plugin_dir=path) as operator, world.namespace() as ns:
@@ -192,7 +192,7 @@ def quarantined(world, bad, words, whole_kind=False):
         assert done.returncode == 0, done.stderr
         metrics = operator.metrics()
         assert metrics['konductor_quarantined{kind="Lamp"}'] == 1 and metrics['konductor_quarantined{kind="Semaphore"}'] == 0
-        assert metrics['konductor_decisions_total{kind="Lamp"}'] == (1 if whole_kind else 2), "it is called for others at most"
+        assert metrics['konductor_decisions_total{kind="Lamp"}'] == 2, "it is called once for each object"
         operator.says("quarantined: ", words)
         assert phase(world.api.get(ns, "switches", "l")) in ("", "Pending"), "nothing is granted"
         assert world.api.get(ns, "lamps", "l")["status"].get("ledger", {}).get("pending", []) == []
@@ -213,7 +213,7 @@ def test_a_plugin_that_keeps_garbage_is_quarantined(world):
 @pytest.mark.alone
 @pytest.mark.long
 def test_a_plugin_that_takes_more_than_a_second_is_quarantined(world):
-    quarantined(world, "slow", "more than 1", whole_kind=True)
+    quarantined(world, "slow", "more than 1")
 
 
 def test_a_bad_plugin_does_not_hide_that_another_has_no_crds(world):

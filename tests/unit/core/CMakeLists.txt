@@ -25,9 +25,11 @@ konductor_test(NAME unit_core
     decision/running_pods_test.cpp
     drivers/log_writer_test.cpp
     drivers/watch_trouble_test.cpp
+    observe/observed_limits_test.cpp
     observe/observed_view_property_test.cpp
     observe/observed_view_test.cpp
     observe/pending_needs_test.cpp
+    observe/watch_merger_test.cpp
   LINK konductor::core_process konductor_test_objects konductor::core_decision konductor::core_observe)
 
 konductor_test(NAME unit_host
@@ -39,6 +41,7 @@ konductor_test(NAME unit_host
     loader/declarations_test.cpp
     loader/elf_note_test.cpp
     loader/facts_sink_test.cpp
+    loader/failure_backoff_test.cpp
     loader/first_claims_test.cpp
     loader/kind_plugin_test.cpp
     loader/memory_budget_test.cpp

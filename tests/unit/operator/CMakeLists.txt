@@ -28,7 +28,6 @@ konductor_test(NAME unit_engine
     engine/turns_test.cpp
     policies/binding_test.cpp
     policies/ledger_rebase_test.cpp
-    primitives/breaches_test.cpp
     primitives/due_queue_test.cpp
     primitives/endless_changes_test.cpp
     primitives/next_step_test.cpp

@@ -115,6 +115,24 @@ TEST(WireInput, keeps_every_member_and_refuses_what_is_cut_or_longer) {
   EXPECT_EQ(inputs.read(from), nullptr);
 }
 
+TEST(WireInput, carries_an_object_once_that_several_needs_share) {
+  const std::string large(10'000, 'x');
+  FullObservation full;
+  full.observed.resize(8, full.observed.front());
+  for (std::size_t i = 1; i < full.observed.size(); ++i) full.observed[i].json = large;
+  full.observation.observed = full.observed;
+  ASSERT_TRUE(full.decide([&](const konductor_input& input, const konductor_sink&) {
+    WireWriter written;
+    write_input(written, input);
+    EXPECT_LT(written.bytes().size(), 2 * large.size());
+    InputReader inputs;
+    WireReader from(written.bytes());
+    const auto* const read = inputs.read(from);
+    EXPECT_EQ(read == nullptr ? "" : all_members(*read), all_members(input));
+    return Result<Returned>(Returned{});
+  }));
+}
+
 std::string all_members(const Result<core::Plan>& plan) {
   if (!plan) return plan.error().detail;
   auto text = fmt::format("plan {} {} {}", plan->state.value_or("-"), plan->status.value_or("-"),

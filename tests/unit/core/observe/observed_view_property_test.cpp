@@ -37,7 +37,7 @@ class World {
   }
 
   void come_to_rest() {
-    for (int round = 0; round < 10; ++round) {
+    for (int round = 0; round < 15; ++round) {
       const auto targets = view_.targets();
       for (const auto& target : targets) deliver(target, log_.size());
     }
@@ -45,7 +45,7 @@ class World {
   }
 
   void check() {
-    EXPECT_LE(view_.targets().size(), WatchGroup::most_single + 1);
+    EXPECT_LE(view_.targets().size(), 1U + WatchPool::max_in_namespace);
     for (int i = 0; i < primitives; ++i) {
       const auto who = primitive(i);
       EXPECT_FALSE(view_.is_unanswered(who));
@@ -70,6 +70,7 @@ class World {
 
   int draw(int below) { return static_cast<int>(random_() % static_cast<unsigned>(below)); }
   static Name primitive(int i) { return {"ns", "p" + std::to_string(i)}; }
+  static std::string version(std::size_t changes) { return std::to_string(changes + 1); }
   static std::string uid_of(const json& object) { return object["metadata"]["uid"]; }
 
   static std::string projection(const json& object, const FieldNames& fields) {
@@ -104,13 +105,16 @@ class World {
   void change(const std::string& name) {
     const auto found = objects_.find(name);
     if (found != objects_.end() && draw(3) == 0) {
-      log_.push_back({ViewEvent::Kind::remove, std::make_shared<const json>(found->second), "", {}});
+      log_.push_back(
+          {ViewEvent::Kind::remove, std::make_shared<const json>(found->second), version(log_.size() + 1), {}});
       objects_.erase(found);
       return;
     }
     const auto uid = found == objects_.end() ? name + "/" + std::to_string(log_.size()) : uid_of(found->second);
-    objects_[name] = {{"metadata", {{"name", name}, {"uid", uid}}}, {"data", {{"a", draw(3)}, {"b", draw(3)}}}};
-    log_.push_back({ViewEvent::Kind::apply, std::make_shared<const json>(objects_[name]), "", {}});
+    objects_[name] = {{"metadata", {{"namespace", "ns"}, {"name", name}, {"uid", uid}}},
+                      {"data", {{"a", draw(3)}, {"b", draw(3)}}}};
+    log_.push_back(
+        {ViewEvent::Kind::apply, std::make_shared<const json>(objects_[name]), version(log_.size() + 1), {}});
   }
 
   void deliver_some() {
@@ -130,10 +134,11 @@ class World {
       tell(target, {ViewEvent::Kind::begin, nullptr, "", {}});
       for (const auto& [name, object] : objects_)
         if (concerns(name)) tell(target, {ViewEvent::Kind::apply, std::make_shared<const json>(object), "", {}});
-      tell(target, {ViewEvent::Kind::synced, nullptr, "", {}});
+      tell(target, {ViewEvent::Kind::synced, nullptr, version(log_.size()), {}});
     }
     for (; told->second < until; ++told->second)
       if (const auto& event = log_[told->second]; concerns((*event.object)["metadata"]["name"])) tell(target, event);
+    if (draw(2) == 0) tell(target, {ViewEvent::Kind::progress, nullptr, version(told->second), {}});
   }
 
   void tell(const WatchTarget& target, const ViewEvent& event) {

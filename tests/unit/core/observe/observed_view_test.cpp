@@ -22,7 +22,6 @@ using testing::SizeIs;
 
 const kube::NamespacedName first{"ns", "first"};
 const kube::NamespacedName second{"ns", "second"};
-constexpr std::size_t most_single = WatchGroup::most_single;
 
 Need one_object(const std::string& name) {
   return {"id-" + name, "", "v1", "configmaps", "", name, "", {"data.open", "metadata.name"}, "", ""};
@@ -34,12 +33,6 @@ Need of_kind(const std::string& kind, const std::string& name) {
 
 Need selected() {
   return {"jobs", "batch", "v1", "jobs", "elsewhere", "", "app=x", {"status.succeeded"}, "", ""};
-}
-
-std::vector<Need> numbered(std::size_t count) {
-  std::vector<Need> needs;
-  for (std::size_t i = 0; i < count; ++i) needs.push_back(one_object("o" + std::to_string(i)));
-  return needs;
 }
 
 json object(const std::string& name, const json& data, const std::string& uid = {}) {
@@ -63,7 +56,7 @@ std::vector<std::string> seen_by(const ObservedView& view, const kube::Namespace
   std::vector<std::string> lines;
   for (const auto& shown : view.shown_to(primitive))
     lines.push_back(shown.need_id + " " + words[static_cast<std::size_t>(shown.state)] + " " + shown.name +
-                    (shown.json.empty() ? "" : " " + shown.json));
+                    (shown.json.empty() ? "" : " " + std::string(shown.json)));
   return lines;
 }
 
@@ -138,66 +131,6 @@ TEST_F(Observed, watch_is_shared_whatever_fields_are_read_and_ends_with_the_last
   view.want(second, {});
   EXPECT_THAT(view.targets(), IsEmpty());
   EXPECT_THAT(seen_by(view, second), IsEmpty());
-}
-
-TEST_F(Observed, many_names_of_a_type_are_served_by_one_watch_once_it_has_listed) {
-  view.want(first, numbered(most_single));
-  const auto single = view.targets();
-  ASSERT_THAT(single, SizeIs(most_single));
-  for (const auto& target : single) list({object(target.object_name, {{"open", "yes"}})}, target);
-  view.want(first, numbered(most_single + 1));
-  ASSERT_THAT(view.targets(), SizeIs(most_single + 1));
-  EXPECT_THAT(seen_by(view, first)[0], HasSubstr("present")) << "the old ones serve meanwhile";
-  EXPECT_TRUE(view.is_unanswered(first));
-  const auto whole = std::ranges::find(view.targets(), std::string{}, &WatchTarget::object_name);
-  ASSERT_NE(whole, view.targets().end());
-  std::vector<json> objects{object("other", {})};
-  for (std::size_t i = 0; i <= most_single; ++i) objects.push_back(object("o" + std::to_string(i), {{"open", "yes"}}));
-  list(objects, *whole);
-  ASSERT_THAT(view.targets(), SizeIs(1));
-  EXPECT_EQ(only().object_name, "");
-  EXPECT_FALSE(view.is_unanswered(first));
-  EXPECT_THAT(view.on_event(only(), event(ViewEvent::Kind::apply, object("other", {{"open", "no"}}))), IsEmpty())
-      << "nobody named it";
-
-  view.want(first, numbered(most_single / 2));
-  EXPECT_THAT(view.targets(), SizeIs(most_single / 2 + 1)) << "few again: one watch each, once they have listed";
-  for (const auto& target : std::set(view.targets()))
-    if (!target.object_name.empty()) list({object(target.object_name, {{"open", "yes"}})}, target);
-  EXPECT_THAT(view.targets(), SizeIs(most_single / 2));
-}
-
-TEST_F(Observed, names_that_come_while_a_type_is_listed_wait_for_one_more_list) {
-  constexpr std::size_t crowd = 500;
-  for (std::size_t i = 0; i < crowd; ++i) view.want({"ns", std::to_string(i)}, {one_object("o" + std::to_string(i))});
-  EXPECT_THAT(view.targets(), SizeIs(most_single + 1));
-  std::set<WatchTarget> of_type;
-  for (bool all = false; !all && of_type.size() < 20;) {
-    for (const auto& target : std::set(view.targets())) {
-      list({}, target);
-      if (target.object_name.empty()) of_type.insert(target);
-    }
-    all = !view.is_unanswered({"ns", std::to_string(crowd - 1)});
-  }
-  EXPECT_THAT(of_type, SizeIs(2));
-  EXPECT_THAT(view.targets(), SizeIs(1));
-}
-
-TEST_F(Observed, needs_beyond_the_bound_are_too_many_until_there_is_room) {
-  ObservedView small({.watches = 2, .last_states = true, .rule_place = {}});
-  auto other = selected();
-  other.id = "other";
-  other.label_selector = "app=y";
-  small.want(first, {selected(), other});
-  small.want(second, {one_object("a")});
-  EXPECT_THAT(small.targets(), SizeIs(2));
-  EXPECT_EQ(small.left_out(), 1U);
-  EXPECT_FALSE(small.is_unanswered(second));
-  EXPECT_THAT(seen_by(small, second), ElementsAre("id-a too many a"));
-  small.want(first, {selected()});
-  EXPECT_EQ(small.left_out(), 0U);
-  EXPECT_THAT(small.targets(), SizeIs(2));
-  EXPECT_THAT(seen_by(small, second), ElementsAre("id-a unsynced a"));
 }
 
 // ---------------------------------------------------------------- selectors
@@ -391,7 +324,7 @@ TEST_F(Observed, the_keys_of_a_secret_can_be_allowed_but_not_its_values) {
   whole["data"] = {{"filled", "4711"}, {"empty", ""}};
   whole["metadata"]["annotations"]["kubectl.kubernetes.io/last-applied-configuration"] = "4711";
   list({whole});
-  const std::string shown = view.shown_to(first)[0].json;
+  const std::string shown(view.shown_to(first)[0].json);
   EXPECT_THAT(shown, HasSubstr("filled"));
   EXPECT_THAT(shown, testing::Not(testing::AnyOf(HasSubstr("4711"), HasSubstr("empty"))));
 }

@@ -302,7 +302,7 @@ TEST(KindMachineQuarantine, spares_a_plugin_that_cannot_be_asked_and_asks_again)
   EXPECT_THAT(about(bench.work_within(seconds{1})), Contains("PATCH widgets/w/status"));
 }
 
-TEST(KindMachineQuarantine, stops_grants_of_the_whole_kind_after_a_slow_decision_but_no_expiry) {
+TEST(KindMachineQuarantine, stops_only_the_widget_of_a_slow_decision_and_yields_after_it) {
   auto kind = widgets();
   kind.decide = [decide = kind.decide](const core::Observation& seen) -> Result<core::Plan> {
     if (seen.name == "a-bad") return Error{Errc::timeout, "took 5 s", 0};
@@ -310,22 +310,58 @@ TEST(KindMachineQuarantine, stops_grants_of_the_whole_kind_after_a_slow_decision
   };
   KindBench bench(kind);
   const auto bad = Widget{.name = "a-bad", .uid = "bad", .status = ledger(9, "100")}.object();
-  const auto w = settled_widget({"a"});
-  bench.start({.widgets = {bad, w}, .tickets = {Ticket{.status = granted(9, 1, "60s")}.object()}});
-  auto sent = bench.work();
-  ASSERT_THAT(about(sent), ElementsAre("PATCH widgets/a-bad/status", "PATCH widgets/w/status"));
-  for (const auto& one : sent) {
-    EXPECT_EQ(body(one)["status"]["conditions"][0]["reason"], "PluginQuarantined");
-    bench.store(one, about(one) == "PATCH widgets/w/status" ? w : bad, 120);
-  }
-  EXPECT_TRUE(bench.machine.counters().quarantined);
-  const auto decisions = bench.machine.counters().decisions;
-  bench.ticket(Ticket{.name = "n", .rv = 130, .pod = "u"}.object());
-  bench.machine.on_pod({kube::ViewEvent::Kind::apply, std::make_shared<const json>(pod("u", 131)), "131", {}},
-                       bench.now);
-  EXPECT_THAT(about(bench.work_within(seconds{59})), IsEmpty());
-  EXPECT_EQ(bench.machine.counters().decisions, decisions);
-  EXPECT_EQ(about(bench.only_within(seconds{2})), "PATCH tickets/a/status");
+  bench.start({.widgets = {bad, Widget{.status = ledger(9, "100")}.object()}, .tickets = {Ticket{}.object()}});
+  const auto refusal = bench.only();
+  EXPECT_EQ(about(refusal), "PATCH widgets/a-bad/status");
+  EXPECT_EQ(body(refusal)["status"]["conditions"][0]["reason"], "PluginQuarantined");
+  const auto record = bench.only_within(seconds{1});
+  EXPECT_THAT(pending_of(record), ElementsAre("ns/a"));
+  EXPECT_THAT(record.request.body, Not(testing::HasSubstr("took 5 s")));
+}
+
+TEST(KindMachineQuarantine, says_that_a_namespace_pauses_and_asks_again) {
+  auto kind = widgets();
+  bool pauses = true;
+  kind.decide = [&pauses, decide = kind.decide](const core::Observation& seen) -> Result<core::Plan> {
+    if (pauses) return Error{Errc::too_many_requests, "decisions have hung", 0};
+    return decide(seen);
+  };
+  KindBench bench(kind);
+  const auto w = Widget{.status = ledger(9, "100")}.object();
+  bench.start({.widgets = {w}, .tickets = {Ticket{}.object()}});
+  const auto refusal = bench.only();
+  EXPECT_EQ(body(refusal)["status"]["conditions"][0]["reason"], "NamespaceThrottled");
+  bench.store(refusal, w, 120);
+  EXPECT_THAT(about(bench.work_within(seconds{5})), Not(Contains("PATCH widgets/w/status")));
+  EXPECT_FALSE(bench.machine.counters().quarantined);
+  pauses = false;
+  EXPECT_THAT(pending_of(one_about("PATCH widgets/w/status", bench.work_within(seconds{2}))), ElementsAre("ns/a"));
+}
+
+TEST(KindMachineNeighbours, get_the_next_free_request_although_another_namespace_has_a_backlog) {
+  KindBench bench;
+  std::vector<json> backlog;
+  for (int i = 0; i < 200; ++i) backlog.push_back(Widget{.name = "w" + std::to_string(i)}.object());
+  bench.start({.widgets = backlog});
+  const auto in_flight = bench.work();
+  ASSERT_THAT(in_flight, testing::SizeIs(16));
+  auto theirs = Widget{.name = "theirs", .uid = "theirs"}.object();
+  theirs["metadata"]["namespace"] = "quiet";
+  bench.widget(theirs);
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.lose(in_flight[0]);
+  bench.lose(in_flight[1]);
+  EXPECT_THAT(about(bench.work()), Contains(testing::EndsWith("/quiet/widgets/theirs/status")));
+}
+
+TEST(KindMachineNeighbours, do_not_pay_for_the_annotations_of_a_primitive) {
+  KindBench bench;
+  bench.start({});
+  auto w = std::make_shared<json>(Widget{}.object());
+  (*w)["metadata"]["annotations"]["example.com/notes"] = "long";
+  bench.machine.on_primitive({kube::ViewEvent::Kind::apply, w, "120", {}}, bench.now);
+  EXPECT_EQ(w.use_count(), 1) << "the operator keeps the whole object";
+  EXPECT_EQ(about(bench.only()), "PATCH widgets/w/status");
 }
 
 /// A kind whose widgets show how many claims there are.

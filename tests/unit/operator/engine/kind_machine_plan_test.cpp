@@ -180,6 +180,25 @@ TEST(KindMachineObserved, needs_no_claims_and_no_pods) {
   EXPECT_THAT(pending_of(shown), ElementsAre("no ledger"));
 }
 
+TEST(KindMachineObserved, decides_on_large_objects_only_at_the_rate_of_its_namespace) {
+  auto kind = opened();
+  kind.mode = core::Mode::observed;
+  kind.claim = {};
+  KindBench bench(kind);
+  json w = Widget{}.object();
+  const auto target = begin_without_claims(bench, w, true);
+  const auto change = [&](char letter) {
+    bench.observed(target, {opener(std::string(std::size_t{5} << 20U, letter).c_str())});
+    for (const auto& write : bench.work()) w = bench.store(write, w, 120);
+    return bench.machine.counters().decisions;
+  };
+  std::uint64_t decisions = 0;
+  for (char letter = 'a'; letter < 'h'; ++letter) decisions = change(letter);
+  EXPECT_EQ(change('z'), decisions) << "the burst is used up";
+  bench.work_within(seconds{2});
+  EXPECT_EQ(bench.machine.counters().decisions, decisions + 1);
+}
+
 /// Shows the limit of the widget w of namespace `shared`, if it may see that.
 core::KindDeclaration looking_at_shared() {
   auto kind = decided_by([](const core::Observation& seen) -> Result<core::Plan> {

@@ -111,15 +111,11 @@ TEST(KindMachineView, of_half_a_list_decides_nothing) {
   EXPECT_EQ(news(sent[1]), "a Pending LimitReached");
 }
 
-TEST(KindMachineView, of_half_a_list_of_primitives_decides_nothing) {
-  using Kind = kube::ViewEvent::Kind;
+TEST(KindMachineView, serves_known_primitives_while_they_are_listed_again) {
   KindBench bench;
-  const auto w = settle(bench);
-  bench.machine.on_primitive(mark(Kind::begin), bench.now);
+  settle(bench);
+  bench.machine.on_primitive(mark(kube::ViewEvent::Kind::begin), bench.now);
   bench.ticket(Ticket{.rv = 120}.object());
-  EXPECT_THAT(bench.work_within(seconds{1}), IsEmpty());
-  bench.widget(w);
-  bench.machine.on_primitive(mark(Kind::synced, 130), bench.now);
   EXPECT_THAT(pending_of(bench.only()), ElementsAre("ns/a"));
 }
 

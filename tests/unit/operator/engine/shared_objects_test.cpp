@@ -100,7 +100,8 @@ struct SharedDoors : testing::Test {
     const auto all = view.shown_to(mine);
     if (all.size() != 1) return std::to_string(all.size()) + " entries";
     const auto& one = all.front();
-    return std::string(words[static_cast<std::size_t>(one.state)]) + " " + (one.json.empty() ? one.message : one.json);
+    return std::string(words[static_cast<std::size_t>(one.state)]) + " " +
+           (one.json.empty() ? one.message : std::string(one.json));
   }
 
   NamespaceView namespaces;
@@ -218,17 +219,21 @@ TEST_F(SharedDoors, that_are_hidden_cause_no_decision_and_leave_no_last_state) {
   EXPECT_EQ(seen(), R"(deleted {"status.phase":"Open"})");
 }
 
-TEST_F(SharedDoors, share_a_watch_with_decisions_of_their_own_namespace) {
+TEST_F(SharedDoors, are_hidden_from_others_while_their_own_namespace_sees_them) {
   const kube::NamespacedName theirs{"team-a", "theirs"};
   list_namespaces({named("team-a"), named("team-b")});
   view.want(mine, {a_door()});
   view.want(theirs, {a_door()});
-  list(door(nullptr));
+  const auto to_all = [this](const ViewEvent& event) {
+    changed.clear();
+    for (const auto& target : std::set(view.targets())) changed.merge(view.on_event(target, event));
+  };
+  for (const auto& event : {mark(Kind::begin), about(Kind::apply, door(nullptr)), mark(Kind::synced)}) to_all(event);
   EXPECT_THAT(changed, ElementsAre(theirs, mine));
   EXPECT_EQ(seen(), hidden);
   ASSERT_THAT(view.shown_to(theirs), SizeIs(1));
   EXPECT_EQ(view.shown_to(theirs)[0].json, R"({"status.phase":"Open"})") << "its own namespace needs no list";
-  happens(Kind::apply, door(nullptr, "Closed"));
+  to_all(about(Kind::apply, door(nullptr, "Closed")));
   EXPECT_THAT(changed, ElementsAre(theirs));
   tell({"team-a"});
   EXPECT_THAT(changed, IsEmpty()) << "it sees nothing of other namespaces";
@@ -248,7 +253,7 @@ class ChangingDoor {
         return check([&] {
           auto need = a_door();
           need.fields = {draw(2) == 0 ? "status.phase" : "status.colour"};
-          view.want({"team-a", "theirs"}, {need});
+          view.want({mine.ns, "other"}, {need});
           doors_.changed = view.take_moved();
         });
       case 3: view.forget_seen(mine, view.moment()); return;

@@ -1,0 +1,169 @@
+#include "core/observe/watch_merger.hpp"
+
+#include "kube/values/json_fields.hpp"
+#include "kube/values/resource_version.hpp"
+
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+using Kind = kube::ViewEvent::Kind;
+
+std::uint64_t version_of(const kube::ViewEvent& event) {
+  return kube::parse_resource_version(event.resource_version).value_or(0);
+}
+
+}  // namespace
+
+WatchTarget WatchMerger::family_of(WatchTarget target) const {
+  target.object_name = target.owner = "";
+  target.edition = 0;
+  if (settings_.across_namespaces) target.ns = target.tenant = "";
+  return target;
+}
+
+void WatchMerger::add(const WatchTarget& member) {
+  Family& family = families_[*changed_.insert(family_of(member)).first];
+  family.members[member].missed = family.version;
+  family.queued.insert(member);
+}
+
+void WatchMerger::remove(const WatchTarget& member) {
+  Family& family = families_.at(*changed_.insert(family_of(member)).first);
+  const auto removed = family.members.extract(member);
+  stop_own(family, removed.mapped());
+  if (removed.mapped().is_merged) --family.merged;
+  family.queued.erase(member);
+}
+
+void WatchMerger::stop_own(Family& family, Member& member) {
+  if (std::exchange(member.is_starting, false)) --family.starting;
+  if (!member.own) return;
+  owners_.erase(*member.own);
+  changes_.stop.push_back(std::move(*member.own));
+  member.own.reset();
+}
+
+bool WatchMerger::may_start_own(const Family& family) const {
+  if (!family.shared || family.state == State::refused) return true;
+  if (family.state == State::watching) return family.starting < settings_.max_starting;
+  return family.members.size() - family.merged - family.queued.size() < settings_.max_own;
+}
+
+WatchMerger::Changes WatchMerger::arrange(std::uint32_t& edition) {
+  const auto start = [&](WatchTarget target) {
+    target.edition = ++edition;
+    return changes_.start.emplace_back(std::move(target));
+  };
+  for (const auto& key : std::exchange(changed_, {})) {
+    Family& family = families_.at(key);
+    const bool is_large = family.members.size() > settings_.threshold;
+    if (is_large && !family.shared) family.shared = start(key);
+    if (!is_large && family.shared && family.merged == 0) {
+      changes_.stop.push_back(*family.shared);
+      family.shared.reset();
+      family.state = State::listing;
+      family.version = 0;
+    }
+    while (!family.queued.empty() && may_start_own(family)) {
+      const auto target = std::move(family.queued.extract(family.queued.begin()).value());
+      Member& member = family.members.at(target);
+      owners_.emplace(member.own.emplace(start(target)), target);
+      member.is_starting = true;
+      ++family.starting;
+    }
+    if (family.members.empty()) families_.erase(key);
+  }
+  return std::exchange(changes_, {});
+}
+
+std::vector<WatchTarget> WatchMerger::route(const WatchTarget& source, const kube::ViewEvent& event) {
+  const auto found = families_.find(family_of(source));
+  if (found == families_.end()) return {};
+  Family& family = found->second;
+  changed_.insert(found->first);
+  if (const auto owner = owners_.find(source); owner != owners_.end()) {
+    std::vector<WatchTarget> member{owner->second};
+    on_own_event(family, family.members.at(member.front()), event);
+    return member;
+  }
+  if (family.shared != source) return {};
+  if (event.kind == Kind::apply || event.kind == Kind::remove) return on_shared_object(family, source.resource, event);
+  if (event.kind != Kind::progress) return on_shared_list(family, event);
+  if (family.state == State::watching) family.version = version_of(event);
+  return {};
+}
+
+void WatchMerger::on_own_event(Family& family, Member& member, const kube::ViewEvent& event) {
+  const bool is_answer = event.kind == Kind::synced || event.kind == Kind::failed;
+  if (is_answer && std::exchange(member.is_starting, false)) --family.starting;
+  if (event.kind == Kind::failed) return;
+  // The objects of a list have old versions, so the member's version is unknown until the list ends.
+  if (event.kind == Kind::synced || member.version != 0)
+    member.version = event.kind == Kind::begin ? 0 : version_of(event);
+  merge_if_caught_up(family, member);
+}
+
+void WatchMerger::merge_if_caught_up(Family& family, Member& member) {
+  if (!member.own || family.state != State::watching || member.version == 0 || member.version < member.missed) return;
+  stop_own(family, member);
+  member.is_merged = true;
+  ++family.merged;
+}
+
+/// Takes the begin, the end or the failure of a list. A member gets its own watch back if the shared one is refused,
+/// because a role may allow single namespaces only. So does a member that knows newer objects than the list has.
+std::vector<WatchTarget> WatchMerger::on_shared_list(Family& family, const kube::ViewEvent& event) {
+  if (event.kind == Kind::begin) {
+    family.state = State::listing;
+  } else if (event.kind == Kind::synced) {
+    family.version = version_of(event);
+    family.state = family.version == 0 ? State::refused : State::watching;
+  } else if (family.version == 0 || event.code == Errc::forbidden || event.code == Errc::not_installed) {
+    family.state = State::refused;
+  } else {
+    return {};  // it continues where it stopped, or lists again
+  }
+  const bool has_listed = family.state == State::watching;
+  std::vector<WatchTarget> receivers;
+  for (auto& [target, member] : family.members) {
+    if (has_listed) member.missed = family.version;
+    if (!member.is_merged) {
+      merge_if_caught_up(family, member);
+    } else if (family.state == State::refused || (has_listed && member.version > family.version)) {
+      member.is_merged = false;
+      member.version = 0;
+      --family.merged;
+      family.queued.insert(target);
+    } else {
+      if (has_listed) member.version = family.version;
+      receivers.push_back(target);
+    }
+  }
+  return receivers;
+}
+
+std::vector<WatchTarget> WatchMerger::on_shared_object(Family& family, const kube::Resource& type,
+                                                       const kube::ViewEvent& event) {
+  const bool is_listed = family.state == State::listing;
+  const auto version = version_of(event);
+  if (!is_listed) family.version = version;
+  std::vector<WatchTarget> receivers;
+  WatchTarget first{type, kube::text_at(*event.object, "metadata.namespace"), {}, {}};
+  // Members without a name see all objects of their namespace.
+  for (const auto& name : {std::string{}, kube::text_at(*event.object, "metadata.name")}) {
+    first.object_name = name;
+    for (auto at = family.members.lower_bound(first);
+         at != family.members.end() && at->first.ns == first.ns && at->first.object_name == name; ++at) {
+      Member& member = at->second;
+      if (!is_listed) member.missed = version;
+      if (!member.is_merged || (!is_listed && version <= member.version)) continue;
+      if (!is_listed) member.version = version;
+      receivers.push_back(at->first);
+    }
+  }
+  return receivers;
+}
+
+}  // namespace konductor::core

@@ -1,0 +1,79 @@
+#pragma once
+
+#include "core/observe/watch_target.hpp"
+#include "kube/client/view_event.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+namespace konductor::core {
+
+/// Serves many watches of one type by one shared watch. They must have no label selector.
+///
+/// Each member begins with a watch of its own, whose list is small. That watch ends once it has shown all that the
+/// shared one showed before about the member's objects. So the member gets each event once, and in order.
+class WatchMerger {
+ public:
+  struct Settings {
+    bool across_namespaces = false;  // otherwise a shared watch shows one namespace, and serves one tenant
+    std::size_t threshold = 0;       // more members than this share a watch
+    std::size_t max_own = 0;         // most own watches while the shared one lists; further members wait
+    std::size_t max_starting = 0;    // most own watches without an answer, once the shared one has listed
+  };
+  struct Changes {
+    std::vector<WatchTarget> stop;
+    std::vector<WatchTarget> start;
+  };
+
+  explicit WatchMerger(const Settings& settings) : settings_(settings) {}
+
+  void add(const WatchTarget& member);
+  void remove(const WatchTarget& member);
+  /// Takes an event of a watch that arrange() has started. Returns the members that get this event.
+  std::vector<WatchTarget> route(const WatchTarget& source, const kube::ViewEvent& event);
+  /// Call this after the functions above. Each watch to start gets a new `edition`.
+  Changes arrange(std::uint32_t& edition);
+
+ private:
+  /// A member waits in Family::queued, has its own watch, or is merged. Versions are resourceVersions; 0: unknown.
+  struct Member {
+    std::optional<WatchTarget> own;
+    bool is_starting = false;  // its own watch has not answered yet
+    bool is_merged = false;
+    std::uint64_t version = 0;  // it has got all events up to this version
+    std::uint64_t missed = 0;   // the shared watch may have shown events up to this version that concern it
+  };
+  using Members = std::map<WatchTarget, Member>;
+  enum class State { listing, watching, refused };
+  /// The members that can share one watch.
+  struct Family {
+    Members members;
+    std::set<WatchTarget> queued;
+    std::size_t starting = 0;
+    std::size_t merged = 0;
+    std::optional<WatchTarget> shared;
+    State state = State::listing;  // of the shared watch
+    std::uint64_t version = 0;     // of the shared watch
+  };
+
+  [[nodiscard]] WatchTarget family_of(WatchTarget target) const;
+  [[nodiscard]] bool may_start_own(const Family& family) const;
+  void on_own_event(Family& family, Member& member, const kube::ViewEvent& event);
+  std::vector<WatchTarget> on_shared_list(Family& family, const kube::ViewEvent& event);
+  static std::vector<WatchTarget> on_shared_object(Family& family, const kube::Resource& type,
+                                                   const kube::ViewEvent& event);
+  void merge_if_caught_up(Family& family, Member& member);
+  void stop_own(Family& family, Member& member);
+
+  Settings settings_;
+  std::map<WatchTarget, Family> families_;
+  std::map<WatchTarget, WatchTarget> owners_;  // the member of each own watch
+  std::set<WatchTarget> changed_;              // families that arrange() must look at
+  Changes changes_;
+};
+
+}  // namespace konductor::core

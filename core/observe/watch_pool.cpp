@@ -1,0 +1,38 @@
+#include "core/observe/watch_pool.hpp"
+
+namespace konductor::core {
+namespace {
+
+template <class Next>
+void pass_on(const WatchMerger::Changes& changes, Next& next) {
+  for (const auto& target : changes.stop) next.remove(target);
+  for (const auto& target : changes.start) next.add(target);
+}
+
+}  // namespace
+
+void WatchPool::add(const WatchTarget& needed) {
+  may_merge(needed) ? in_namespace_.add(needed) : quota_.add(needed);
+}
+
+void WatchPool::remove(const WatchTarget& needed) {
+  may_merge(needed) ? in_namespace_.remove(needed) : quota_.remove(needed);
+}
+
+std::vector<WatchTarget> WatchPool::route(const WatchTarget& source, const kube::ViewEvent& event) {
+  if (event.kind == kube::ViewEvent::Kind::synced || event.kind == kube::ViewEvent::Kind::failed)
+    quota_.note_answer(source);
+  if (!may_merge(source)) return {source};
+  std::vector<WatchTarget> receivers;
+  for (const auto& member : in_cluster_.route(source, event))
+    for (auto& needed : in_namespace_.route(member, event)) receivers.push_back(std::move(needed));
+  return receivers;
+}
+
+std::vector<std::string> WatchPool::arrange() {
+  pass_on(in_namespace_.arrange(edition_), in_cluster_);
+  pass_on(in_cluster_.arrange(edition_), quota_);
+  return quota_.admit();
+}
+
+}  // namespace konductor::core

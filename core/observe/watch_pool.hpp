@@ -1,0 +1,42 @@
+#pragma once
+
+#include "core/observe/watch_merger.hpp"
+#include "core/observe/watch_quota.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace konductor::core {
+
+/// Turns the watches that decisions need into those that run. Each running watch is a connection, and in the API server
+/// a goroutine. So many watches of one type merge: first within a namespace, and then for the whole cluster.
+class WatchPool {
+ public:
+  static constexpr std::size_t max_in_namespace = 8;
+  static constexpr std::size_t max_in_cluster = 64;
+
+  WatchPool(std::size_t max_watches, bool merges) : merges_(merges), quota_(max_watches) {}
+
+  void add(const WatchTarget& needed);
+  void remove(const WatchTarget& needed);
+  /// Takes an event of a running watch. Returns the needed watches that get this event.
+  std::vector<WatchTarget> route(const WatchTarget& source, const kube::ViewEvent& event);
+  /// Starts and stops watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
+  std::vector<std::string> arrange();
+
+  [[nodiscard]] const WatchQuota& quota() const { return quota_; }
+
+ private:
+  [[nodiscard]] bool may_merge(const WatchTarget& target) const { return merges_ && target.label_selector.empty(); }
+
+  bool merges_;
+  WatchMerger in_namespace_{{false, max_in_namespace, max_in_namespace, max_in_namespace}};
+  // It starts all members at once, because those that get no quota must not hold up other tenants.
+  WatchMerger in_cluster_{{true, max_in_cluster, 2 * max_in_cluster, SIZE_MAX}};
+  WatchQuota quota_;
+  std::uint32_t edition_ = 0;
+};
+
+}  // namespace konductor::core

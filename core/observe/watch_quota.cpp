@@ -1,0 +1,75 @@
+#include "core/observe/watch_quota.hpp"
+
+#include <utility>
+
+namespace konductor::core {
+namespace {
+
+constexpr std::size_t max_tenant_load = 16;
+constexpr std::size_t max_load = 128;
+
+/// A list of many objects keeps a page in memory, of up to 8 MiB.
+std::size_t load_of(const WatchTarget& target) {
+  return target.object_name.empty() ? 4 : 1;
+}
+
+}  // namespace
+
+void WatchQuota::add(const WatchTarget& target) {
+  Tenant& tenant = tenants_[target.tenant];
+  tenant.waiting.insert(target);
+  if (!std::exchange(tenant.is_queued, true)) queue_.push_back(target.tenant);
+  has_changed_ = true;
+}
+
+void WatchQuota::remove(const WatchTarget& target) {
+  note_answer(target);
+  Tenant& tenant = tenants_.at(target.tenant);
+  tenant.waiting.erase(target);
+  tenant.running -= running_.erase(target);
+  if (tenant.running == 0 && !tenant.is_queued) tenants_.erase(target.tenant);
+  has_changed_ = true;
+}
+
+void WatchQuota::note_answer(const WatchTarget& target) {
+  if (listing_.erase(target) == 0) return;
+  tenants_.at(target.tenant).load -= load_of(target);
+  load_ -= load_of(target);
+  has_changed_ = true;
+}
+
+WatchQuota::Shortage WatchQuota::shortage_of(const std::string& tenant) const {
+  const auto found = tenants_.find(tenant);
+  // A watch for all tenants replaces many others, so it always starts.
+  if (tenant.empty() || found == tenants_.end() || found->second.waiting.empty()) return Shortage::none;
+  if (running_.size() >= max_watches_ - max_watches_ / 4 && found->second.running >= share())
+    return Shortage::beyond_share;
+  return running_.size() >= max_watches_ ? Shortage::exhausted : Shortage::none;
+}
+
+std::vector<std::string> WatchQuota::admit() {
+  std::vector<std::string> newly_short;
+  while (std::exchange(has_changed_, false)) {
+    for (auto left = queue_.size(); left > 0 && load_ < max_load; --left) {
+      const std::string name = std::move(queue_.front());
+      queue_.pop_front();
+      Tenant& tenant = tenants_.at(name);
+      const bool is_short = shortage_of(name) != Shortage::none;
+      if (!std::exchange(tenant.was_short, is_short) && is_short) newly_short.push_back(name);
+      if (!is_short && !tenant.waiting.empty() && tenant.load < max_tenant_load) {
+        const WatchTarget& target = *running_.insert(tenant.waiting.extract(tenant.waiting.begin())).position;
+        listing_.insert(target);
+        ++tenant.running;
+        tenant.load += load_of(target);
+        load_ += load_of(target);
+        has_changed_ = true;
+      }
+      tenant.is_queued = !tenant.waiting.empty();
+      if (tenant.is_queued) queue_.push_back(name);
+      if (!tenant.is_queued && tenant.running == 0) tenants_.erase(name);
+    }
+  }
+  return newly_short;
+}
+
+}  // namespace konductor::core

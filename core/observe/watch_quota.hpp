@@ -1,0 +1,60 @@
+#pragma once
+
+#include "core/observe/watch_target.hpp"
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace konductor::core {
+
+// Reasons of the condition Ready, for each Shortage.
+inline constexpr const char* watch_quota_exceeded = "WatchQuotaExceeded";
+inline constexpr const char* watches_exhausted = "WatchesExhausted";
+
+/// Decides which watches may start, so that one tenant cannot take all. It never stops a running watch, because a new
+/// one would not know the last states of deleted objects. Only a few watches list at a time, and tenants take turns.
+class WatchQuota {
+ public:
+  enum class Shortage {
+    none,
+    beyond_share,  // three quarters of the watches are in use, and this tenant has its share
+    exhausted      // all watches are in use
+  };
+
+  explicit WatchQuota(std::size_t max_watches) : max_watches_(max_watches) {}
+
+  void add(const WatchTarget& target);
+  void remove(const WatchTarget& target);
+  /// Call this when the first list of a watch is complete, or has failed.
+  void note_answer(const WatchTarget& target);
+  /// Starts waiting watches. Call this after the functions above. Returns the tenants whose shortage has just begun.
+  std::vector<std::string> admit();
+
+  [[nodiscard]] const std::set<WatchTarget>& running() const { return running_; }
+  /// Returns why watches of this tenant cannot start. A wait for other lists is no shortage.
+  [[nodiscard]] Shortage shortage_of(const std::string& tenant) const;
+  [[nodiscard]] std::size_t share() const { return max_watches_ / 50; }
+
+ private:
+  struct Tenant {
+    std::set<WatchTarget> waiting;
+    std::size_t running = 0;
+    std::size_t load = 0;  // of its lists in progress
+    bool is_queued = false;
+    bool was_short = false;
+  };
+
+  std::size_t max_watches_;
+  std::map<std::string, Tenant> tenants_;
+  std::deque<std::string> queue_;  // has each tenant with waiting watches
+  std::set<WatchTarget> running_;
+  std::set<WatchTarget> listing_;
+  std::size_t load_ = 0;
+  bool has_changed_ = false;
+};
+
+}  // namespace konductor::core
