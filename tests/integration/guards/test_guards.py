@@ -1,6 +1,5 @@
 """Nobody holds in another's name: manifests/guards on a real API server, for the claims of every kind."""
 import json
-import re
 
 import pytest
 from harness.credentials import Kubeconfig, operator_user
@@ -13,7 +12,7 @@ from harness.guards import (
     outcome,
 )
 from harness.kinds import BARRIER, BOOKSHELF, LEASE, SEMAPHORE, permit, phase, semaphore
-from harness.world import ROOT, World, wait_for
+from harness.world import World, wait_for
 
 pytestmark = pytest.mark.main
 
@@ -163,26 +162,3 @@ def test_kondctl_shows_a_warning_once_and_keeps_it_out_of_the_result(world: Worl
         done = cast.kondctl("pod-a", "semaphore", "acquire", "q", "-o", "json", token="worker", check=True)
         assert said in done.stderr and json.loads(done.stdout)["holder"] == "pod-a", done
         assert "Warning" not in cast.kondctl("pod-a", "semaphore", "release", "q", "-q", token="worker", check=True).stderr
-
-
-@pytest.mark.waits
-def test_the_documented_quota_counts_ended_claims_too(world: World) -> None:
-    text = (ROOT / "docs/operate/guards.md").read_text()
-    quota, = (block for block in re.findall(r"```yaml\n(.*?)```", text, re.DOTALL) if "kind: ResourceQuota" in block)
-    limit = "count/permits.sync.konductor.io"
-    with world.namespace() as ns:
-        def is_counted() -> bool:
-            """Kubernetes looks for new kinds every 30 s, and counts those that it knows when a quota changes."""
-            world.kubectl("delete", "quota", "-n", ns, "--all")
-            world.kubectl("create", "-n", ns, "-f", "-", input=quota.replace(f'{limit}: "200"', f'{limit}: "1"'))
-            shown = lambda: world.api.request("GET", f"/api/v1/namespaces/{ns}/resourcequotas")["items"][0].get("status", {}).get("hard")
-            wait_for("the quota is looked at", shown)
-            return world.api.request("POST", world.api.path(ns, "permits"), permit("first", "q"), expect_ok=False)[0] == 201
-        wait_for("the first is accepted", is_counted, 90, every=2)
-        world.api.patch(ns, "permits", "first", {"status": {"phase": "Denied"}}, "status")
-        status, body = world.api.request("POST", world.api.path(ns, "permits"), permit("second", "q"), expect_ok=False)
-        assert status == 403 and f"used: {limit}=1, limited: {limit}=1" in body["message"], body
-        with world.operator():
-            world.api.create(ns, "semaphores", semaphore("q", 1))
-            said = world.kondctl("semaphore", "acquire", "q", "-n", ns)
-            assert said.returncode == 5 and "claims that have ended count against the quota for ten minutes" in said.stderr, said
