@@ -41,7 +41,10 @@ Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, c
     if (found.is_granted) return found;
     if (!identity.empty() && kube::text_at(line, "identity") != identity) continue;
     const std::string& holder = kube::text_at(line, "holder");
-    holders.push_back(holder.empty() ? kube::text_at(line, "name") : holder);
+    const std::string& key = kube::text_at(line, "name");
+    const std::string ns_prefix = key.substr(0, key.find('/') + 1);
+    const bool is_guest = ns_prefix != claim.spec.primitive.ns + "/";
+    holders.push_back(holder.empty() ? key : is_guest ? ns_prefix + holder : holder);
   }
   found.holders = held_by(holders, lines->size() < core::most_holder_lines);
   found.usage = "in use";

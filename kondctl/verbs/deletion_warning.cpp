@@ -33,8 +33,9 @@ std::string about_waiters(const std::vector<ShownClaim>& waiting) {
   std::string names;
   for (std::size_t i = 0; i < named; ++i) {
     const core::Claim& claim = waiting[i].view.claim;
-    names += (i == 0 ? "" : ", ") +
-             kube::one_line(claim.spec.holder.empty() ? claim.metadata.key : claim.spec.holder, longest_waiter);
+    const std::string ns_prefix = claim.crosses_namespaces() ? claim.metadata.name.ns + "/" : "";
+    const std::string name = claim.spec.holder.empty() ? claim.metadata.key : ns_prefix + claim.spec.holder;
+    names += (i == 0 ? "" : ", ") + kube::one_line(name, longest_waiter);
   }
   if (named < waiting.size()) names += fmt::format(" and {} more", waiting.size() - named);
   return fmt::format("{} ({})", has_waiting(std::ssize(waiting)), names);

@@ -68,7 +68,8 @@ const onlyWaits = node => Boolean(node.since) && ["waits", ""].includes(node.sta
 const stateOf = (node, now) => onlyWaits(node) ? `has waited ${age(node.since, now)}` : node.state;
 
 function faceOfNode(state, node, subject, width) {
-  const words = stateOf(node, state.picture.now);
+  const isElsewhere = Boolean(node.namespace) && node.namespace !== subject.namespace;
+  const words = [isElsewhere && `in ${node.namespace}`, stateOf(node, state.picture.now)].filter(Boolean).join(", ");
   return {
     link: opensWhy(state, node.id),
     classes: `${node.role} ${toneOf(node)}${node.id === subject.id ? " subject" : ""}`,

@@ -21,7 +21,7 @@ bool names_only_holders(const Graph& graph, const Link& link) {
 
 std::string label_in(const std::string& home, const ObjectRef& ref) {
   constexpr std::size_t longest = 330;  // a type, a namespace and the longest name
-  const bool is_near = ref.ns == home || ref.ns.empty() || ref.type == holder_type;
+  const bool is_near = ref.ns == home || ref.ns.empty();
   const std::string path = (is_near ? "" : "/" + ref.ns) + (ref.name.empty() ? "" : "/" + ref.name);
   const bool is_unstored = ref.name.empty() && !ref.ns.empty();
   return kube::one_line(ref.type + (is_unstored ? " (not stored)" : path), longest);

@@ -91,8 +91,10 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
   std::vector<NodeId> found;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    const bool is_it = node.ref.name == wanted.name && node.ref.ns == wanted.ns &&
-                       (wanted.type.empty() || node.ref.type == wanted.type);
+    // The name of a holder may have a slash, so parse_question() leaves a namespace in it.
+    const bool has_name = (node.ref.name == wanted.name && node.ref.ns == wanted.ns) ||
+                          (wanted.type == holder_type && wanted.name == node.ref.ns + "/" + node.ref.name);
+    const bool is_it = has_name && (wanted.type.empty() || node.ref.type == wanted.type);
     if (is_it && node.presence != Node::Presence::missing &&
         (node.presence != Node::Presence::hidden || node.role == Node::Role::worker))
       found.push_back(id);
@@ -155,6 +157,8 @@ Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   if (const Node* held = primitive_held_by(graph, ref))
     return {Errc::not_found, fmt::format("{}. Its claim still holds a place; to see why, run `kondctl why {} -n {}`",
                                          text, graph.label(held->ref), ref.ns)};
+  if (ref.type == holder_type && ref.name.find('/') != std::string::npos)
+    return {Errc::not_found, text + "; for a holder of another namespace, write holder/NAME -n NAMESPACE"};
   const std::string near = did_you_mean(ref.name, names);
   return {Errc::not_found,
           text + (near.empty() ? "; `kondctl status --waiting -A` lists what waits in all namespaces" : near)};

@@ -5,14 +5,16 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 
 import pytest
+import yaml
 from harness.client import Lines, end_of, kondctl
 from harness.client import until_said as says
 from harness.credentials import until_access
 from harness.kinds import barrier, permit, phase, reason, semaphore
+from harness.pages import first_block
 from harness.pods import pod, pod_exists
 from harness.slowness import in_time
 from harness.teams import ALL, teams
-from harness.world import create_all, wait_for
+from harness.world import ROOT, create_all, wait_for
 
 
 def granted(world, *namespaces):
@@ -25,6 +27,36 @@ def condition(world, ns, name):
 
 
 # ---- who is let in
+
+
+def test_the_manuals_semaphore_bounds_a_guest_and_only_the_owner_sees_its_name(world):
+    page = (ROOT / "docs/concepts/claims.md").read_text().partition("## One limit for several namespaces")[2]
+    spec = yaml.safe_load(first_block(page, "yaml"))["spec"]
+    with teams(world) as team:
+        def said(ns, *arguments, **options):
+            done = kondctl(world, ns, *arguments, kubeconfig=team.configs[ns], **options)
+            return done.stdout + done.stderr
+
+        shared = f"{team.home}/q"
+        world.api.create(team.home, "semaphores", semaphore("q", **{**spec, "permits": 1}))
+        world.api.create(team.near, "permits", permit("ann", "q", namespace=team.home, ttl="8760h"))
+        wait_for("the guest holds", lambda: granted(world, team.near) and world.api.get(team.home, "semaphores", "q")["status"].get("holders"))
+        assert world.api.get(team.near, "permits", "ann")["status"]["ttl"] == spec["ttl"]
+
+        world.api.create(team.home, "permits", permit("own", "q", priority=spec["maxPriority"]))
+        wait_for("the owner waits", lambda: phase(world.api.get(team.home, "permits", "own")) == "Pending")
+        world.api.create(team.far, "permits", permit("zoe", "q", namespace=team.home, priority=1_000_000))  # in one second the name decides
+        wait_for("another guest waits", lambda: phase(world.api.get(team.far, "permits", "zoe")) == "Pending")
+
+        for asked in ("semaphore/q", "holder/own", f"holder/{team.near}/ann"):
+            assert f"holder/{team.near}/ann" in said(team.home, "why", asked)
+        assert f"holder/{team.near}/ann" in kondctl(world, team.home, "why", "semaphore/q").stdout, "also if the claim itself can be read"
+        assert f"held by {team.near}/ann" in said(team.home, "semaphore", "acquire", "q", "--wait", "--timeout=3s", expect=124)
+        for_guest = said(team.far, "why", "holder/zoe") + said(team.far, "semaphore", "acquire", shared, "--wait", "--timeout=3s", expect=124)
+        assert team.near not in for_guest, for_guest
+
+        world.api.delete(team.near, "permits", "ann")
+        assert wait_for("the next one holds", lambda: granted(world, *team.all)) == [team.home]
 
 
 def test_three_teams_share_one_limit(world):

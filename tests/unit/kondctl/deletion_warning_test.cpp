@@ -32,6 +32,10 @@ TEST(DeletionWarning, names_the_first_waiters_and_says_what_to_do) {
   for (const char* holder : {"b", "c", "d", "e"}) claims.push_back(claim_of(holder, "Pending"));
   EXPECT_THAT(deletion_warning(widget_kind(), deleted(), claims),
               StartsWith("widget team/q has 5 waiting claims (a, b, c and 2 more). "));
+  json guest = claim_of("a", "Pending", "other");
+  guest["spec"]["namespace"] = "team";
+  EXPECT_THAT(deletion_warning(widget_kind(), deleted(), std::vector{claim_of("ended", "Denied"), guest}),
+              StartsWith("widget team/q has 1 waiting claim (other/a). "));
 }
 
 TEST(DeletionWarning, relies_on_the_status_if_claims_cannot_be_listed) {

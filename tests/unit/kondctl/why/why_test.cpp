@@ -218,6 +218,18 @@ TEST(Why, shows_the_holders_of_the_status_if_claims_are_hidden) {
   EXPECT_EQ(world.why("ticket/other"), "it is forbidden");
 }
 
+TEST(Why, names_the_namespace_of_a_guest_and_takes_that_name) {
+  GraphWorld world;
+  world.widget("x", 3)["status"]["holders"] = {{{"name", "team/t"}, {"holder", "ann"}},
+                                               {{"name", "team/u"}, {"holder", "ci/7"}},
+                                               {{"name", "guests/t"}, {"holder", "ann"}}};
+  world.forbid("tickets");
+  EXPECT_THAT(world.why("widget/x"), HasSubstr("held by holder/ann, holder/ci/7 and holder/guests/ann"));
+  for (const std::string label : {"holder/ann", "holder/ci/7", "holder/guests/ann"})
+    EXPECT_THAT(world.why(label), StartsWith(label + " holds widget x"));
+  EXPECT_THAT(GraphWorld{}.why("holder/guests/ann"), HasSubstr("write holder/NAME -n NAMESPACE"));
+}
+
 TEST(Why, does_not_advise_to_release_a_claim_that_it_cannot_see) {
   GraphWorld world;
   world.widget("x", 1)["status"]["holders"] = json::array({{{"name", "team/x-1"}, {"holder", "job/backup"}}});
