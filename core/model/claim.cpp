@@ -18,6 +18,8 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::size_t max_uid_bytes = 128;  // the API server takes any string as the UID of an owner
+
 constexpr std::array<std::pair<Phase, std::string_view>, 7> phase_names{{{Phase::pending, "Pending"},
                                                                          {Phase::granted, "Granted"},
                                                                          {Phase::revoking, "Revoking"},
@@ -219,7 +221,7 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   }
   for (const auto& owner : meta->owner_references)
     if (owner.kind == kind.names.kind && owner.api_version.starts_with(kind.group))
-      claim.metadata.owner_uid = owner.uid;
+      claim.metadata.owner_uid = owner.uid.substr(0, max_uid_bytes);
   read_spec(object, kind, claim);
   read_work(object, kind, claim);
   read_status(object, kind, claim);

@@ -1,5 +1,6 @@
 #include "jobs/claims/kept_claim.hpp"
 
+#include "jobs/workloads/trimming.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
@@ -103,7 +104,7 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const core::KindDe
   if (is_of_pod && kept.claim.spec.pod_uid != kept.job_uid) return std::nullopt;
   kept.job_name = is_of_pod ? kept.claim.spec.pod_name : job_name_in(annotations);
   if (!kube::is_dns_subdomain(kept.job_name)) return std::nullopt;
-  kept.spec_version = kube::annotation_at(object, spec_version_annotation);
+  kept.spec_version = fingerprint(kube::annotation_at(object, spec_version_annotation));
   if (const auto time = kube::parse_rfc3339(kube::text_at(object, "spec.requestedAt"))) kept.requested_at = *time;
   const auto& round = kind.wait.round_field;
   if (!round.empty()) kept.round = kube::integer_at(object, "spec." + round).value_or(0);
@@ -114,7 +115,8 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const core::KindDe
   if (const auto fields = annotations.find(job_fields_annotation); fields != annotations.end()) {
     const json all = json::parse(fields->second, nullptr, false);
     for (const auto& [name, value] : all.items())
-      if (value.is_string()) kept.job_fields.emplace(name, value.get<std::string>());
+      if (value.is_string() && kept.job_fields.size() <= kind.claim_fields.size())
+        kept.job_fields.emplace(fingerprint(name), fingerprint(value.get_ref<const std::string&>()));
   }
   if (const json* granted = kube::condition_of(object, "Granted")) kept.message = kube::text_at(*granted, "message");
   return kept;
@@ -140,8 +142,12 @@ std::string primitive_of(const KeptClaim& kept) {
 bool is_for(const KeptClaim& kept, const Need& need) {
   const auto& primitive = kept.claim.spec.primitive;
   const bool is_there = need.ns.empty() ? !kept.claim.crosses_namespaces() : primitive.ns == need.ns;
+  const auto is_same = [](const auto& stored, const auto& asked) {
+    return stored.first == asked.first && stored.second == fingerprint(asked.second);
+  };
   return kept.kind == need.kind && is_there && primitive.name == need.primitive &&
-         kept.claim.spec.units == need.units && kept.round == need.round && kept.job_fields == need.fields;
+         kept.claim.spec.units == need.units && kept.round == need.round &&
+         std::ranges::equal(kept.job_fields, need.fields, is_same);
 }
 
 const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims) {

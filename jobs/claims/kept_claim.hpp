@@ -49,7 +49,7 @@ struct KeptClaim {
   std::int64_t round = 0;                         // that it is for; 0: none is named
   std::string message;                            // of the condition Granted: why it waits, or why it ended
   std::optional<std::int64_t> job_priority = {};  // the priority that it got from its Job
-  Texts job_fields = {};                          // the fields that it got from its Job
+  Texts job_fields = {};                          // the fields that it got from its Job, each as its fingerprint()
   std::uint64_t list = 0;                         // number of the list or watch that showed the claim last
   /// Its spec.requestedAt: when this program asked, by its own idea of the API server's time.
   std::optional<kube::WallTime> requested_at = {};

@@ -8,6 +8,7 @@
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/trimming.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
@@ -318,7 +319,7 @@ void read_grants(const Job& job, Reading& reading) {
 }  // namespace
 
 bool Need::is_current() const {
-  return watched != nullptr && (!is_own() || watched->state.items == joined(items));
+  return watched != nullptr && (!is_own() || watched->state.items == fingerprint(joined(items)));
 }
 
 std::string Need::spec_version() const {
@@ -351,6 +352,7 @@ Needs needs_of(const Job& job, Kinds kinds) {
   const bool is_pod = job.type->is_pod();
   if (auto settled = is_pod ? needs_of_idle_pod(job) : std::nullopt) return std::move(*settled);
   if (job.has_annotation(stop_annotation) || job.is_child()) return {};
+  if (!job.too_large.empty()) return {{}, {true, invalid_request, job.too_large}, terms_of(job).terms};
   const bool has_label = is_pod || has_a_label(job, kinds);
   if (auto event = kueue_event(job, has_label)) return {{}, std::move(*event)};
   Reading reading;

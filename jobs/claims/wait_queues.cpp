@@ -1,6 +1,7 @@
 #include "jobs/claims/wait_queues.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace konductor::jobs {
@@ -8,12 +9,18 @@ namespace konductor::jobs {
 std::optional<std::string> WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
   const bool was_first = is_first(key);
   auto before = members_.extract(key);
-  starved_.erase(key);
-  if (before) queues_.at(before.mapped().demand.queue).erase(rank_of(before.mapped()));
+  if (before) {
+    const Member& member = before.mapped();
+    queues_.at(member.demand.queue).erase(rank_of(member));
+    for (const auto& primitive : member.demand.primitives)
+      starved_.erase({primitive, member.demand.created, member.number});
+  }
   if (demand) {
-    if (demand->is_starved) starved_.insert(key);
     const Member& member = members_[key] = {std::move(*demand), before ? before.mapped().number : ++joined_};
     queues_[member.demand.queue].emplace(rank_of(member), key);
+    if (member.demand.is_starved)
+      for (const auto& primitive : member.demand.primitives)
+        starved_.emplace(primitive, member.demand.created, member.number);
   }
   if (!before) return std::nullopt;
   const auto queue = queues_.find(before.mapped().demand.queue);
@@ -31,13 +38,12 @@ bool WaitQueues::is_first(const std::string& key) const {
 }
 
 bool WaitQueues::insists(const std::string& key) const {
-  if (!starved_.contains(key)) return false;
-  const Member& self = members_.at(key);
-  return std::ranges::none_of(starved_, [&](const std::string& other_key) {
-    const Member& other = members_.at(other_key);
-    const auto& theirs = other.demand.primitives;
-    return std::tie(other.demand.created, other.number) < std::tie(self.demand.created, self.number) &&
-           std::ranges::find_first_of(theirs, self.demand.primitives) != theirs.end();
+  const auto member = members_.find(key);
+  if (member == members_.end() || !member->second.demand.is_starved) return false;
+  const Member& self = member->second;
+  return std::ranges::all_of(self.demand.primitives, [&](const std::string& primitive) {
+    const auto own = starved_.find({primitive, self.demand.created, self.number});
+    return own == starved_.begin() || std::get<std::string>(*std::prev(own)) != primitive;
   });
 }
 

@@ -39,11 +39,12 @@ class WaitQueues {
     std::uint64_t number = 0;  // orders Jobs that were created in the same second
   };
   using Rank = std::tuple<std::int64_t, std::int64_t, std::uint64_t>;
+  using Starved = std::tuple<std::string, std::int64_t, std::uint64_t>;  // primitive, creation, Member::number
   static Rank rank_of(const Member& member) { return {-member.demand.priority, member.demand.created, member.number}; }
 
   std::map<std::string, Member> members_;                      // by the keys of the Jobs
   std::map<std::string, std::map<Rank, std::string>> queues_;  // the keys in each queue
-  std::set<std::string> starved_;
+  std::set<Starved> starved_;                                  // an element for each primitive of each starved Job
   std::uint64_t joined_ = 0;
 };
 

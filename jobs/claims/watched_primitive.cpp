@@ -2,8 +2,9 @@
 
 #include "core/model/claim_lifetime.hpp"
 #include "core/model/wait_verdict.hpp"
-#include "jobs/workloads/job.hpp"
 #include "jobs/workloads/keys.hpp"
+#include "jobs/workloads/trimming.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -35,7 +36,7 @@ WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const cor
   const auto verdict = core::wait_verdict(object, kind.wait, {});
   const auto& served = kind.wait.served_round_field;
   watched.message = verdict.words;
-  if (!kind.for_job.word.empty()) state.items = annotations_of(object)[prefix + kind.for_job.word];
+  if (!kind.for_job.word.empty()) state.items = fingerprint(kube::annotation_at(object, prefix + kind.for_job.word));
   state.is_open = verdict.kind == Verdict::served;
   state.has_failed = verdict.kind == Verdict::failed;
   state.is_unanswered = !core::has_status(object) || core::has_former_phase(object, kind.wait);

@@ -23,7 +23,7 @@ struct WatchedPrimitive {
   /// All that can change what happens to a Job.
   struct State {
     std::string uid;
-    std::string items;  // the list that it was made from, if it was made for one Job
+    std::string items;  // fingerprint() of the list that it was made from, if it was made for one Job
     bool is_open = false;
     bool has_failed = false;
     bool is_unanswered = false;  // no operator has seen its present spec

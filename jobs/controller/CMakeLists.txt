@@ -23,6 +23,7 @@ konductor_library(jobs_controller
     explanation.hpp
     failure.hpp
     job_calls.hpp
+    job_keys.hpp
     job_machine.hpp
     job_settings.hpp
     job_view.hpp

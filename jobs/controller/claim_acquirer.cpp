@@ -4,6 +4,7 @@
 #include "core/model/reservation.hpp"
 #include "jobs/claims/demand.hpp"
 #include "jobs/claims/own_primitive.hpp"
+#include "jobs/controller/job_keys.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 
@@ -102,8 +103,9 @@ void ClaimAcquirer::leave_queue(const std::string& key, const KnownJob& known) {
 
 /// A Job or Pod that replaces a deleted one must not be counted beside it: the wait of all would end early.
 bool ClaimAcquirer::counts_a_former_job(const Job& job, const Need& need) const {
-  return need.kind->mode == core::Mode::counted && std::ranges::any_of(leaving_, [&](const std::string& key) {
-           const auto* known = key.starts_with(job.name.ns + "/") ? use_.view.find(key) : nullptr;
+  return need.kind->mode == core::Mode::counted &&
+         std::ranges::any_of(of_namespace(leaving_, job.name.ns), [&](const std::string& key) {
+           const auto* known = use_.view.find(key);
            return known != nullptr && claim_for(need, known->claims) != nullptr;
          });
 }

@@ -3,6 +3,7 @@
 #include "core/model/participant.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/job_calls.hpp"
+#include "jobs/workloads/trimming.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -25,7 +26,7 @@ std::string user_settings_of(const KnownJob& known) {
     for (const auto& [key, value] : *texts)
       if (key.starts_with(prefix) && std::ranges::count(written_by_program, key) == 0)
         settings += key + "=" + value + "\n";
-  return settings;
+  return fingerprint(settings);
 }
 
 /// Returns whether no write can follow from what is known of this Job.
@@ -47,13 +48,16 @@ void JobMachine::lead(bool leading) {
 }
 
 std::optional<kube::MonoTime> JobMachine::wake_at() const {
-  const bool may_send = leading_ && view_.knows_jobs() && outbox_.in_flight() < settings_.parallel;
-  return may_send ? due_.next_time() : std::nullopt;
+  return leading_ && view_.knows_jobs() ? due_.next_time() : std::nullopt;
 }
 
-std::vector<Outgoing> JobMachine::work(Now now) {
+std::vector<Outgoing> JobMachine::work(Now now, std::size_t max_jobs) {
   if (!leading_) forget_idle();
-  for (auto at = wake_at(); at && *at <= now.mono; at = wake_at()) reconcile(due_.take(), now);
+  for (std::size_t jobs = 0; leading_ && view_.knows_jobs() && jobs < max_jobs; ++jobs) {
+    const auto key = due_.take(now.mono);
+    if (!key) break;
+    reconcile(*key, now);
+  }
   return outbox_.take_requests();
 }
 
@@ -77,10 +81,8 @@ void JobMachine::wake(const std::vector<std::string>& keys) {
 
 /// A standby reconciles nothing, and must not keep each Job that has ended. lead() makes all others due again.
 void JobMachine::forget_idle() {
-  while (due_.next_time()) {
-    const std::string key = due_.take();
-    if (!outbox_.is_busy(key) && is_idle(view_.find(key))) forget(key);
-  }
+  while (const auto key = due_.take(kube::MonoTime::max()))
+    if (!outbox_.is_busy(*key) && is_idle(view_.find(*key))) forget(*key);
 }
 
 void JobMachine::reconcile(const std::string& key, Now now) {

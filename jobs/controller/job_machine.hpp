@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -40,8 +41,8 @@ class JobMachine {
 
   /// Sends requests only while this process leads. Two leaders are safe, but do the work twice.
   void lead(bool leading);
-  /// Returns the requests that are due.
-  std::vector<Outgoing> work(kube::Now now);
+  /// Returns the requests that are due. If more than `max_jobs` are due, wake_at() has passed afterwards.
+  std::vector<Outgoing> work(kube::Now now, std::size_t max_jobs = std::numeric_limits<std::size_t>::max());
   /// Returns when to call work() again if nothing else happens.
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
 
@@ -55,7 +56,7 @@ class JobMachine {
   /// Why the last step of a Job failed, if people must know.
   struct Refusal {
     core::PlanEvent reason;
-    std::string user_settings;  // the labels and annotations that people had set then
+    std::string user_settings;  // fingerprint() of the labels and annotations that people had set then
   };
 
   void wake(const std::vector<std::string>& keys);
@@ -69,8 +70,8 @@ class JobMachine {
 
   const JobSettings settings_;
   JobView view_;
-  Outbox outbox_;
-  DueJobs due_{view_};
+  Outbox outbox_{settings_.parallel};
+  DueJobs due_{view_, outbox_};
   Reporter reporter_{{settings_, view_, outbox_, due_}};
   ClaimAcquirer claims_{{settings_, view_, outbox_, due_}};
   TerminationCheck termination_{{settings_, view_, outbox_, due_}};

@@ -9,7 +9,7 @@
 namespace konductor::jobs {
 
 struct JobSettings {
-  std::size_t parallel = 32;  // requests at a time
+  std::size_t parallel = 32;  // requests at a time; one namespace gets half of them
   kube::Duration renew = std::chrono::minutes{5};
   kube::Duration pod_poll = std::chrono::seconds{1};  // between two lists of the Pods of a Job that is over
   /// A Job that was suspended or deleted while it ran can get one more Pod from a Job controller that has not seen this
@@ -22,7 +22,7 @@ struct JobSettings {
   kube::Duration tidy_after = std::chrono::seconds{1};
   /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
   kube::Duration give_back_after = core::brief_wait;
-  /// A Job waits at most this long for the dry run of an older Job. A slow webhook must not stop all namespaces.
+  /// A Job waits at most this long for the dry run of an older Job that needs one of its primitives.
   kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may lack a primitive this long after it was written.
   kube::Duration watch_lag = std::chrono::milliseconds{500};

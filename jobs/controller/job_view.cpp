@@ -3,12 +3,16 @@
 #include "core/model/asking_order.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
+#include "jobs/controller/job_keys.hpp"
 #include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/trimming.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/object_meta.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <tuple>
 
@@ -24,7 +28,32 @@ bool looks_at_primitive(const Need& need) {
   return !is_answered_on_claim(need) || (need.is_irrevocable && need.kind->mode == Mode::granted);
 }
 
+std::size_t hash_of(const kube::NamespacedName& name) {
+  return std::hash<std::string>{}(to_string(name));
+}
+
+std::size_t hash_of(const PrimitiveKey& primitive) {
+  return hash_of(primitive.second) + primitive.first;
+}
+
 }  // namespace
+
+bool JobView::ServingOrder::operator()(const KeptClaim* left, const KeptClaim* right) const {
+  const auto queue = [](const KeptClaim* one) { return std::tie(one->kind, one->claim.spec.primitive); };
+  if (queue(left) != queue(right)) return queue(left) < queue(right);
+  if (served_before(left->claim, right->claim)) return true;
+  return !served_before(right->claim, left->claim) && left->job_uid < right->job_uid;
+}
+
+/// pending_ points into KnownJob::claims, so each change of them goes through this function.
+template <class Change>
+void JobView::change_claims(KnownJob& known, const Change& change) {
+  for (const KeptClaim& kept : known.claims)
+    if (kept.claim.status.phase == core::Phase::pending) pending_.erase(&kept);
+  change(known.claims);
+  for (const KeptClaim& kept : known.claims)
+    if (kept.claim.status.phase == core::Phase::pending) pending_.insert(&kept);
+}
 
 JobView::JobView(std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types)
     : kinds_(std::move(kinds)),
@@ -52,6 +81,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
     work_order_.remove(key);
     if (!is_known) return {};
     lose_job(key);
+    drop_unread_labels(*job);
     jobs_.at(key).deleted = std::move(*job);
     return {key};
   }
@@ -74,10 +104,12 @@ std::vector<std::string> JobView::on_claim(std::size_t kind, const ViewEvent& ev
   if (marks.take(event)) {
     Keys changed;
     for (auto& [key, known] : jobs_) {
-      const auto lost = std::erase_if(known.claims, [&](const KeptClaim& claim) {
+      const auto is_gone = [&](const KeptClaim& claim) {
         return claim.kind == &kinds_[kind] && marks.shows_gone(claim.list, claim.claim.metadata.rv);
-      });
-      if (lost > 0) changed.push_back(key);
+      };
+      if (std::ranges::none_of(known.claims, is_gone)) continue;
+      change_claims(known, [&is_gone](auto& claims) { std::erase_if(claims, is_gone); });
+      changed.push_back(key);
     }
     return is_first ? waiting_jobs() : changed;
   }
@@ -119,9 +151,10 @@ std::vector<std::string> JobView::on_primitive(std::size_t kind, const ViewEvent
 std::vector<std::string> JobView::on_namespace(const ViewEvent& event) {
   const auto changed = namespaces_.on_event(event);
   if (!namespaces_.refusal().empty()) return waiting_jobs();  // they can say why they wait
-  if (changed.empty()) return {};
-  Keys waiting = waiting_jobs();
-  std::erase_if(waiting, [&](const std::string& key) { return !changed.contains(key.substr(0, key.find('/'))); });
+  Keys waiting;
+  for (const std::string& ns : changed)
+    for (const auto& [key, known] : of_namespace(jobs_, ns))
+      if (known.job && known.job->suspended) waiting.push_back(key);
   return waiting;
 }
 
@@ -135,38 +168,61 @@ std::vector<std::string> JobView::lose_unlisted_jobs(const WorkloadType& type, c
 }
 
 void JobView::see(Job job, std::uint64_t list) {
-  const std::string key = job.key();
-  auto& known = jobs_[key];
+  auto& entry = *jobs_.try_emplace(job.key()).first;
+  auto& known = entry.second;
   if (std::exchange(known.may_return, false)) known.is_gone = false;
   known.list = std::max(known.list, list);
   const bool is_old = known.job && known.job->rv > job.rv;
   if (is_old || known.is_gone) return;
   if (known.first_rv == 0) known.first_rv = job.rv;
-  drop_from_index(key, known);
+  drop_unread_labels(job);
   known.job = std::move(job);
-  index(key, known);
+  index(entry, known.job->suspended && !known.job->is_over());
 }
 
-void JobView::index(const std::string& key, KnownJob& known) {
-  if (!known.job || !known.job->suspended || known.job->is_over()) return;
-  for (const auto& need : jobs::needs_of(*known.job, kinds_).all) {
+/// Replaces what the indexes say about the Job. Call it while the entry still has its Job.
+void JobView::index(std::pair<const std::string, KnownJob>& entry, bool is_waiting) {
+  auto& [key, known] = entry;
+  if (!known.job) return;
+  for (const std::size_t hash : std::exchange(known.primitives, {})) waits_.erase({hash, key});
+  const Needs needs = is_waiting ? jobs::needs_of(*known.job, kinds_) : Needs{};
+  const Need* own = nullptr;
+  for (const auto& need : needs.all) {
     if (!looks_at_primitive(need)) continue;
-    waits_.emplace(known.primitives.emplace_back(primitive_key(*known.job, need)), key);
-    if (need.is_own() && known.job->type->is_native()) known.awaited_jobs = jobs_awaited_by(need, *known.job);
+    waits_.emplace(known.primitives.emplace_back(hash_of(primitive_key(*known.job, need))), key);
+    if (need.is_own() && known.job->type->is_native()) own = &need;
   }
-  if (!known.awaited_jobs.empty()) followers_[known.job->name] = key;
+  index_awaited_jobs(key, known, own);
 }
 
-void JobView::drop_from_index(const std::string& key, KnownJob& known) {
-  for (const auto& watched : std::exchange(known.primitives, {})) waits_.erase({watched, key});
-  known.awaited_jobs.clear();
-  if (known.job && key_of(known.job->name) == key) followers_.erase(known.job->name);
+/// Asks the plugin and searches for a cycle only if the list of the Job's `own` primitive has changed.
+void JobView::index_awaited_jobs(const std::string& key, KnownJob& known, const Need* own) {
+  const kube::NamespacedName& name = known.job->name;
+  const std::string list = own == nullptr ? "" : fingerprint(joined(own->items));
+  if (key_of(name) == key) {
+    if (list == known.own_list) return;
+    followers_.erase(name);
+  }
+  closed_cycles_.erase(key);
+  for (const std::string& other : std::exchange(known.awaited_jobs, {}))
+    if (const auto count = awaited_.find(hash_of(kube::NamespacedName{name.ns, other})); --count->second == 0)
+      awaited_.erase(count);
+  if (own == nullptr) return;
+  known.awaited_jobs = jobs_awaited_by(*own, *known.job);
+  if (known.awaited_jobs.empty()) return;
+  known.own_list = list;
+  known.own_primitive = primitive_key(*known.job, *own);
+  followers_[name] = key;
+  for (const std::string& other : known.awaited_jobs) ++awaited_[hash_of(kube::NamespacedName{name.ns, other})];
+  // An open primitive may close again, so it counts here.
+  if (awaited_.contains(hash_of(name)) && !cycle_from(name, /*skips_open=*/false).empty()) closed_cycles_.insert(key);
 }
 
 void JobView::forget(const std::string& key) {
   const auto known = jobs_.find(key);
   if (known == jobs_.end()) return;
-  drop_from_index(key, known->second);
+  index(*known, /*is_waiting=*/false);
+  change_claims(known->second, [](auto& claims) { claims.clear(); });
   jobs_.erase(known);
 }
 
@@ -178,20 +234,21 @@ void JobView::see(KeptClaim claim) {
     job.refusing.erase(primitive_of(claim));
     if (status.reason == core::identity_unexpected) job.refusing.insert(primitive_of(claim));
   }
-  auto& claims = job.claims;
-  const auto known = std::ranges::find_if(claims, [&claim](const KeptClaim& one) {
-    return one.kind == claim.kind && one.claim.metadata.name == claim.claim.metadata.name;
-  });
-  if (known == claims.end()) {
-    claims.push_back(std::move(claim));
-    std::ranges::sort(claims, {}, [](const KeptClaim& one) {
-      return std::tie(one.kind->names.singular, one.claim.spec.primitive.ns, one.claim.spec.primitive.name);
+  change_claims(job, [&claim](std::vector<KeptClaim>& claims) {
+    const auto known = std::ranges::find_if(claims, [&claim](const KeptClaim& one) {
+      return one.kind == claim.kind && one.claim.metadata.name == claim.claim.metadata.name;
     });
-    return;
-  }
-  const std::uint64_t list = std::max(known->list, claim.list);
-  if (known->claim.metadata.rv <= claim.claim.metadata.rv) *known = std::move(claim);
-  known->list = list;
+    if (known == claims.end()) {
+      claims.push_back(std::move(claim));
+      std::ranges::sort(claims, {}, [](const KeptClaim& one) {
+        return std::tie(one.kind->names.singular, one.claim.spec.primitive.ns, one.claim.spec.primitive.name);
+      });
+      return;
+    }
+    const std::uint64_t list = std::max(known->list, claim.list);
+    if (known->claim.metadata.rv <= claim.claim.metadata.rv) *known = std::move(claim);
+    known->list = list;
+  });
 }
 
 PrimitiveKey JobView::primitive_key(const Job& job, const Need& need) const {
@@ -199,9 +256,10 @@ PrimitiveKey JobView::primitive_key(const Job& job, const Need& need) const {
 }
 
 std::vector<std::string> JobView::waiting_for(const PrimitiveKey& watched) const {
+  const std::size_t hash = hash_of(watched);
   Keys keys;
-  for (auto at = waits_.lower_bound({watched, {}}); at != waits_.end() && at->first == watched; ++at)
-    keys.push_back(at->second);
+  for (auto at = waits_.lower_bound({hash, {}}); at != waits_.end() && at->first == hash; ++at)
+    keys.emplace_back(at->second);
   return keys;
 }
 
@@ -211,12 +269,16 @@ std::string JobView::key_of(const kube::NamespacedName& follower) const {
 }
 
 std::vector<std::string> JobView::cycle_of(const Job& job) const {
-  if (key_of(job.name) != job.key()) return {};
-  return cycle_through(job.name.name, [&](const std::string& name) -> const Keys* {
-    const auto* known = find(key_of({job.name.ns, name}));
+  if (key_of(job.name) != job.key() || of_namespace(closed_cycles_, job.name.ns).empty()) return {};
+  return cycle_from(job.name, /*skips_open=*/true);
+}
+
+std::vector<std::string> JobView::cycle_from(const kube::NamespacedName& job, bool skips_open) const {
+  return cycle_through(job.name, [&](const std::string& name) -> const Keys* {
+    const auto* known = find(key_of({job.ns, name}));
     if (known == nullptr) return nullptr;
-    const auto own = primitives_.find(known->primitives.front());
-    return own != primitives_.end() && own->second.state.is_open ? nullptr : &known->awaited_jobs;
+    const auto own = primitives_.find(known->own_primitive);
+    return skips_open && own != primitives_.end() && own->second.state.is_open ? nullptr : &known->awaited_jobs;
   });
 }
 
@@ -245,7 +307,7 @@ bool JobView::put_claim(std::size_t kind, const json& object) {
 void JobView::lose_job(const std::string& key) {
   const auto known = jobs_.find(key);
   if (known == jobs_.end()) return;
-  drop_from_index(key, known->second);
+  index(*known, /*is_waiting=*/false);
   if (known->second.job && known->second.job->finished) known->second.deleted = std::move(known->second.job);
   known->second.job.reset();
   known->second.is_gone = true;
@@ -269,8 +331,9 @@ void JobView::lose_claim_up_to(const std::string& job, const std::string& claim_
   if (known == jobs_.end()) return;
   auto& past = known->second.lost[claim_uid];
   past = std::max(past, rv);
-  std::erase_if(known->second.claims,
-                [&claim_uid](const KeptClaim& one) { return one.claim.metadata.uid == claim_uid; });
+  change_claims(known->second, [&claim_uid](auto& claims) {
+    std::erase_if(claims, [&claim_uid](const KeptClaim& one) { return one.claim.metadata.uid == claim_uid; });
+  });
 }
 
 const KnownJob* JobView::find(const std::string& key) const {
@@ -300,13 +363,13 @@ Needs JobView::needs_of(const Job& job) const {
   return needs;
 }
 
-std::size_t JobView::jobs_before(const KeptClaim& claim) const {
-  const auto is_before = [&claim](const KeptClaim& other) {
-    return other.kind == claim.kind && other.claim.spec.primitive == claim.claim.spec.primitive &&
-           other.claim.status.phase == core::Phase::pending && served_before(other.claim, claim.claim);
-  };
-  return static_cast<std::size_t>(std::ranges::count_if(
-      jobs_, [&is_before](const auto& known) { return std::ranges::any_of(known.second.claims, is_before); }));
+std::size_t JobView::jobs_before(const KeptClaim& claim, std::size_t limit) const {
+  std::size_t before = 0;
+  for (auto at = pending_.lower_bound(&claim); at != pending_.begin() && before < limit; ++before) {
+    const KeptClaim& other = **--at;
+    if (other.kind != claim.kind || other.claim.spec.primitive != claim.claim.spec.primitive) break;
+  }
+  return before;
 }
 
 bool JobView::knows_jobs() const {

@@ -14,12 +14,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace konductor::jobs {
 
-/// The index of a kind that is_watched(), and the name of one of its primitives.
+/// The index of a kind, and the name of one of its primitives.
 using PrimitiveKey = std::pair<std::size_t, kube::NamespacedName>;
 
 /// A Job that waits for something, or that this program keeps claims for.
@@ -33,7 +34,9 @@ struct KnownJob {
   std::vector<KeptClaim> claims;  // in the order in which they are asked
   /// By the UID of a claim: its states up to this resourceVersion are past. A late answer or watch may still show them.
   std::map<std::string, std::uint64_t> lost;
-  std::vector<PrimitiveKey> primitives;   // that it waits for; its own one is the first
+  std::vector<std::size_t> primitives;    // hashes of the watched ones that it waits for
+  PrimitiveKey own_primitive;             // only with awaited_jobs
+  std::string own_list;                   // fingerprint() of the list that awaited_jobs was made from
   std::vector<std::string> awaited_jobs;  // the names of the Jobs that its own primitive waits for
   std::set<std::string> refusing;         // for drop_unexpected_identities()
 };
@@ -79,7 +82,9 @@ class JobView {
   /// Returns the key of a Job that waits for other Jobs, or an empty text.
   [[nodiscard]] std::string key_of(const kube::NamespacedName& follower) const;
   /// Returns how many Jobs wait for the same primitive and are served before this claim. Other workloads can be, too.
-  [[nodiscard]] std::size_t jobs_before(const KeptClaim& claim) const;
+  /// It stops counting at `limit`.
+  [[nodiscard]] std::size_t jobs_before(const KeptClaim& claim, std::size_t limit) const;
+  [[nodiscard]] PrimitiveKey primitive_key(const Job& job, const Need& need) const;
   [[nodiscard]] const WorkOrder& work_order() const { return work_order_; }
   [[nodiscard]] const std::map<std::string, KnownJob>& jobs() const { return jobs_; }
   [[nodiscard]] const std::vector<core::KindDeclaration>& kinds() const { return kinds_; }
@@ -101,13 +106,20 @@ class JobView {
   [[nodiscard]] Unlisted unlisted(const Job& job, const std::vector<Need>& needs) const;
 
  private:
+  /// Orders claims by their primitive, and then as they are served.
+  struct ServingOrder {
+    bool operator()(const KeptClaim* left, const KeptClaim* right) const;
+  };
+
   std::vector<std::string> lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks);
   void see(Job job, std::uint64_t list);
   void see(KeptClaim claim);
   void lose_claim_up_to(const std::string& job, const std::string& claim_uid, std::uint64_t rv);
-  void index(const std::string& key, KnownJob& known);
-  void drop_from_index(const std::string& key, KnownJob& known);
-  [[nodiscard]] PrimitiveKey primitive_key(const Job& job, const Need& need) const;
+  template <class Change>
+  void change_claims(KnownJob& known, const Change& change);
+  void index(std::pair<const std::string, KnownJob>& entry, bool is_waiting);
+  void index_awaited_jobs(const std::string& key, KnownJob& known, const Need* own);
+  [[nodiscard]] std::vector<std::string> cycle_from(const kube::NamespacedName& job, bool skips_open) const;
   [[nodiscard]] std::vector<std::string> waiting_for(const PrimitiveKey& watched) const;
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;
   [[nodiscard]] const ListMarks* unlisted(std::size_t kind) const;
@@ -116,8 +128,12 @@ class JobView {
   const std::span<const WorkloadType> types_;
   std::map<std::string, KnownJob> jobs_;  // by their keys
   std::map<PrimitiveKey, WatchedPrimitive> primitives_;
-  std::set<std::pair<PrimitiveKey, std::string>> waits_;   // the keys of the Jobs that wait for each primitive
+  /// By the hash of a primitive: the keys in jobs_ of the Jobs that wait for it. A collision only wakes another Job.
+  std::set<std::pair<std::size_t, std::string_view>> waits_;
+  std::set<const KeptClaim*, ServingOrder> pending_;       // the pending claims in jobs_; see change_claims()
   std::map<kube::NamespacedName, std::string> followers_;  // the keys of the Jobs that wait for other Jobs
+  std::map<std::size_t, std::size_t> awaited_;             // by the hash of a Job's name: how many Jobs wait for it
+  std::set<std::string> closed_cycles_;  // the keys of the Jobs whose list has closed a cycle. Each cycle has one
   core::NamespaceView namespaces_;
   WorkOrder work_order_;
   std::vector<ListMarks> job_marks_;  // by type

@@ -1,6 +1,7 @@
 #include "jobs/controller/obstacle.hpp"
 
 #include "jobs/controller/failure.hpp"
+#include "jobs/workloads/trimming.hpp"
 #include "jobs/workloads/typed_text.hpp"
 
 #include <algorithm>
@@ -35,12 +36,12 @@ std::optional<Obstacle> obstacle_of(const Job& job, const Explanation& explanati
   const Need* need = explanation.need;
   if (!event.warning) {
     if (need == nullptr || !need->is_own()) return std::nullopt;
-    return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = joined(need->items)};
+    return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = fingerprint(joined(need->items))};
   }
   if (event.reason == core::order_unknown) return std::nullopt;  // the Job gets its turn all the same
   const auto cause = event.reason == dependency_failed ? Obstacle::failed : Obstacle::other;
   if (need == nullptr || need->is_own())
-    return Obstacle{cause, event.reason, {}, {ns, {}}, without_name_of(need, event.message)};
+    return Obstacle{cause, event.reason, {}, {ns, {}}, fingerprint(without_name_of(need, event.message))};
   return Obstacle{event.reason == not_found_reason ? Obstacle::not_found : cause,
                   event.reason,
                   need->kind->names.kind + (need->kind->yields_name ? "." + need->kind->group : ""),
@@ -58,17 +59,23 @@ std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting) {
     if (one.obstacle->cause != Obstacle::closed || std::ranges::none_of(one.awaited, waits_too))
       groups[*one.obstacle].push_back(&one);
   }
-  std::vector<BlockedJobs> all;
+  std::multimap<std::size_t, BlockedJobs> ranked;
+  std::map<std::pair<std::string_view, bool>, std::size_t> causes;  // by namespace, for each of the two metrics
   for (const auto& [obstacle, jobs] : groups) {
     const WaitingJob* longest = std::ranges::min(
         jobs, {}, [](const WaitingJob* one) { return std::tuple(waiting_since(*one->job), one->job->name.name); });
     const Job& first = *longest->job;
-    all.push_back(
-        {obstacle, jobs.size(), waiting_since(first), obstacle.reason == start_refused ? longest->refusal : ""});
-    if (!obstacle.kind.empty()) continue;
-    all.back().obstacle.kind = first.type->kind;
-    all.back().obstacle.object = first.name;
+    BlockedJobs blocked{obstacle, jobs.size(), waiting_since(first),
+                        obstacle.reason == start_refused ? longest->refusal : ""};
+    if (obstacle.kind.empty()) {
+      blocked.obstacle.kind = first.type->kind;
+      blocked.obstacle.object = first.name;
+    }
+    ranked.emplace(causes[{first.name.ns, obstacle.cause == Obstacle::closed}]++, std::move(blocked));
   }
+  std::vector<BlockedJobs> all;
+  all.reserve(ranked.size());
+  for (auto& [rank, blocked] : ranked) all.push_back(std::move(blocked));
   return all;
 }
 

@@ -51,7 +51,8 @@ struct BlockedJobs {
   std::string refusal = {};  // of that Job's start, if that is the cause
 };
 
-/// Returns each cause once. A Job that only waits for another waiting Job is no cause, and is left out.
+/// Returns each cause once. A Job that only waits for another waiting Job is no cause, and is left out. The
+/// namespaces of the Jobs take turns in the result, because the metrics name only the first causes.
 [[nodiscard]] std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting);
 
 }  // namespace konductor::jobs

@@ -48,6 +48,9 @@ struct Call {
 /// The requests in flight, and the back-off of each Job.
 class Outbox {
  public:
+  /// `slots` is the number of requests in flight at which no namespace has_room().
+  explicit Outbox(std::size_t slots) : slots_(slots) {}
+
   void send(Call call, kube::Request request);
   /// Returns the requests since the last call.
   std::vector<Outgoing> take_requests() { return std::exchange(unsent_, {}); }
@@ -56,7 +59,11 @@ class Outbox {
 
   /// Returns whether a request about the Job or one of its claims is in flight.
   [[nodiscard]] bool is_busy(const std::string& job) const;
-  [[nodiscard]] std::size_t in_flight() const { return calls_.size(); }
+  [[nodiscard]] bool is_full() const { return calls_.size() >= slots_; }
+  [[nodiscard]] std::size_t in_flight(const std::string& ns) const;
+  /// Returns whether the namespace uses fewer slots than are free. So one namespace takes half of them, two take a
+  /// third each, and the next one need not wait.
+  [[nodiscard]] bool has_room(const std::string& ns) const { return in_flight(ns) + calls_.size() < slots_; }
   [[nodiscard]] std::uint64_t next_id() const { return next_id_; }
   /// Events are not retried, so `lane` is another one.
   [[nodiscard]] kube::Retry& retry(const std::string& job, Call::Lane lane);
@@ -69,8 +76,10 @@ class Outbox {
     kube::Retry of_annotation;
   };
 
+  std::size_t slots_;
   std::map<std::uint64_t, Call> calls_;
-  std::map<std::string, PerJob> jobs_;  // by their keys
+  std::map<std::string, std::size_t> in_flight_;  // by namespace; never 0
+  std::map<std::string, PerJob> jobs_;            // by their keys
   std::vector<Outgoing> unsent_;
   std::uint64_t next_id_ = 1;
 };

@@ -9,8 +9,6 @@
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <set>
-#include <utility>
 
 namespace konductor::jobs {
 
@@ -33,54 +31,35 @@ const WorkloadType* type_in_nested_list(const KeptClaim& claim, std::size_t inde
 
 }  // namespace
 
-std::optional<Result<nlohmann::json>> MemberPages::take(Result<nlohmann::json> page) {
-  if (!page && list_.reduce_after(page.error())) return std::nullopt;
-  const nlohmann::json* items = page ? kube::member(*page, "items") : nullptr;
-  if (items != nullptr && items->is_array()) {
-    if (!list_.take(*page)) {
-      clear();
-      return Result<nlohmann::json>(
-          Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list", 0});
-    }
-    if (!items_) items_ = std::make_shared<nlohmann::json>(nlohmann::json::value_t::array);
-    nlohmann::json& listed = (*page)["items"];
-    for (nlohmann::json& item : listed) items_->push_back(std::move(item));
-    if (list_.has_more()) return std::nullopt;
-    listed = std::move(*items_);
-  }
-  clear();
-  return std::make_optional(std::move(page));
-}
-
-void MemberPages::clear() {
-  list_ = list_.again();
-  items_.reset();
-}
-
-kube::Request list_members(const KeptClaim& claim, const MemberPages& pages) {
+kube::Request list_members(const KeptClaim& claim, const kube::PagedList& pages) {
   kube::ListOptions options;
   options.label_selector = widest_selector(claim);
-  pages.list().ask_for_next(options);
+  pages.ask_for_next(options);
   return kube::list(claim.type->pods.through->resource, claim.claim.metadata.name.ns, options);
 }
 
-std::string selector_of_pods(const KeptClaim& claim, const nlohmann::json& members) {
+Members with_page(Members members, const KeptClaim& claim, const nlohmann::json& page) {
   const auto& pods = claim.type->pods;
-  const auto* items = kube::member(members, "items");
-  if (items == nullptr || !items->is_array()) return {};
-  std::set<std::string> others;  // UIDs of earlier and later objects of this name
+  const auto* items = kube::member(page, "items");
+  if (items == nullptr || !items->is_array()) return {.may_create_pods = true, .others = {}};
   for (const auto& item : *items) {
     const auto member = parse_job(item, *pods.through);
-    if (!member) return {};
+    if (!member) return {.may_create_pods = true, .others = {}};
     const auto uid = member->labels.find(pods.uid_label);
     if (uid != member->labels.end() && uid->second != claim.job_uid) {
-      others.insert(uid->second);
+      members.others.insert(uid->second);
     } else if ((!member->is_over() && !member->suspended) || member->has_remote_pods) {
-      return {};
+      members.may_create_pods = true;
     }
   }
-  if (others.empty()) return widest_selector(claim);
-  return fmt::format("{},{} notin ({})", widest_selector(claim), pods.uid_label, fmt::join(others, ","));
+  return members;
+}
+
+std::string selector_of_pods(const KeptClaim& claim, const Members& members) {
+  if (members.may_create_pods) return {};
+  if (members.others.empty()) return widest_selector(claim);
+  return fmt::format("{},{} notin ({})", widest_selector(claim), claim.type->pods.uid_label,
+                     fmt::join(members.others, ","));
 }
 
 std::string selector_of_pods(const KeptClaim& claim) {
@@ -93,11 +72,11 @@ std::size_t nested_lists(const KeptClaim& claim) {
   return pods.through == nullptr ? 2 : 3;
 }
 
-kube::Request list_nested(const KeptClaim& claim, std::size_t index, const MemberPages& pages) {
+kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube::PagedList& pages) {
   const auto& ns = claim.claim.metadata.name.ns;
   kube::ListOptions options;
   options.label_selector = fmt::format("{}={}", run_label, claim.job_uid);
-  pages.list().ask_for_next(options);
+  pages.ask_for_next(options);
   const auto* type = type_in_nested_list(claim, index);
   return type == nullptr ? core::list_running_pod(ns, options.label_selector) : kube::list(type->resource, ns, options);
 }

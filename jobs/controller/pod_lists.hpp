@@ -2,40 +2,29 @@
 
 #include "jobs/claims/kept_claim.hpp"
 #include "kube/client/paged_list.hpp"
-#include "kube/values/error.hpp"
 #include "kube/values/request.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <cstddef>
-#include <memory>
-#include <optional>
+#include <set>
 #include <string>
 
 /// Finds out whether a Pod of a Job that is over still runs. If other Jobs create its Pods, these are looked at first.
 namespace konductor::jobs {
 
-/// A list of the objects that create the Pods of one workload, while its pages come.
-class MemberPages {
- public:
-  /// Says which page is requested next.
-  [[nodiscard]] const kube::PagedList& list() const { return list_; }
-  /// Takes an answer. Returns nothing if the next page has to be requested. Otherwise returns one list with the `items`
-  /// of all pages, or an error, and begins a new list.
-  [[nodiscard]] std::optional<Result<nlohmann::json>> take(Result<nlohmann::json> page);
-  /// Drops the pages that have come.
-  void clear();
-
- private:
-  kube::PagedList list_{kube::ListOptions{}.limit};
-  std::shared_ptr<nlohmann::json> items_;  // of the earlier pages; null: there are none
+/// The result of a list of the objects that create the Pods of one workload. Pages are added as they come.
+struct Members {
+  bool may_create_pods = false;
+  std::set<std::string> others;  // UIDs of earlier and later workloads of this name
 };
 
 /// Lists the objects that create the Pods. Only for types that have WorkloadType::Pods::through.
-[[nodiscard]] kube::Request list_members(const KeptClaim& claim, const MemberPages& pages = {});
+[[nodiscard]] kube::Request list_members(const KeptClaim& claim, const kube::PagedList& pages);
+[[nodiscard]] Members with_page(Members members, const KeptClaim& claim, const nlohmann::json& page);
 /// Returns the label selector of the Pods, if `members` shows that no more are created. Otherwise returns an empty
 /// text.
-[[nodiscard]] std::string selector_of_pods(const KeptClaim& claim, const nlohmann::json& members);
+[[nodiscard]] std::string selector_of_pods(const KeptClaim& claim, const Members& members);
 /// Returns the label selector of the Pods of a Job that creates them itself, else an empty text.
 [[nodiscard]] std::string selector_of_pods(const KeptClaim& claim);
 
@@ -43,8 +32,8 @@ class MemberPages {
 /// list counts only after the one before it has shown nothing that goes on. The result is 0 if the type cannot nest.
 [[nodiscard]] std::size_t nested_lists(const KeptClaim& claim);
 /// `index` is below nested_lists(). The last list is of one Pod, and has no pages.
-[[nodiscard]] kube::Request list_nested(const KeptClaim& claim, std::size_t index, const MemberPages& pages = {});
-/// Returns whether the answer to list_nested() shows nothing that runs or can create a Pod.
+[[nodiscard]] kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube::PagedList& pages);
+/// Returns whether this page of list_nested() shows nothing that runs or can create a Pod.
 [[nodiscard]] bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohmann::json& list);
 
 }  // namespace konductor::jobs

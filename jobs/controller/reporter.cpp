@@ -2,12 +2,16 @@
 
 #include "core/model/event_write.hpp"
 #include "jobs/controller/job_calls.hpp"
+#include "jobs/controller/job_keys.hpp"
 #include "jobs/controller/job_writes.hpp"
+#include "jobs/workloads/trimming.hpp"
+#include "jobs/workloads/typed_text.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
+#include <functional>
 
 namespace konductor::jobs {
 namespace {
@@ -16,6 +20,12 @@ using core::PlanEvent;
 
 constexpr auto refusal_pause = std::chrono::seconds{10};    // at least, between two writes about a refused start
 constexpr auto refusal_refresh = std::chrono::minutes{20};  // by default the API server keeps an Event for an hour
+constexpr std::size_t max_place = 1000;                     // Jobs further back in line are not counted
+constexpr std::size_t max_published = 256;  // after so many different Events of one Job, earlier ones may repeat
+
+std::size_t hash_of(const PlanEvent& event) {
+  return std::hash<std::string>{}(event.reason + event.message);
+}
 
 /// Returns the place in line of a Job that waits for a grant, as a clause for messages. It is empty for the first one.
 std::string place_in_line(const JobView& view, const KnownJob& known) {
@@ -23,9 +33,10 @@ std::string place_in_line(const JobView& view, const KnownJob& known) {
     return one.kind->mode == core::Mode::granted && one.claim.status.phase == core::Phase::pending &&
            !one.claim.stands_by();
   });
-  const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits);
+  const auto ahead = waits == known.claims.end() ? 0 : view.jobs_before(*waits, max_place);
   if (ahead == 0) return {};
-  return fmt::format("; {} {}{} before it", ahead, waits->type->noun(), ahead == 1 ? " waits" : "s wait");
+  return fmt::format("; {}{} {}{} before it", ahead == max_place ? "at least " : "", ahead, waits->type->noun(),
+                     ahead == 1 ? " waits" : "s wait");
 }
 
 std::string annotation_text(const PlanEvent& reason) {
@@ -40,10 +51,7 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
     for (const auto& warning : warnings_about(job, needs)) publish(key, warning, now);
   const auto cycle = explanation.event.warning ? std::vector<std::string>{} : use_.view.cycle_of(job);
   PerJob& known = jobs_[key];
-  std::vector<kube::NamespacedName> members;
-  members.reserve(cycle.size());
-  for (const auto& name : cycle) members.push_back({job.name.ns, name});
-  note_cycle(known, std::move(members));
+  note_cycle(key, cycle);
   if (!cycle.empty()) {
     known.obstacle = obstacle_of(job, explanation, cycle);
     auto warning = deadlock_event(job, cycle);
@@ -83,23 +91,41 @@ void Reporter::report_refusal(const Job& job, const PlanEvent& refusal, kube::No
   if (job.annotation(waiting_annotation) == annotation_text(refusal)) return;
   std::string state = job.resource_version + refusal.message;
   if (now.mono < known.refusal_published + (state == known.refused_state ? refusal_refresh : refusal_pause)) return;
-  known.published.erase(refusal.reason + refusal.message);
+  known.published.erase(hash_of(refusal));
   if (!publish(job.key(), refusal, now)) return;
   known.refused_state = std::move(state);
   known.refusal_published = now.mono;
 }
 
 /// The other Jobs of a cycle see no change of their own when it begins or ends. So this wakes them.
-void Reporter::note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle) {
-  if (of.cycle == cycle) return;
-  for (const auto* members : {&of.cycle, &cycle})
-    for (const auto& name : *members)
-      if (const auto other = use_.view.key_of(name); !other.empty()) use_.due.add(other);
-  of.cycle = std::move(cycle);
+void Reporter::note_cycle(const std::string& key, const std::vector<std::string>& cycle) {
+  const std::string ns = namespace_in(key);
+  const std::string members = fingerprint(joined(cycle));
+  if (const auto before = cycles_.find(key); before != cycles_.end()) {
+    if (before->second == members) return;
+    const auto stale = of_namespace(cycles_, ns);
+    for (const auto& [other, its_cycle] : stale) use_.due.add(other);
+    cycles_.erase(stale.begin(), stale.end());
+  }
+  if (cycle.empty()) return;
+  cycles_[key] = members;
+  for (const auto& name : cycle)
+    if (const auto other = use_.view.key_of({ns, name}); !other.empty() && !cycles_.contains(other))
+      use_.due.add(other);
 }
 
 void Reporter::forget(const std::string& key) {
-  if (auto known = jobs_.extract(key)) note_cycle(known.mapped(), {});
+  note_cycle(key, {});
+  jobs_.erase(key);
+  if (const std::string ns = namespace_in(key); of_namespace(jobs_, ns).empty()) namespace_rates_.erase(ns);
+}
+
+bool Reporter::take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now) {
+  // Events do not wait for room in the outbox, and one reconcile can have hundreds.
+  if (use_.outbox.in_flight(ns) >= use_.settings.parallel * 3 / 4) return false;
+  const auto rate = is_warning ? &EventRates::warnings : &EventRates::normal;
+  kube::Pacer& own = namespace_rates_.try_emplace(ns, EventRates{{20, 200}, {20, 200}}).first->second.*rate;
+  return own.next(now) <= now && (rates_.*rate).take(now) && own.take(now);
 }
 
 std::optional<Obstacle> Reporter::obstacle(const std::string& key) const {
@@ -111,10 +137,10 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   const auto* known = use_.view.find(key);
   if (event.reason.empty() || known == nullptr || !known->job) return false;
   auto& published = jobs_[key].published;
-  if (published.contains(event.reason + event.message) || !(event.warning ? warnings_ : events_).take(now.mono))
-    return false;
-  published.insert(event.reason + event.message);
   const Job& job = *known->job;
+  if (published.contains(hash_of(event)) || !take_event_slot(job.name.ns, event.warning, now.mono)) return false;
+  if (published.size() >= max_published) published.clear();
+  published.insert(hash_of(event));
   core::Announcement announcement{{job.type->kind, job.name, job.uid, job.resource_version, job.type->api_version()},
                                   event};
   std::string& message = announcement.event.message;

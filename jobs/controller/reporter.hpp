@@ -6,6 +6,7 @@
 #include "jobs/controller/state_timer.hpp"
 #include "kube/client/pacer.hpp"
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <set>
@@ -43,20 +44,27 @@ class Reporter {
  private:
   struct PerJob {
     StateTimer late_warning;          // of Explanation::late_warning
-    std::set<std::string> published;  // reasons and messages of Events
+    std::set<std::size_t> published;  // hashes of the reasons and messages of Events
     std::optional<Obstacle> obstacle;
-    std::vector<kube::NamespacedName> cycle;  // the Jobs through which it waits for itself
     std::string refused_state;  // the Job's resourceVersion and the message, at the last Event about a refused start
     kube::MonoTime refusal_published = kube::MonoTime::min();
     kube::MonoTime refusal_annotated = kube::MonoTime::min();
   };
+  /// Events are only for people, so some are dropped if there are too many.
+  struct EventRates {
+    kube::Pacer normal;
+    kube::Pacer warnings;  // so a crowd that waits displaces no Warning
+  };
 
-  void note_cycle(PerJob& of, std::vector<kube::NamespacedName> cycle);
+  void note_cycle(const std::string& key, const std::vector<std::string>& cycle);
+  bool take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now);
 
   MachineParts use_;
   std::map<std::string, PerJob> jobs_;  // by their keys
-  kube::Pacer events_{20, 200};         // Events are only for people, so some are dropped if there are too many
-  kube::Pacer warnings_{20, 200};       // so a crowd that waits displaces no Warning
+  std::map<std::string, std::string>
+      cycles_;  // by the keys of Jobs that wait for themselves: fingerprint() of the cycle
+  EventRates rates_{{40, 400}, {40, 400}};
+  std::map<std::string, EventRates> namespace_rates_;  // each is half of rates_; only for namespaces in jobs_
   std::vector<LogLine> log_;
 };
 

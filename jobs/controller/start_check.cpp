@@ -66,7 +66,7 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& kn
   if (!asks && !starts && step.kind != Step::Kind::rest) return step;
   const PerJob& state = jobs_[key];
   if (state.passed == known.lost.size())
-    return asks && known.claims.empty() && wait_for_older(key, state.request, now.mono) ? Step{} : step;
+    return asks && known.claims.empty() && wait_for_older(*known.job, needs, now.mono) ? Step{} : step;
   if (state.outage && now.mono < state.outage->end) return admit_in_outage(known, needs, step, now);
   // A Job that asks only later has its dry run while it waits, so that no handoff waits for that.
   const kube::Retry& retry = state.refusals.retry;
@@ -89,7 +89,7 @@ std::optional<Step> StartCheck::admit_in_outage(const KnownJob& known, const Nee
     if (creates && kind.consumes() && std::ranges::none_of(needs.all, &Need::is_held))
       step.intent = core::Intent::reserve;
     if (kind.mode == core::Mode::granted && (!kind.consumes() || step.intent != core::Intent::acquire))
-      return known.claims.empty() && wait_for_older(key, state.request, now.mono) ? Step{} : step;
+      return known.claims.empty() && wait_for_older(*known.job, needs, now.mono) ? Step{} : step;
   }
   const Outage& outage = *state.outage;
   const bool has_turn = step.kind != Step::Kind::rest;
@@ -121,8 +121,11 @@ void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool ha
   state.claims.clear();
   for (const auto& kept : known.claims) state.claims.insert(kept.claim.metadata.uid);
   Refusals& refusals = state.refusals;
-  if (refusals.retry.failures == 0 && !state.outage)
-    in_flight_[state.request] = now.mono + use_.settings.keep_order_for;
+  if (refusals.retry.failures == 0 && !state.outage) {
+    DryRun& run = in_flight_[state.request] = {now.mono + use_.settings.keep_order_for, {}};
+    for (const Need& need : needs.all)
+      if (need.kind->mode != core::Mode::observed) run.primitives.insert(use_.view.primitive_key(job, need));
+  }
   // A dry run that has passed between two refused starts proves nothing. Only a real start can.
   const bool is_blind = refusals.unforeseen > 1;
   refusals.is_final = is_blind && std::ranges::any_of(needs.all, [](const Need& one) { return one.kind->consumes(); });
@@ -171,18 +174,25 @@ void StartCheck::note_refusal(PerJob& state, std::string words, kube::MonoTime n
 }
 
 /// Answers come in any order, but Jobs must ask in the order of their dry runs. Returns whether this Job has to wait.
-bool StartCheck::wait_for_older(const std::string& key, std::uint64_t request, kube::MonoTime now) {
-  std::erase_if(in_flight_, [now](const auto& one) { return one.second <= now; });
-  if (in_flight_.empty() || in_flight_.begin()->first > request) return false;
-  behind_.insert(key);
-  use_.due.add(key, in_flight_.begin()->second);
-  return true;
+bool StartCheck::wait_for_older(const Job& job, const Needs& needs, kube::MonoTime now) {
+  const std::string key = job.key();
+  const std::uint64_t own = jobs_.at(key).request;
+  for (auto& [request, run] : in_flight_) {
+    if (request > own) break;
+    const auto is_shared = [&](const Need& need) {
+      return run.primitives.contains(use_.view.primitive_key(job, need));
+    };
+    if (run.until <= now || std::ranges::none_of(needs.all, is_shared)) continue;
+    run.behind.insert(key);
+    use_.due.add(key, run.until);
+    return true;
+  }
+  return false;
 }
 
 void StartCheck::finish(std::uint64_t request) {
-  in_flight_.erase(request);
-  if (!in_flight_.empty() && in_flight_.begin()->first < request) return;
-  for (const auto& key : std::exchange(behind_, {})) use_.due.add(key);
+  if (const auto run = in_flight_.extract(request))
+    for (const auto& key : run.mapped().behind) use_.due.add(key);
 }
 
 std::optional<core::PlanEvent> StartCheck::refusal(const std::string& key) const {

@@ -59,18 +59,23 @@ class StartCheck {
     Refusals refusals;
     std::optional<Outage> outage;  // until a dry run gets a verdict
   };
+  /// A dry run in flight. Later Jobs that need one of its primitives wait for it.
+  struct DryRun {
+    kube::MonoTime until;  // they wait no longer
+    std::set<PrimitiveKey> primitives;
+    std::set<std::string> behind = {};  // their keys
+  };
 
   std::optional<Step> admit_in_outage(const KnownJob& known, const Needs& needs, Step step, kube::Now now);
   bool note_outage(PerJob& state, const Error& error, kube::MonoTime now) const;
   void send_dry_run(const KnownJob& known, const Needs& needs, bool has_all_grants, kube::Now now);
   void note_refusal(PerJob& state, std::string words, kube::MonoTime now) const;
-  bool wait_for_older(const std::string& key, std::uint64_t request, kube::MonoTime now);
+  bool wait_for_older(const Job& job, const Needs& needs, kube::MonoTime now);
   void finish(std::uint64_t request);
 
   MachineParts use_;
-  std::map<std::string, PerJob> jobs_;                 // by their keys
-  std::map<std::uint64_t, kube::MonoTime> in_flight_;  // by the ids of dry runs: until when later Jobs wait for each
-  std::set<std::string> behind_;                       // the keys of those Jobs
+  std::map<std::string, PerJob> jobs_;         // by their keys
+  std::map<std::uint64_t, DryRun> in_flight_;  // by the ids of the requests
 };
 
 /// Returns whether admission or validation has refused a write. That includes a webhook that cannot be reached.

@@ -28,7 +28,8 @@ void TerminationCheck::reset(const std::string& key) {
   const auto found = jobs_.find(key);
   if (found == jobs_.end()) return;
   found->second.progress = {};
-  found->second.pages.clear();
+  found->second.pages = found->second.pages.again();
+  found->second.members = {};
 }
 
 /// The view shows the only Pod of these claims, so this needs no list.
@@ -62,48 +63,57 @@ bool TerminationCheck::confirm_end(const KnownJob& known, const KeptClaim& claim
     use_.due.add(claim.job_key(), *progress.next_list);
     return false;
   }
+  const auto list_parts = [&](std::string doing, kube::Request request) {
+    auto take = [this, claim](const Result<json>& page, Now then) { return take_parts(claim, page, then); };
+    use_.outbox.send({claim.job_key(), std::move(doing), std::move(take)}, std::move(request));
+  };
   if (progress.nested_ended < nested_lists(claim)) {
-    list_parts(claim, "list the parts of " + claim.job_name, list_nested(claim, progress.nested_ended, state.pages),
-               progress.nested_ended + 1 < nested_lists(claim),
-               [](Progress& shown, const KeptClaim& of, const json& list) {
-                 if (!shows_nested_ended(of, shown.nested_ended, list)) return false;
-                 ++shown.nested_ended;
-                 return true;
-               });
+    list_parts("list the parts of " + claim.job_name, list_nested(claim, progress.nested_ended, state.pages));
     return false;
   }
   // The Job may have been started without the label that the lists above select by.
   if (progress.pod_selector.empty()) progress.pod_selector = selector_of_pods(claim);
   if (progress.pod_selector.empty()) {
-    list_parts(claim, "list " + claim.type->pods.through->resource.plural + " of " + claim.job_name,
-               list_members(claim, state.pages), true, [](Progress& shown, const KeptClaim& of, const json& list) {
-                 shown.pod_selector = selector_of_pods(of, list);
-                 return false;  // the controller of a member may not have seen its end yet
-               });
+    list_parts("list " + claim.type->pods.through->resource.plural + " of " + claim.job_name,
+               list_members(claim, state.pages));
   } else {
     list_pods(claim, progress.pod_selector);
   }
   return false;
 }
 
-void TerminationCheck::list_parts(const KeptClaim& claim, std::string doing, kube::Request request, bool is_paged,
-                                  TakeList take) {
-  auto take_page = [this, key = claim.job_key(), is_paged, take = std::move(take)](Result<json> answer,
-                                                                                   Now now) -> Result<Answered> {
-    auto& state = jobs_[key];
-    auto whole = is_paged ? state.pages.take(std::move(answer)) : std::make_optional(std::move(answer));
-    if (!whole) return Answered::undecided;
-    const Result<json>& list = *whole;
-    const auto* known = use_.view.find(key);
+/// Takes a page of list_nested() or list_members(), and keeps none of its objects.
+Result<Answered> TerminationCheck::take_parts(const KeptClaim& claim, const Result<json>& page, Now now) {
+  const std::string key = claim.job_key();
+  auto& state = jobs_[key];
+  auto& progress = state.progress;
+  const bool is_nested = progress.nested_ended < nested_lists(claim);
+  const bool is_paged = progress.nested_ended + 1 != nested_lists(claim);
+  if (!page && is_paged && state.pages.reduce_after(page.error())) return Answered::undecided;
+  if (page && !is_nested) state.members = with_page(std::move(state.members), claim, *page);
+  if (page && is_nested && !shows_nested_ended(claim, progress.nested_ended, *page))
+    state.members.may_create_pods = true;
+  const bool is_stuck = page && is_paged && !state.pages.take(*page);
+  if (page && !is_stuck && state.pages.has_more()) return Answered::undecided;
+
+  state.pages = state.pages.again();
+  Members members = std::exchange(state.members, {});
+  if (is_stuck) return Error{Errc::protocol_violation, "the API server sent the same continue token twice in a list"};
+  if (!page) {
     // The parts of a Job that is gone were deleted with their CRD.
-    const bool has_no_type = !list && list.error().code == Errc::not_installed && known != nullptr && known->is_gone;
-    if (!list && !has_no_type) return lose_job_if_gone(use_.view, key, list.error());
-    const json empty = {{"items", json::array()}};
-    if (known == nullptr || known->claims.empty() || !take(state.progress, known->claims.front(), list ? *list : empty))
-      state.progress.next_list = now.mono + use_.settings.pod_poll;
-    return list ? Answered::succeeded : Answered::undecided;
-  };
-  use_.outbox.send({claim.job_key(), std::move(doing), std::move(take_page)}, std::move(request));
+    const auto* known = use_.view.find(key);
+    const bool has_no_type = page.error().code == Errc::not_installed && known != nullptr && known->is_gone;
+    if (!has_no_type) return lose_job_if_gone(use_.view, key, page.error());
+    members = {};
+  }
+  if (is_nested && !members.may_create_pods) {
+    ++progress.nested_ended;
+  } else {
+    // The list of Pods waits too: the controller of a member may not have seen its end yet.
+    if (!is_nested) progress.pod_selector = selector_of_pods(claim, members);
+    progress.next_list = now.mono + use_.settings.pod_poll;
+  }
+  return page ? Answered::succeeded : Answered::undecided;
 }
 
 void TerminationCheck::list_pods(const KeptClaim& claim, const std::string& selector) {

@@ -4,7 +4,6 @@
 #include "jobs/controller/pod_lists.hpp"
 
 #include <cstddef>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -39,16 +38,15 @@ class TerminationCheck {
     bool pods_ended = false;
   };
   struct PerJob {
-    kube::MonoTime started = kube::MonoTime::min();  // when this process last started the Job
-    std::set<std::string> unused_claims;             // UIDs
-    MemberPages pages;                               // of the list in progress
+    kube::MonoTime started = kube::MonoTime::min();    // when this process last started the Job
+    std::set<std::string> unused_claims;               // UIDs
+    kube::PagedList pages{kube::ListOptions{}.limit};  // of the list in progress
+    Members members;                                   // on its pages so far
     Progress progress;
   };
-  /// Takes a whole list. Returns whether the next list may follow at once.
-  using TakeList = std::function<bool(Progress& progress, const KeptClaim& claim, const nlohmann::json& list)>;
 
   bool confirm_end_of_pod(const KnownJob& known, const std::string& key, kube::Now now);
-  void list_parts(const KeptClaim& claim, std::string doing, kube::Request request, bool is_paged, TakeList take);
+  Result<Answered> take_parts(const KeptClaim& claim, const Result<nlohmann::json>& page, kube::Now now);
   void list_pods(const KeptClaim& claim, const std::string& selector);
 
   MachineParts use_;

@@ -21,7 +21,8 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr auto answer_deadline = std::chrono::seconds{10};
-constexpr int pods_in_a_page = 200;  // a parsed Pod takes about 100 KB
+constexpr int pods_in_a_page = 200;         // a parsed Pod takes about 100 KB
+constexpr std::size_t jobs_in_a_round = 8;  // events and answers of other namespaces are read between two rounds
 
 }  // namespace
 
@@ -67,7 +68,9 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
 }
 
 void JobRunner::watch_namespaces() {
-  add_watch(core::namespace_watch(), [this](const kube::ViewEvent& event) { machine_.on_namespace(event); });
+  kube::WatchSettings namespaces = core::namespace_watch();
+  namespaces.by_page = true;
+  add_watch(namespaces, [this](const kube::ViewEvent& event) { machine_.on_namespace(event); });
   watches_.back()->is_optional = true;
 }
 
@@ -116,12 +119,14 @@ void JobRunner::schedule() {
 void JobRunner::pump() {
   if (stopped_) return;
   machine_.lead(may_lead_());
-  for (auto& outgoing : machine_.work(client_.exact_now()))
+  const auto now = client_.exact_now();
+  for (auto& outgoing : machine_.work(now, jobs_in_a_round))
     kube::run_in_background(executor_, send(std::move(outgoing)));
   for (const auto& line : machine_.take_log())
     spdlog::log(line.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", line.text);
   const auto at = machine_.wake_at();
   if (!at) return;
+  if (*at <= now.mono) return schedule();
   timer_.expires_at(*at);
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (!error) schedule();

@@ -2,6 +2,7 @@ konductor_library(jobs_workloads
   SOURCES
     job.cpp
     pod.cpp
+    trimming.cpp
     typed_text.cpp
     workload_rows.cpp
     workload_table.cpp
@@ -10,6 +11,7 @@ konductor_library(jobs_workloads
     job.hpp
     keys.hpp
     pod.hpp
+    trimming.hpp
     typed_text.hpp
     workload_rows.hpp
     workload_table.hpp

@@ -2,6 +2,7 @@
 
 #include "jobs/workloads/keys.hpp"
 #include "jobs/workloads/pod.hpp"
+#include "jobs/workloads/trimming.hpp"
 #include "jobs/workloads/typed_text.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
@@ -137,6 +138,7 @@ Result<Job> parse_job(const json& object, const WorkloadType& type) {
   } else if (has_condition(object, "Suspended")) {
     job.suspended_since = time_or(kube::text_at(*suspension, "lastTransitionTime"), meta->creation);
   }
+  trim(job);
   return job;
 }
 

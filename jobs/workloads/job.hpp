@@ -45,7 +45,8 @@ struct Job {
   bool own_selector = false;    // its Pods lack the label with the UID of the Job
   const Sign* unmet = nullptr;  // the first of WorkloadType::required that it lacks
   Texts labels;
-  Texts annotations;
+  Texts annotations;      // only those that trim() keeps
+  std::string too_large;  // which limit of trim() it exceeds, for people; empty: none
   // Only a batch/v1 Job has these.
   std::string end_reason;        // of the condition that has ended it
   std::string manager;           // its spec.managedBy; empty for Kubernetes' own Job controller

@@ -25,6 +25,8 @@ namespace {
 
 constexpr Duration list_deadline = std::chrono::seconds{60};
 constexpr std::size_t long_list_bytes = std::size_t{1} << 20U;  // a shorter list leaves little free memory behind
+// A request has at most 3 MiB, and the server prints a byte such as '<' as six. A longer line would force a list.
+constexpr std::size_t max_event_bytes = std::size_t{20} << 20U;
 
 /// Returns the machine's event for the end of a stream.
 Machine::Event end_of_stream(const Result<void>& ended, bool was_opened, bool relist) {
@@ -88,7 +90,7 @@ asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
 }
 
 asio::awaitable<Machine::Action> WatchDriver::watch(const Machine::OpenWatch& open) {
-  LineSplitter lines;
+  LineSplitter lines(max_event_bytes);
   std::optional<Machine::Action> next;  // set once the machine wants something other than to read on
   bool opened = false;
   const auto tell = [&](const Machine::Event& event) {

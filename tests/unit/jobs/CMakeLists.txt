@@ -7,6 +7,7 @@ konductor_test(NAME unit_jobs
     job_machine_test.cpp
     job_view_test.cpp
     needs_test.cpp
+    neighbours_test.cpp
     next_step_test.cpp
     other_namespaces_test.cpp
     own_primitive_test.cpp

@@ -150,11 +150,12 @@ std::vector<jobs::Outgoing> JobBench::work() {
         again = true;
       } else if (take_note(out)) {
         again = true;
-      } else if (about(out) == "POST events") {
+      } else if (about(out).ends_with("events")) {
         const auto event = body(out);
         events.push_back(event["type"].get<std::string>() + " " + event["reason"].get<std::string>() + ": " +
                          event["message"].get<std::string>());
         answer(out, event);
+        again = true;
       } else {
         sent.push_back(std::move(out));
       }

@@ -240,6 +240,38 @@ TEST_F(OwnPrimitive, counts_a_cycle_as_one_cause_until_one_member_leaves_it) {
   EXPECT_THAT(causes(), IsEmpty());
 }
 
+TEST_F(OwnPrimitive, ends_a_cycle_when_a_member_is_deleted_and_finds_it_again) {
+  start({});
+  add_follower(bench, "a", "job/b");
+  add_follower(bench, "c", "job/a");
+  add_follower(bench, "b", "job/c");
+  EXPECT_THAT(causes(), ElementsAre("Deadlock Job/a 3"));
+  bench.job_gone(follower("job/b", {}, "a").object());
+  EXPECT_THAT(causes(), ElementsAre("Closed Job/c 1"));
+  add_follower(bench, "a", "job/b");
+  EXPECT_THAT(causes(), ElementsAre("Deadlock Job/a 3"));
+}
+
+TEST(AwaitedItem, is_described_by_the_plugin_once_for_each_list) {
+  auto kind = made_widgets();
+  int calls = 0;
+  kind.facts.describe = [&calls, describe = kind.facts.describe](const core::FactsQuestion& question) {
+    ++calls;
+    return describe(question);
+  };
+  JobBench bench({kind});
+  for (const char* list : {"job/a", "job/a", "job/b", "job/b"}) bench.job(follower(list).object());
+  EXPECT_EQ(calls, 2);
+}
+
+TEST_F(OwnPrimitive, is_compared_with_a_long_list_by_its_fingerprint) {
+  const std::string list = "job/" + std::string(400, 'a');
+  start({follower(list).object()}, {own_widget("Waiting", {}, list)});
+  EXPECT_THAT(bench.work(), IsEmpty());
+  bench.widget(own_widget("Waiting", {}, list + std::string(200'000, 'b')));
+  EXPECT_EQ(about(bench.only()), "PATCH widgets/nightly-j1");
+}
+
 TEST_F(OwnPrimitive, counts_the_jobs_behind_one_failure_as_one_cause) {
   start({});
   add_follower(bench, "a", "job/load", "Failed", "Failed");

@@ -47,7 +47,7 @@ TEST(Remains, of_a_jobset_are_pods_that_run_or_that_its_jobs_can_still_create) {
   for (const auto& [members, selector] : cases) {
     auto items = nlohmann::json::array();
     for (const auto& member : members) items.push_back(member.object());
-    EXPECT_EQ(jobs::selector_of_pods(claim, {{"items", items}}), selector) << items;
+    EXPECT_EQ(jobs::selector_of_pods(claim, jobs::with_page({}, claim, {{"items", items}})), selector) << items;
   }
 }
 

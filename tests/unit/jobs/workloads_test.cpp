@@ -134,11 +134,12 @@ TEST(Workloads, a_child_asks_for_nothing) {
 TEST(Workloads, a_parent_keeps_its_place_while_a_child_can_create_a_pod) {
   const Workload parent("pipelinerun", json::object());
   const auto& claim = parent.claims.front();
-  EXPECT_THAT(jobs::list_members(claim).target, HasSubstr("/taskruns?"));
+  EXPECT_THAT(jobs::list_members(claim, kube::PagedList(500)).target, HasSubstr("/taskruns?"));
   json child = JobObject{.labels = {{"tekton.dev/pipelineRunUID", "j1"}}}.object();
-  EXPECT_EQ(jobs::selector_of_pods(claim, {{"items", json::array({child})}}), "");
+  EXPECT_EQ(jobs::selector_of_pods(claim, jobs::with_page({}, claim, {{"items", json::array({child})}})), "");
   child.merge_patch(with_condition("Succeeded", "False"));
-  EXPECT_EQ(jobs::selector_of_pods(claim, {{"items", json::array({child})}}), "tekton.dev/pipelineRunUID=j1");
+  EXPECT_EQ(jobs::selector_of_pods(claim, jobs::with_page({}, claim, {{"items", json::array({child})}})),
+            "tekton.dev/pipelineRunUID=j1");
 }
 
 TEST(Workloads, a_copy_of_a_started_parent_waits_and_gets_a_label_of_its_own) {
