@@ -9,6 +9,17 @@ namespace konductor::core {
 
 using nlohmann::json;
 
+namespace {
+
+/// CEL: true. The cost tracker of cel-go leaves two values on its stack in each turn of a loop, and searches the whole
+/// stack at each variable (interpreter/runtimecost.go). The argument of orValue() stays there too. The next turn finds
+/// it, and drops it with all that lies above. That works in map() and filter(), but not in exists() or all().
+std::string trim_cost_stack(const char* item) {
+  return fmt::format("optional.of(optional.none().orValue({})).hasValue()", item);
+}
+
+}  // namespace
+
 json admission_object(const char* kind, const std::string& name, json spec) {
   for (const char* member : {"matchConstraints", "matchResources"}) {
     const auto match = spec.find(member);
@@ -54,6 +65,18 @@ std::string cel_text(const std::string& text) {
     literal += byte < ' ' ? fmt::format("\\x{:02x}", byte) : std::string(1, c);
   }
   return literal + "'";
+}
+
+std::string cel_map(const std::string& range, const char* item, const std::string& result) {
+  return fmt::format("{}.map({}, {}, {})", range, item, trim_cost_stack(item), result);
+}
+
+std::string cel_filter(const std::string& range, const char* item, const std::string& test) {
+  return fmt::format("{}.filter({}, {} && ({}))", range, item, trim_cost_stack(item), test);
+}
+
+std::string cel_any(const std::string& range, const char* item, const std::string& test) {
+  return fmt::format("(size({}) > 0)", cel_filter(range, item, test));
 }
 
 }  // namespace konductor::core

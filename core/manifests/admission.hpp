@@ -29,6 +29,12 @@ nlohmann::json resource_rule(const kube::Resource& type, nlohmann::json operatio
 /// Writes any text as a string literal of CEL.
 std::string cel_text(const std::string& text);
 
+/// CEL: map(), filter() and exists() for a list or map that the request can make long. They take linear time, and the
+/// plain macros quadratic time. Unlike exists(), cel_any() fails if the test of any item fails.
+std::string cel_map(const std::string& range, const char* item, const std::string& result);
+std::string cel_filter(const std::string& range, const char* item, const std::string& test);
+std::string cel_any(const std::string& range, const char* item, const std::string& test);
+
 template <class Texts>
 std::string cel_list(const Texts& texts) {
   std::string list;

@@ -41,9 +41,8 @@ std::vector<json> held_claims_policy(std::span<const KindDeclaration> kinds) {
   const json conditions = json::array(
       {named("is-garbage-collector", "request.userInfo.username in " + cel_list(collector_users)),
        named("holds", "oldObject.?status.?phase.orValue('') in ['Granted', 'Revoking']"),
-       named(
-           "is-owned-by-its-pod",
-           "oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.uid == oldObject.?spec.?pod.?uid.orValue(''))"),
+       named("is-owned-by-its-pod", cel_any("oldObject.metadata.?ownerReferences.orValue([])", "o",
+                                            "o.uid == oldObject.?spec.?pod.?uid.orValue('')")),
        named(
            "ends-with-its-pod",
            fmt::format(

@@ -109,10 +109,10 @@ json only_its_pod() {
 
 /// A foreign Pod as the owner would let the garbage collector delete the claim with that Pod.
 json owned_by_its_pod() {
-  return validation(
-      "request.operation == 'DELETE' || variables.isSystem || "
-      "object.metadata.?ownerReferences.orValue([]).all(o, o.kind != 'Pod' || o.uid == object.spec.pod.uid)",
-      "metadata.ownerReferences names another Pod than spec.pod");
+  return validation("request.operation == 'DELETE' || variables.isSystem || !" +
+                        cel_any("object.metadata.?ownerReferences.orValue([])", "o",
+                                "o.kind == 'Pod' && o.uid != object.spec.pod.uid"),
+                    "metadata.ownerReferences names another Pod than spec.pod");
 }
 
 json claims(const GuardedTypes& types) {

@@ -21,6 +21,10 @@ namespace {
 using nlohmann::json;
 using Keys = std::set<std::string>;
 
+constexpr int max_hinted_keys = 2000;
+constexpr int max_hinted_gates = 100;
+constexpr const char* maps_of_metadata = "['labels', 'annotations', 'labelsFrom']";
+
 // The resources in job_keys_role(). The API server has none of these names.
 constexpr const char* declared_labels = "job-labels";
 constexpr const char* declared_notes = "job-annotations";
@@ -111,12 +115,19 @@ std::string may_start(const char* group, const char* plural) {
 }
 
 std::string any_key(const std::string& map, const std::string& test) {
-  return fmt::format("(size({0}.orValue({{}})) <= {1} && {0}.orValue({{}}).exists(k, {2}))", map, most_checked, test);
+  return core::cel_any(map + ".orValue({})", "k", test);
+}
+
+std::string is_small_and(const std::string& metadata, const std::string& test) {
+  // A type without a schema keeps a null. CEL has no `let`, so a list of one element binds a name.
+  const auto keys = fmt::format("{}.map(f, dyn(m[?f].orValue(null)) == null ? 0 : size(m[f])).sum()", maps_of_metadata);
+  return fmt::format(
+      "{}.all(o, size(o.?spec.?schedulingGates.orValue([])) <= {}) && [{}].all(places, {}.sum() <= {} && ({}))",
+      object_and_templates, max_hinted_gates, metadata, core::cel_map("places", "m", keys), max_hinted_keys, test);
 }
 
 std::string has_key_like_ours() {
-  return fmt::format("{}.exists(o, {} || {})", object_and_templates, any_key("o.?metadata.?labels", is_like_ours),
-                     any_key("o.?metadata.?annotations", is_like_ours));
+  return fmt::format("places.exists(m, {}.exists(f, {}))", maps_of_metadata, any_key("m[?f]", is_like_ours));
 }
 
 json hint(const std::string& all_is_well, const std::string& message) {

@@ -17,14 +17,10 @@ inline constexpr const char* object_and_templates =
     "[dyn(object), dyn(object).spec.jobTemplate, dyn(object).spec.jobTemplate.spec.template] : "
     "dyn(object).?spec.?template.hasValue() ? [dyn(object), dyn(object).spec.template] : [dyn(object)])";
 
-/// Hints search no map with more keys, and read only so many items of a list. The time of a loop in CEL grows with the
-/// square of its length: 40,000 turns take the API server 20 s.
-inline constexpr int most_checked = 1000;
-
 /// CEL: the key `k` may be meant for Konductor. This part of the name also finds "conductor" and "konducter".
 inline constexpr const char* is_like_ours = "k.contains('onduct')";
 
-/// CEL: the optional map has a key `k` that passes the test, and at most `most_checked` keys.
+/// CEL: the optional map has a key `k` that passes the test.
 std::string any_key(const std::string& map, const std::string& test);
 
 /// Returns a ClusterRole that allows nothing. It tells the warnings the labels and annotations of more kinds.
@@ -41,8 +37,13 @@ nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, 
 /// the type is on. `group` and `plural` are expressions.
 std::string may_start(const char* group, const char* plural);
 
-/// CEL for a match condition: the key of a label or annotation has the word "konductor", on the object or on its Job
-/// or Pod template. After a match the API server evaluates every check and every message, which most objects can skip.
+/// CEL for the match condition of each policy, which bounds its loops: the object has at most 2,000 labels and
+/// annotations and 100 scheduling gates, and passes the test. `metadata` lists all that has labels and annotations in
+/// the object. The test knows this list as `places`.
+std::string is_small_and(const std::string& metadata, const std::string& test);
+
+/// CEL for the test of is_small_and(): the key of a label or annotation has the word "konductor".
+/// After a match the API server evaluates every check and every message, which most objects can skip.
 std::string has_key_like_ours();
 
 /// Returns a validation. Both texts are expressions.

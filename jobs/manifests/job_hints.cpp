@@ -121,15 +121,13 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
     }
   std::vector<std::string> workloads;
   for (const auto& type : built_in_types()) workloads.push_back(type.kind);
-  const std::string of_framework = framework_metadata(workloads);
-  const auto by_group = [](const std::string& native, const std::string& other) {
-    return fmt::format("(request.resource.group == 'batch' ? {} : {})", native, other);
-  };
+  const auto metadata =
+      fmt::format("(request.resource.group == 'batch' ? {} : {})", native_metadata(), framework_metadata(workloads));
+  const auto names_us = has_key_like_ours() + " || " + cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})");
   // The API server evaluates all match conditions of a policy, but stops early within one.
   const json may_be_wrong = core::named(
       "is-new-and-names-konductor-and-is-no-child",
-      fmt::format("({}) && ({} || {}) && {}", is_new, by_group(has_key_like_ours(), has_key_like_ours_in(of_framework)),
-                  cel_kueue_waits("dyn(object).metadata.?annotations.orValue({})"), fmt::join(of_children, " && ")));
+      fmt::format("({}) && {} && {}", is_new, is_small_and(metadata, names_us), fmt::join(of_children, " && ")));
   json spec = {{"matchConstraints", workload_rules(built_in_types())},
                {"matchConditions", json::array({may_be_wrong})},
                {"variables", hint_variables()},
@@ -137,8 +135,7 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
   // Server-side apply keeps variables of release 0.3.0 that another manager owns too, and they no longer compile.
   for (const char* retired : {"keys", "unknown", "word", "same", "begun", "similar"})
     spec["variables"].push_back(core::named(retired, "[]"));
-  return hint_policy(hints_policy,
-                     with_spelling_hints(kinds, by_group(native_metadata(), of_framework), WaitsBy::label, spec));
+  return hint_policy(hints_policy, with_spelling_hints(kinds, metadata, WaitsBy::label, spec));
 }
 
 }  // namespace konductor::jobs

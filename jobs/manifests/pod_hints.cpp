@@ -38,12 +38,13 @@ json types_with_pods() {
 
 /// The API server evaluates nothing else for an ordinary Pod. A Pod with an owner is made from a template.
 json may_mean_to_wait() {
-  const auto has_our_note = any_key("o.?metadata.?annotations", fmt::format("k.startsWith('{}')", prefix));
+  const auto has_our_note = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
+  const auto test =
+      fmt::format("has({}.spec.schedulingGates) || (request.resource.group != 'batch' ? {} : places.exists(m, {}))",
+                  requested_pod, has_key_like_ours(), has_our_note);
   return core::named("has-a-gate-or-our-key",
-                     fmt::format("!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && "
-                                 "(has({0}.spec.schedulingGates) || (request.resource.group != 'batch' ? {3} : "
-                                 "[dyn(object), {1}, {0}].exists(o, {2})))",
-                                 requested_pod, requested_owner, has_our_note, has_key_like_ours()));
+                     "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && " +
+                         is_small_and(native_metadata(), test));
 }
 
 /// CEL: for each label that makes a Job wait, the scheduling gate that makes a Pod wait for the same.
@@ -55,6 +56,11 @@ std::string gates_for_labels(const char* labels) {
 
 json pod_hint_variables() {
   const std::string is_ours = cel_is_our_gate("g");
+  const auto gates_for_items =
+      core::cel_map(cel_items(fmt::format("string(variables.ownerNotes[?'{}'].orValue(''))", for_annotation)), "i",
+                    fmt::format("variables.kindNames.map(n, i.split('/')[0] in n, n[0] + '.{}' + "
+                                "i.replace('/' + request.namespace + '/', '/').find('/[^=:]*').substring(1)).join(',')",
+                                prefix));
   return json::array({
       core::named("owner", requested_owner),
       core::named("pod", requested_pod),
@@ -92,12 +98,10 @@ json pod_hint_variables() {
       core::named("lacking",
                   fmt::format("variables.maps.map(m, {}.filter(g, !(g in variables.gateNames))).filter(l, size(l) > 0)",
                               gates_for_labels("m"))),
-      core::named("jobItems",
-                  cel_items(fmt::format("string(variables.ownerNotes[?'{}'].orValue(''))", for_annotation))),
-      core::named("twice", fmt::format("variables.ours.filter(g, g != '{}' && (g in {} || variables.jobItems.exists(i, "
-                                       "variables.kindNames.exists(n, i.split('/')[0] in n && g == n[0] + '.{}' + "
-                                       "i.replace('/' + request.namespace + '/', '/').find('/[^=:]*').substring(1)))))",
-                                       wait_gate, gates_for_labels("variables.jobLabels"), prefix)),
+      // The scheduling gates that would ask for the same as the Job.
+      core::named("jobItems", fmt::format("{} + {}.join(',').split(',')", gates_for_labels("variables.jobLabels"),
+                                          gates_for_items)),
+      core::named("twice", fmt::format("variables.ours.filter(g, g != '{}' && g in variables.jobItems)", wait_gate)),
   });
 }
 

@@ -26,7 +26,9 @@ constexpr int most_given_words = 4;  // of one Pod
 
 /// CEL: the keys in which two maps or objects differ. So it also covers the fields of later Kubernetes releases.
 std::string changed_keys(const char* before, const char* after) {
-  return fmt::format("({1}.filter(k, !(k in {0}) || {1}[k] != {0}[k]) + {0}.filter(k, !(k in {1})))", before, after);
+  return fmt::format("({} + {})",
+                     core::cel_filter(after, "k", fmt::format("!(k in {0}) || {1}[k] != {0}[k]", before, after)),
+                     core::cel_filter(before, "k", fmt::format("!(k in {})", after)));
 }
 
 json confining_variables() {
@@ -45,10 +47,13 @@ json confining_checks() {
   const auto add = [&checks](const std::string& all_is_well, const std::string& message) {
     checks.push_back({{"expression", all_is_well}, {"message", message}});
   };
-  add(fmt::format("variables.oldGates.exists(g, {})", cel_is_our_gate("g")),
+  add(core::cel_any("variables.oldGates", "g", cel_is_our_gate("g")),
       "konductor pods may change only Pods that wait behind one of its scheduling gates");
-  // The API server itself lets nobody add a gate.
-  add(fmt::format("variables.oldGates.all(g, g in variables.gateNames || {})", cel_is_our_gate("g")),
+  // The API server itself lets nobody add a gate. The search by `in` exceeds the cost limit at 1,000 gates, and is only
+  // needed if their order has changed.
+  const auto foreign = [](const char* gates) { return core::cel_filter(gates, "g", "!" + cel_is_our_gate("g")); };
+  add(fmt::format("{0} == {1} || {0}.all(g, g in variables.gateNames)", foreign("variables.oldGates"),
+                  foreign("variables.gateNames")),
       "konductor pods may remove only its own scheduling gates");
   add(changed_keys("variables.was.spec", "variables.now.spec") + ".all(k, k == 'schedulingGates')",
       "konductor pods may change nothing in the spec of a Pod but its scheduling gates");

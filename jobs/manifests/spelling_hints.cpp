@@ -19,6 +19,8 @@ namespace {
 
 using nlohmann::json;
 
+constexpr int max_hinted_items = 1000;  // `konductor jobs` refuses a longer list
+
 /// Returns by kind the paths of the metadata in an object's templates.
 std::map<std::string, std::vector<std::string>> template_paths() {
   using Paths = std::vector<std::string>;
@@ -76,13 +78,14 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
   json& variables = spec["variables"];
   variables.push_back(core::named("inputKeys", "variables.labelKeys + variables.noteKeys + variables.onlyOnPods"));
   // Another domain counts as a mistake only with one of our words. The CEL of Kubernetes 1.31 cannot flatten a list.
+  const auto unknown = core::cel_filter(
+      "m", "k",
+      fmt::format("{} && !(k in variables.inputKeys) && !(k in variables.outputKeys) && "
+                  "(k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || k.matches('konduct|sync[.]conduct') && "
+                  "'{}' + k.find('[^/]*$') in variables.inputKeys)",
+                  is_like_ours, prefix));
   variables.push_back(core::named(
-      "unknownKeys",
-      fmt::format("variables.maps.map(m, size(m) > {} ? '' : m.filter(k, {} && !(k in variables.inputKeys) && "
-                  "!(k in variables.outputKeys) && (k.matches('^([^/]*[.])?konductor[.]io(/|[^/]*$)') || "
-                  "k.matches('konduct|sync[.]conduct') && '{}' + k.find('[^/]*$') in variables.inputKeys)).join(' "
-                  "')).join(' ').findAll('[^ ]+')",
-                  most_checked, is_like_ours, prefix)));
+      "unknownKeys", core::cel_map("variables.maps", "m", unknown + ".join(' ')") + ".join(' ').findAll('[^ ]+')"));
   // The API server drops a message of more than 5 KiB.
   spec["validations"].push_back(hint(
       "size(variables.unknownKeys) == 0",
@@ -95,14 +98,15 @@ void add_key_hint(WaitsBy waits_by, json& spec) {
 /// `awaited` has the keys of the annotations whose items a workload waits for, and does not take.
 void add_list_hints(const std::vector<std::string>& awaited, json& spec) {
   const auto items = [](const std::vector<std::string>& keys) {
-    return cel_items(fmt::format("{}.map(k, variables.maps.filter(m, k in m).map(m, string(m[k])).join(',')).join(',')",
-                                 core::cel_list(keys)));
+    return cel_items(fmt::format("{}.map(k, {}.map(m, string(m[k])).join(',')).join(',')", core::cel_list(keys),
+                                 core::cel_filter("variables.maps", "m", "k in m")));
   };
   spec["variables"].push_back(core::named(
-      "notTaken",
-      items(awaited) + ".filter(i, !i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n))"));
+      "notTaken", core::cel_filter(items(awaited), "i",
+                                   "!i.matches('[=:]') && variables.takenKinds.exists(n, i.split('/')[0] in n)")));
   spec["variables"].push_back(core::named(
-      "noPrimitives", items({for_annotation}) + ".filter(i, !variables.kindNames.exists(n, i.split('/')[0] in n))"));
+      "noPrimitives",
+      core::cel_filter(items({for_annotation}), "i", "!variables.kindNames.exists(n, i.split('/')[0] in n)")));
   spec["validations"].push_back(
       hint("size(variables.notTaken) == 0",
            "variables.notTaken[0] + " + core::cel_text(takes_nothing("", joined(awaited, " or ")))));
@@ -131,25 +135,21 @@ std::string native_metadata() {
   return fmt::format("{}.map(o, dyn(o.?metadata.orValue({{}})))", object_and_templates);
 }
 
-std::string has_key_like_ours_in(const std::string& metadata) {
-  return fmt::format("{}.exists(m, ['labels', 'annotations', 'labelsFrom'].exists(f, {}))", metadata,
-                     any_key("m[?f]", is_like_ours));
-}
-
 std::string cel_items(const std::string& list) {
   return fmt::format(
       "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+', {2})"
       ".filter(i, i.matches('^[a-z][a-z0-9.-]*/'))",
-      list, prefix, most_checked);
+      list, prefix, max_hinted_items);
 }
 
 json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std::string& metadata, WaitsBy waits_by,
                          json spec) {
   std::vector<std::string> maps;
   for (const char* field : {"labels", "annotations", "labelsFrom"})
-    maps.push_back(fmt::format("variables.metadata.map(m, dyn(m.?{}.orValue(null)))", field));
-  json variables = json::array({core::named("metadata", metadata),
-                                core::named("maps", fmt::format("({}).filter(m, m != null)", fmt::join(maps, " + ")))});
+    maps.push_back(core::cel_map("variables.metadata", "m", fmt::format("dyn(m.?{}.orValue(null))", field)));
+  json variables = json::array(
+      {core::named("metadata", metadata),
+       core::named("maps", core::cel_filter(fmt::format("({})", fmt::join(maps, " + ")), "m", "m != null"))});
   for (const json& own : spec["variables"]) variables.push_back(own);
   spec["variables"] = with_key_variables(kinds, variables);
   add_key_hint(waits_by, spec);

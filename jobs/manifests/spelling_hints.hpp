@@ -18,10 +18,8 @@ std::string framework_metadata(const std::vector<std::string>& kinds);
 /// CEL: the same list for an object of Kubernetes' own kinds.
 std::string native_metadata();
 
-/// CEL for a match condition: has_key_like_ours() for the result of framework_metadata().
-std::string has_key_like_ours_in(const std::string& metadata);
-
-/// CEL: the items KIND/NAME of the list that this expression has, in lower case, and without Konductor's API group.
+/// CEL: the items KIND/NAME among the first 1,000 of the list that this expression has. They are in lower case, and
+/// without Konductor's API group.
 std::string cel_items(const std::string& list);
 
 enum class WaitsBy { label, scheduling_gate };

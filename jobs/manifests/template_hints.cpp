@@ -149,7 +149,8 @@ std::vector<json> template_hints(std::span<const core::KindDeclaration> kinds) {
   const std::vector<std::string> runs = {"PipelineRun", "Workflow"};
   const auto metadata = fmt::format("object.kind in {} ? [] : {}", core::cel_list(runs), framework_metadata(templates));
   templates.insert(templates.end(), runs.begin(), runs.end());
-  const json may_be_wrong = core::named("names-konductor", has_key_like_ours_in(framework_metadata(templates)));
+  const json may_be_wrong =
+      core::named("names-konductor", is_small_and(framework_metadata(templates), has_key_like_ours()));
   const json spec = {{"matchConstraints", {{"resourceRules", std::move(rules)}}},
                      {"matchConditions", json::array({may_be_wrong})},
                      {"validations", std::move(checks)}};

@@ -16,6 +16,8 @@
 namespace konductor::jobs {
 namespace {
 
+constexpr int max_hinted_templates = 500;
+
 std::string cel_value(const FieldValue& value) {
   if (const auto* text = std::get_if<std::string>(&value)) return core::cel_text(*text);
   if (const auto* flag = std::get_if<bool>(&value)) return *flag ? "true" : "false";
@@ -45,8 +47,9 @@ std::string cel_shows(const std::string& object, const Sign& sign) {
   if (sign.source == Sign::Source::field) return cel_is_one_of(cel_field(object, sign.name), sign.values);
   if (sign.source == Sign::Source::label)
     return cel_is_one_of(cel_field(object, "metadata.labels") + "[?" + core::cel_text(sign.name) + "]", sign.values);
-  return fmt::format("{}.exists(c, {} && {})", cel_or(cel_field(object, "status.conditions"), "[]"),
-                     cel_has_value("c", "type", sign.name), cel_is_one_of(cel_field("c", "status"), sign.values));
+  return core::cel_any(
+      cel_or(cel_field(object, "status.conditions"), "[]"), "c",
+      cel_has_value("c", "type", sign.name) + " && " + cel_is_one_of(cel_field("c", "status"), sign.values));
 }
 
 /// CEL: the label with the key `k` makes a workload wait.
@@ -69,7 +72,7 @@ std::string cel_ends_without_cleanup(const std::string& object, const WorkloadTy
 }
 
 std::string cel_asks(const std::string& labels) {
-  return fmt::format("{}.exists(k, {})", labels, cel_key_asks());
+  return core::cel_any(labels, "k", cel_key_asks());
 }
 
 std::string cel_asks_at(const std::string& object, const std::string& path) {
@@ -81,8 +84,9 @@ std::string cel_maps_at(const std::string& object, const std::string& path) {
   const auto list = path.find(each);
   if (list == std::string::npos) return fmt::format("[{}]", cel_or(cel_field(object, path), "{}"));
   // A type without a schema keeps a null.
-  return fmt::format("({0} == null ? [] : {0}.map(e, {1}))", cel_or(cel_field(object, path.substr(0, list)), "null"),
-                     cel_or(cel_field("e", path.substr(list + each.size())), "{}"));
+  return fmt::format("({0} == null || size({0}) > {2} ? [] : {0}.map(e, {1}))",
+                     cel_or(cel_field(object, path.substr(0, list)), "null"),
+                     cel_or(cel_field("e", path.substr(list + each.size())), "{}"), max_hinted_templates);
 }
 
 std::string cel_shows_any(const std::string& object, std::span<const Sign> signs) {
@@ -101,12 +105,14 @@ std::string cel_pod_count(const std::string& object, const WorkloadType::Count& 
     factors.push_back("int(" + cel_or(cel_field(count.each.empty() ? object : "e", path), "1") + ")");
   const auto product = fmt::format("{}", fmt::join(factors, " * "));
   return count.each.empty() ? product
-                            : fmt::format("{}.map(e, {}).sum()", cel_or(cel_field(object, count.each), "[]"), product);
+                            : core::cel_map(cel_or(cel_field(object, count.each), "[]"), "e", product) + ".sum()";
 }
 
 std::string cel_kueue_waits(const std::string& notes) {
-  return fmt::format("{}[?{}].orValue('').split(',').exists(n, n.trim() == {})", notes,
-                     core::cel_text(admission_annotation), core::cel_text(admission_name));
+  constexpr const char* spaces = R"([\s\v\x85\pZ]*)";  // what Go's strings.TrimSpace() removes
+  // The cost grows with the pattern's length. Two searches in 256 KiB must stay below the limit of one expression.
+  return fmt::format(R"({0}[?{1}].orValue('').matches(r'(^|,){2}\Q{3}\E{2}(,|$)'))", notes,
+                     core::cel_text(admission_annotation), spaces, admission_name);
 }
 
 std::string cel_job_labels(const std::string& object) {
@@ -117,7 +123,7 @@ std::string cel_job_labels(const std::string& object) {
 }
 
 std::string cel_gates(const std::string& object) {
-  return object + ".?spec.?schedulingGates.orValue([]).map(g, string(g.name))";
+  return core::cel_map(object + ".?spec.?schedulingGates.orValue([])", "g", "string(g.name)");
 }
 
 std::string cel_is_our_gate(const std::string& name) {

@@ -24,6 +24,7 @@ std::string cel_asks(const std::string& labels);
 std::string cel_asks_at(const std::string& object, const std::string& path);
 
 /// CEL: a list of the maps at a path as in cel_asks_at(). An absent map is empty.
+/// Both functions are only for hints: they take a list of more than 500 elements for empty.
 std::string cel_maps_at(const std::string& object, const std::string& path);
 
 /// CEL: the object shows at least one of the signs.

@@ -12,7 +12,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   annotations:
-    sync.konductor.io/checksum: crc32-e3d583f4
+    sync.konductor.io/checksum: crc32-c16d7a98
   labels:
     app.kubernetes.io/part-of: konductor
   name: konductor-pods
@@ -36,16 +36,16 @@ spec:
       - pods
       scope: "*"
   validations:
-  - expression: "variables.oldGates.exists(g, ('.' + g).contains('.sync.konductor.io/'))"
+  - expression: "(size(variables.oldGates.filter(g, optional.of(optional.none().orValue(g)).hasValue() && (('.' + g).contains('.sync.konductor.io/')))) > 0)"
     message: konductor pods may change only Pods that wait behind one of its scheduling gates
     reason: Forbidden
-  - expression: "variables.oldGates.all(g, g in variables.gateNames || ('.' + g).contains('.sync.konductor.io/'))"
+  - expression: "variables.oldGates.filter(g, optional.of(optional.none().orValue(g)).hasValue() && (!('.' + g).contains('.sync.konductor.io/'))) == variables.gateNames.filter(g, optional.of(optional.none().orValue(g)).hasValue() && (!('.' + g).contains('.sync.konductor.io/'))) || variables.oldGates.filter(g, optional.of(optional.none().orValue(g)).hasValue() && (!('.' + g).contains('.sync.konductor.io/'))).all(g, g in variables.gateNames)"
     message: konductor pods may remove only its own scheduling gates
     reason: Forbidden
-  - expression: "(variables.now.spec.filter(k, !(k in variables.was.spec) || variables.now.spec[k] != variables.was.spec[k]) + variables.was.spec.filter(k, !(k in variables.now.spec))).all(k, k == 'schedulingGates')"
+  - expression: "(variables.now.spec.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.was.spec) || variables.now.spec[k] != variables.was.spec[k])) + variables.was.spec.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.now.spec)))).all(k, k == 'schedulingGates')"
     message: konductor pods may change nothing in the spec of a Pod but its scheduling gates
     reason: Forbidden
-  - expression: "(variables.now.metadata.filter(k, !(k in variables.was.metadata) || variables.now.metadata[k] != variables.was.metadata[k]) + variables.was.metadata.filter(k, !(k in variables.now.metadata))).all(k, k in ['managedFields', 'generation', 'annotations'])"
+  - expression: "(variables.now.metadata.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.was.metadata) || variables.now.metadata[k] != variables.was.metadata[k])) + variables.was.metadata.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.now.metadata)))).all(k, k in ['managedFields', 'generation', 'annotations'])"
     message: konductor pods may change no label, owner or finalizer of a Pod
     reason: Forbidden
   - expression: "variables.given.all(k, k.startsWith('sync.konductor.io/'))"
@@ -71,15 +71,15 @@ spec:
     name: was
   - expression: dyn(object)
     name: now
-  - expression: "variables.was.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
+  - expression: "variables.was.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name))"
     name: oldGates
-  - expression: "variables.now.?spec.?schedulingGates.orValue([]).map(g, string(g.name))"
+  - expression: "variables.now.?spec.?schedulingGates.orValue([]).map(g, optional.of(optional.none().orValue(g)).hasValue(), string(g.name))"
     name: gateNames
   - expression: "variables.was.metadata.?annotations.orValue({})"
     name: oldNotes
   - expression: "variables.now.metadata.?annotations.orValue({})"
     name: notes
-  - expression: "(variables.notes.filter(k, !(k in variables.oldNotes) || variables.notes[k] != variables.oldNotes[k]) + variables.oldNotes.filter(k, !(k in variables.notes))).filter(k, !(k in ['sync.konductor.io/waiting', 'sync.konductor.io/started', 'sync.konductor.io/gave-back', 'sync.konductor.io/opened-at', 'sync.konductor.io/token']) && !(k in ['openshift.io/scc', 'security.openshift.io/validated-scc-subject-type']))"
+  - expression: "(variables.notes.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.oldNotes) || variables.notes[k] != variables.oldNotes[k])) + variables.oldNotes.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (!(k in variables.notes)))).filter(k, !(k in ['sync.konductor.io/waiting', 'sync.konductor.io/started', 'sync.konductor.io/gave-back', 'sync.konductor.io/opened-at', 'sync.konductor.io/token']) && !(k in ['openshift.io/scc', 'security.openshift.io/validated-scc-subject-type']))"
     name: given
 ---
 apiVersion: admissionregistration.k8s.io/v1

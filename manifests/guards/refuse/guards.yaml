@@ -32,7 +32,7 @@ spec:
     message: only the Pod that a claim names may create, change or delete it
     messageExpression: "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + (variables.podUid == '' ? 'a user or token that is bound to no Pod' : variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : 'Pod ' + variables.podName) + '. Only the named Pod may do this, or a user with the right act-for-others on ' + request.resource.resource"
     reason: Forbidden
-  - expression: "request.operation == 'DELETE' || variables.isSystem || object.metadata.?ownerReferences.orValue([]).all(o, o.kind != 'Pod' || o.uid == object.spec.pod.uid)"
+  - expression: "request.operation == 'DELETE' || variables.isSystem || !(size(object.metadata.?ownerReferences.orValue([]).filter(o, optional.of(optional.none().orValue(o)).hasValue() && (o.kind == 'Pod' && o.uid != object.spec.pod.uid))) > 0)"
     message: metadata.ownerReferences names another Pod than spec.pod
     reason: Forbidden
   variables:

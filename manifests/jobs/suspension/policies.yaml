@@ -9,7 +9,7 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "object.metadata.?labels.orValue({}).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
+  - expression: "(size(object.metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.metadata.?labels.orValue({}))"
     name: asks
   matchConstraints:
     matchPolicy: Equivalent
@@ -77,7 +77,7 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "object.spec.jobTemplate.?metadata.?labels.orValue({}).exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !('kueue.x-k8s.io/queue-name' in object.spec.jobTemplate.?metadata.?labels.orValue({}))"
+  - expression: "(size(object.spec.jobTemplate.?metadata.?labels.orValue({}).filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !('kueue.x-k8s.io/queue-name' in object.spec.jobTemplate.?metadata.?labels.orValue({}))"
     name: asks
   matchConstraints:
     matchPolicy: Equivalent

@@ -16,7 +16,6 @@ UNTIL, AFTER, FOR, PERMITS = ({PREFIX + word: value} for word, value in (
     ("until", "Ready"), ("after", "job/a"), ("for", "lease/a, semaphore/q=2"), ("permits", "2")))
 # All that any release writes. A copy of a started workload has it.
 WRITTEN = {PREFIX + word: "1" for word in ("started", "running", "waiting", "gave-back", "token", "item", "opened-at")}
-MOST_KEYS = {PREFIX + "untill": "Ready", **{f"k{number}": "" for number in range(999)}}  # that hints search in one map
 APPS, JOBS = ("Deployment", "StatefulSet", "DaemonSet"), ("Job", "CronJob")
 KINDS = ("Pod", *APPS, *JOBS)
 
@@ -42,7 +41,6 @@ RIGHT = [
     *(workload(kind, WAIT, on_pod=FOR) for kind in KINDS),
     *(workload(kind, GATE, on_pod=AFTER, labels={LABEL: "other"}, annotations=PERMITS) for kind in JOBS),
     merged(workload("Pod", LABEL), nested("metadata.labels", {"pod-template-hash": "a"})),  # its Deployment had the warning
-    *(workload(kind, GATE, on_pod={**MOST_KEYS, "more": ""}) for kind in ("Pod", "Job")),
 ]
 # An object, and words of its only warning.
 WRONG = [
@@ -53,7 +51,7 @@ WRONG = [
     (workload("Pod", GATE, on_pod={PREFIX + "untill": "Ready"}), f"{PREFIX}untill: did you mean {PREFIX}until?"),
     *((workload(kind, on_pod={GATE: ""}), f"did you mean the scheduling gate {GATE}?") for kind in ("Pod", "DaemonSet")),
     (workload("Deployment", labels={GATE: ""}), f"did you mean the scheduling gate {GATE}?"),
-    (workload("Job", GATE, on_pod=MOST_KEYS), f"did you mean {PREFIX}until?"),
+    (workload("Job", GATE, on_pod={PREFIX + "untill": "Ready"}), f"did you mean {PREFIX}until?"),
     (workload("Pod", on_pod={LABEL: "q"}), f"[{{name: {GATE}}}]"),
     (workload("Deployment", GATE, labels=PERMITS), "move it to spec.template.metadata.annotations"),
     *((workload(kind, GATE, on_pod={PREFIX + "timeout": "1h"}), "timeout is only for Jobs") for kind in ("Pod", "Job")),

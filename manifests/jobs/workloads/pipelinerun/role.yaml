@@ -72,7 +72,7 @@ spec:
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this PipelineRun waits for its turn, and this change of spec.status would start it too early. Keep spec.status: PipelineRunPending in your manifest. To start it at once, remove its label too"
     reason: Forbidden
-  - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending') || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Succeeded' && (dyn(c[?'status'].orValue(null)) == 'True' || dyn(c[?'status'].orValue(null)) == 'False')))"
+  - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'status'].orValue(null)) == 'PipelineRunPending') || 'sync.konductor.io/stop' in variables.notes || ((size(dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).filter(c, optional.of(optional.none().orValue(c)).hasValue() && (dyn(c[?'type'].orValue(null)) == 'Succeeded' && (dyn(c[?'status'].orValue(null)) == 'True' || dyn(c[?'status'].orValue(null)) == 'False')))) > 0))"
     message: "this PipelineRun is running, and spec.status: PipelineRunPending would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
@@ -92,7 +92,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])) && !['tekton.dev/pipelineRunUID'].exists(l, l in variables.labels)"
+  - expression: "(size(variables.labels.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0) && !['tekton.dev/pipelineRunUID'].exists(l, l in variables.labels)"
     name: labelled
   - expression: variables.labelled
     name: asks

@@ -66,13 +66,13 @@ spec:
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this PyTorchJob waits for its turn, and spec.runPolicy.suspend: false would start it too early. Keep spec.runPolicy.suspend: true in your manifest. To start it at once, remove its label too"
     reason: Forbidden
-  - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
+  - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
     message: this PyTorchJob waits for its turn, and this change would let Kueue start it too early. Keep sync.konductor.io/jobs in the annotation kueue.x-k8s.io/admission-gated-by. To start it at once, remove its label of Konductor too
     reason: Forbidden
-  - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
+  - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
     message: "this PyTorchJob has had its turn, so Konductor has removed sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by. Kueue allows no way back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md"
     reason: Forbidden
-  - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || (dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Succeeded' && dyn(c[?'status'].orValue(null)) == 'True') || dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).exists(c, dyn(c[?'type'].orValue(null)) == 'Failed' && dyn(c[?'status'].orValue(null)) == 'True'))"
+  - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'runPolicy'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || ((size(dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).filter(c, optional.of(optional.none().orValue(c)).hasValue() && (dyn(c[?'type'].orValue(null)) == 'Succeeded' && dyn(c[?'status'].orValue(null)) == 'True'))) > 0) || (size(dyn(dyn(oldObject)[?'status'][?'conditions'].orValue([])).filter(c, optional.of(optional.none().orValue(c)).hasValue() && (dyn(c[?'type'].orValue(null)) == 'Failed' && dyn(c[?'status'].orValue(null)) == 'True'))) > 0))"
     message: "this PyTorchJob is running, and spec.runPolicy.suspend: true would kill its Pods. If you mean it, also set the annotation sync.konductor.io/stop"
     reason: Forbidden
   - expression: "!variables.asks || !variables.isNew || variables.notes[?'sync.konductor.io/count'].orValue('1').matches('^([1-9][0-9]{0,8})$')"
@@ -92,7 +92,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
+  - expression: "(size(variables.labels.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
     name: labelled
   - expression: "variables.labelled && !('kueue.x-k8s.io/queue-name' in variables.labels)"
     name: asks

@@ -63,10 +63,10 @@ spec:
   - expression: "!variables.asks || variables.isNew || !variables.wasIdle || variables.idle || variables.started || variables.keepsClaims"
     message: "this SparkApplication waits for its turn, and spec.suspend: false would start it too early. Keep spec.suspend: true in your manifest. To start it at once, remove its label too"
     reason: Forbidden
-  - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
+  - expression: "!variables.labelled || variables.asks || variables.isNew || variables.started || !variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)') || variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
     message: this SparkApplication waits for its turn, and this change would let Kueue start it too early. Keep sync.konductor.io/jobs in the annotation kueue.x-k8s.io/admission-gated-by. To start it at once, remove its label of Konductor too
     reason: Forbidden
-  - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').split(',').exists(n, n.trim() == 'sync.konductor.io/jobs')"
+  - expression: "!variables.labelled || variables.asks || variables.isNew || !variables.keepsClaims || variables.oldNotes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)') || !variables.notes[?'kueue.x-k8s.io/admission-gated-by'].orValue('').matches(r'(^|,)[\\s\\v\\x85\\pZ]*\\Qsync.konductor.io/jobs\\E[\\s\\v\\x85\\pZ]*(,|$)')"
     message: "this SparkApplication has had its turn, so Konductor has removed sync.konductor.io/jobs from the annotation kueue.x-k8s.io/admission-gated-by. Kueue allows no way back. If a tool applies the manifest again, let it ignore this annotation: see docs/gitops.md"
     reason: Forbidden
   - expression: "!variables.asks || variables.isNew || variables.wasIdle || !(dyn(variables.job[?'spec'][?'suspend'].orValue(null)) == true) || 'sync.konductor.io/stop' in variables.notes || ((dyn(dyn(oldObject)[?'status'][?'applicationState'][?'state'].orValue(null)) == 'COMPLETED' || dyn(dyn(oldObject)[?'status'][?'applicationState'][?'state'].orValue(null)) == 'FAILED'))"
@@ -89,7 +89,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
+  - expression: "(size(variables.labels.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
     name: labelled
   - expression: "variables.labelled && !('kueue.x-k8s.io/queue-name' in variables.labels)"
     name: asks

@@ -80,7 +80,7 @@ spec:
     name: notes
   - expression: "dyn(oldObject).metadata.?annotations.orValue({})"
     name: oldNotes
-  - expression: "variables.labels.exists(k, k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards']))"
+  - expression: "(size(variables.labels.filter(k, optional.of(optional.none().orValue(k)).hasValue() && (k.startsWith('sync.konductor.io/') && !(k in ['sync.konductor.io/run-uid', 'sync.konductor.io/guards'])))) > 0)"
     name: labelled
   - expression: variables.labelled
     name: asks
