@@ -68,9 +68,7 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
 }
 
 void JobRunner::watch_namespaces() {
-  kube::WatchSettings namespaces = core::namespace_watch();
-  namespaces.by_page = true;
-  add_watch(namespaces, [this](const kube::ViewEvent& event) { machine_.on_namespace(event); });
+  add_watch(core::namespace_watch(), [this](const kube::ViewEvent& event) { machine_.on_namespace(event); });
   watches_.back()->is_optional = true;
 }
 

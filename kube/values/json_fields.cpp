@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace konductor::kube {
 
@@ -68,17 +69,69 @@ const json* find_element(const json& array, std::string_view text) noexcept {
   return elements != nullptr && index < elements->size() ? &(*elements)[index] : nullptr;
 }
 
+/// Builds a document without metadata.managedFields. The library's parser with a callback cannot do this: after each
+/// object it searches the whole parent, so a list of n objects takes n² steps.
+class DocumentBuilder {
+ public:
+  explicit DocumentBuilder(json& root) : next_(&root) {}
+
+  bool null() { return add(nullptr); }
+  bool boolean(bool value) { return add(value); }
+  bool number_integer(json::number_integer_t value) { return add(value); }
+  bool number_unsigned(json::number_unsigned_t value) { return add(value); }
+  bool number_float(json::number_float_t value, const std::string& /*text*/) { return add(value); }
+  bool string(const std::string& value) { return add(value); }
+  static bool binary(const json::binary_t& /*value*/) { return false; }
+  bool start_object(std::size_t /*size*/) { return open(json::value_t::object); }
+  bool start_array(std::size_t /*size*/) { return open(json::value_t::array); }
+  bool end_object() { return close(); }
+  bool end_array() { return close(); }
+  static bool parse_error(std::size_t /*at*/, const std::string& /*token*/, const json::exception& /*error*/) {
+    return false;
+  }
+  bool key(const std::string& name) {
+    const std::size_t depth = open_.size();
+    if (metadata_depth_ == 0 || depth <= metadata_depth_) metadata_depth_ = name == "metadata" ? depth : 0;
+    const bool is_dropped = metadata_depth_ != 0 && depth == metadata_depth_ + 1 && name == "managedFields";
+    next_ = is_dropped || open_.back() == nullptr ? nullptr : &(*open_.back())[name];
+    return true;
+  }
+
+ private:
+  /// Returns where the next value belongs, or null if it is dropped.
+  json* slot() {
+    if (open_.empty()) return next_;
+    if (open_.back() == nullptr) return nullptr;
+    return open_.back()->is_array() ? &open_.back()->emplace_back() : next_;
+  }
+  template <class Value>
+  bool add(const Value& value) {
+    if (json* at = slot()) *at = value;
+    return true;
+  }
+  bool open(json::value_t type) {
+    json* at = slot();
+    if (at != nullptr) *at = json(type);
+    open_.push_back(at);
+    return true;
+  }
+  bool close() {
+    open_.pop_back();
+    return true;
+  }
+
+  json* next_;                      // the value of the last key; null: it is dropped
+  std::vector<json*> open_;         // the arrays and objects that the parser is in; null: a dropped one
+  std::size_t metadata_depth_ = 0;  // of the key "metadata" that the parser is in; 0: it is in none
+};
+
 }  // namespace
 
 json parse_without_managed_fields(std::string_view text) {
-  int outside = 0;  // depth of the member "metadata" that the parser is in; 0: it is in none
-  const auto keep = [&](int depth, json::parse_event_t event, json& value) {
-    if (event != json::parse_event_t::key) return true;
-    const auto& key = value.get_ref<const std::string&>();
-    if (outside == 0 || depth <= outside) outside = key == "metadata" ? depth : 0;
-    return outside == 0 || depth != outside + 1 || key != "managedFields";
-  };
-  return json::parse(text, keep, false);
+  json document;
+  DocumentBuilder builder(document);
+  if (!json::sax_parse(text, &builder)) document = json(json::value_t::discarded);
+  return document;
 }
 
 const json* member(const json& object, std::string_view key) noexcept {

@@ -59,7 +59,7 @@ void Statistics::put(const core::Primitive& primitive) {
   const bool over = has_verdict(kind_, *primitive.object);
   const auto closed = closed_since(kind_, primitive);
   // An object without metrics of its own gets them when it changes, if another object has made room.
-  const bool finds_room = !object.totals && shown_.size() < most_objects_;
+  const bool finds_room = !object.totals && make_room_for(primitive.name.ns);
   if (object.exists && object.gauges.limit == limit && object.is_over == over && object.closed_since == closed &&
       !finds_room)
     return;
@@ -73,21 +73,42 @@ void Statistics::put(const core::Primitive& primitive) {
     object.totals = std::make_unique<ClaimTotals>();
     object.serial = ++serial_;
     shown_.emplace(primitive.name, &object);
+    ++shown_by_namespace_[primitive.name.ns];
   }
   join_sum(object);
+}
+
+/// Returns whether another object of this namespace can have series. A namespace below its share takes them from the
+/// one that has most.
+bool Statistics::make_room_for(const std::string& ns) {
+  if (shown_.size() < most_objects_) return true;
+  const std::size_t share = most_objects_ / 50;
+  const auto own = shown_by_namespace_.find(ns);
+  if ((own == shown_by_namespace_.end() ? 0 : own->second) >= share) return false;
+  const auto& [largest, count] =
+      *std::ranges::max_element(shown_by_namespace_, {}, [](const auto& one) { return one.second; });
+  if (count <= share) return false;
+  auto& [name, object] = *objects_.find(shown_.lower_bound({largest, {}})->first);
+  hide(name, object);
+  join_sum(object);
+  return true;
+}
+
+void Statistics::hide(const kube::NamespacedName& name, Object& object) {
+  object.totals.reset();
+  if (shown_.erase(name) > 0 && --shown_by_namespace_.at(name.ns) == 0) shown_by_namespace_.erase(name.ns);
 }
 
 void Statistics::remove(const kube::NamespacedName& primitive) {
   const auto object = objects_.find(primitive);
   if (object == objects_.end()) return;
   leave_sum(object->second);
-  shown_.erase(primitive);
+  hide(primitive, object->second);
   object->second.exists = false;
   set_closed(object->second, std::nullopt);
   object->second.stored.reset();
   object->second.facts.reset();
   object->second.blockage.reset();
-  object->second.totals.reset();
   drop_unused(object);
 }
 

@@ -132,6 +132,8 @@ class Statistics {
 
   [[nodiscard]] const core::Facts* facts_of(const Object& object, kube::WallTime now) const;
   [[nodiscard]] bool waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const;
+  bool make_room_for(const std::string& ns);
+  void hide(const kube::NamespacedName& name, Object& object);
   void count_opening(const Object& object);
   static void set_closed(Object& object, std::optional<kube::WallTime> since);
   static Stage stage_of(const core::Claim& claim);
@@ -151,8 +153,9 @@ class Statistics {
   std::uint64_t lead_serial_ = 0;  // serial() when this process last became the leader
   Objects objects_;
   std::map<kube::NamespacedName, const Object*> shown_;  // objects with totals of their own
-  std::unordered_map<std::string, Counted> claims_;      // by the UIDs of claims
-  Gauges sum_;                                           // of all objects without totals of their own
+  std::map<std::string, std::size_t> shown_by_namespace_;
+  std::unordered_map<std::string, Counted> claims_;  // by the UIDs of claims
+  Gauges sum_;                                       // of all objects without totals of their own
   ClaimTotals sum_totals_;
   bool has_sum_ = false;  // there was at least one object without totals of its own
 };

@@ -7,6 +7,7 @@ namespace konductor::engine {
 namespace {
 
 constexpr std::size_t most_remembered = 64;
+constexpr std::size_t max_namespaces = 1000;
 
 /// Returns an Event for a Pod that has lost its place but still runs. It warns people that another holder may work at
 /// the same time.
@@ -51,7 +52,10 @@ std::vector<core::Announcement> about_end(const core::KindDeclaration& kind, con
 
 void Announcer::publish(const std::vector<core::Announcement>& all, kube::Now now) {
   for (const auto& one : all) {
-    if (!outbox_.has_room(Urgency::best_effort) || !pacer_.take(now.mono)) return;
+    if (!outbox_.has_room(Urgency::best_effort) || total_.next(now.mono) > now.mono) return;
+    if (by_namespace_.size() > max_namespaces) by_namespace_.clear();
+    if (!by_namespace_.try_emplace(one.subject.name.ns, 2, 50).first->second.take(now.mono)) continue;
+    total_.reserve(now.mono);
     outbox_.send(SentEvent{}, core::event_write(one, component_, serial_++, now.server));
   }
 }

@@ -8,6 +8,7 @@
 #include "operator/primitives/outbox.hpp"
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -43,7 +44,8 @@ class Announcer {
  private:
   std::string component_;
   Outbox& outbox_;
-  kube::Pacer pacer_{2, 50};
+  std::map<std::string, kube::Pacer> by_namespace_;  // each may use half of the total
+  kube::Pacer total_{4, 100};
   std::uint64_t serial_ = 1;
 };
 

@@ -26,7 +26,7 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
   kube::WatchSettings settings;
   settings.metadata_only = resource.plural == "pods" || resource == namespaces;
   settings.with_labels = resource == namespaces;
-  settings.by_page = resource != namespaces;
+  settings.by_page = true;
   settings.resource = std::move(resource);
   settings.field_selector = selector;
   settings.page = world_.rng().chance(500) ? 3 : 500;

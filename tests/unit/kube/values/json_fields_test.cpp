@@ -23,6 +23,11 @@ TEST(JsonFields, who_wrote_which_field_is_left_out_wherever_an_object_stands) {
             R"({"metadata":{"labels":{"metadata":"x"},"name":"x"}})");
 }
 
+TEST(JsonFields, a_long_list_of_objects_is_parsed_in_linear_time) {
+  const json list(std::size_t{100'000}, {{"name", "x"}});
+  EXPECT_TRUE(parse_without_managed_fields(list.dump()) == list) << "in quadratic time this takes minutes";
+}
+
 TEST(JsonFields, what_is_called_managedFields_elsewhere_is_a_field_like_others) {
   for (const char* text : {R"({"managedFields":[1]})", R"({"metadata":{"labels":{"managedFields":"x"}}})",
                            R"({"metadata":{"name":"x"},"spec":{"managedFields":2}})",

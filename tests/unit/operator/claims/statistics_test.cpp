@@ -121,6 +121,18 @@ struct Bench {
   Statistics statistics;
 };
 
+TEST(Statistics, give_each_namespace_its_share_of_the_series_although_another_came_first) {
+  Bench bench(100);
+  for (int i = 0; i < 100; ++i) bench.widget({.name = "w" + std::to_string(i)});
+  for (const char* name : {"a", "b", "c"}) {
+    json object = Widget{.name = name}.object();
+    object["metadata"]["namespace"] = "other";
+    bench.statistics.put(*parse_primitive(std::make_shared<const json>(object)));
+  }
+  EXPECT_THAT(bench.shown(),
+              testing::AllOf(testing::SizeIs(101), testing::IsSupersetOf({"a 1/0/0", "b 1/0/0", "* 3/0/0"})));
+}
+
 TEST(Statistics, follow_a_claim_from_its_request_to_its_release) {
   Bench bench;
   bench.widget({.limit = 5});

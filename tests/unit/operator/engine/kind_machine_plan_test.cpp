@@ -1,4 +1,5 @@
 // What the host makes of the rarer parts of a plan: revocations, needs, Events, kinds without claims.
+#include "operator/primitives/announcer.hpp"
 #include "tests/support/kind_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -326,6 +327,22 @@ TEST(KindMachineEvents, that_are_refused_are_counted_and_hold_up_nothing) {
     if (about(out) == "POST events") bench.refuse(out, 403, "Forbidden", "events is forbidden");
   EXPECT_EQ(bench.machine.counters().failed_events, 2U);
   EXPECT_EQ(bench.machine.counters().failed_writes, 0U);
+}
+
+TEST(KindMachineEvents, of_one_namespace_leave_room_for_those_of_another) {
+  engine::Outbox outbox(16, core::Mode::granted);
+  engine::Announcer announcer("konductor", outbox);
+  const auto written = [&](const std::string& ns) {
+    std::size_t count = 0;
+    for (int i = 0; i < 200; ++i) {
+      announcer.publish({{{"Widget", {ns, "w"}, "uid", "1", "v1"}, {true, "Reason", "message"}}}, {});
+      for (const auto& sent : outbox.take()) count += outbox.take_answered(sent.id, kube::Response{}, {}) ? 1U : 0U;
+    }
+    return count;
+  };
+  EXPECT_EQ(written("noisy"), 50U);
+  EXPECT_EQ(written("other"), 50U);
+  EXPECT_EQ(written("third"), 0U);
 }
 
 TEST(KindMachineEvents, tell_that_a_silent_holder_lost_its_place_on_it_and_on_its_primitive) {
