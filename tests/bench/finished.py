@@ -7,9 +7,9 @@ from figures import Figure
 from harness.controllers import Workflow
 from harness.finished_workflows import create_finished, install_workflows
 from harness.gates import gate, shown
+from harness.usage import memory_mb
 from harness.world import Operator, World, wait_for
 from rig import Rig, scenario
-from usage import memory_mb
 
 PATIENCE = 900  # seconds; enough for the development build
 MOST_MB = 100

@@ -9,11 +9,11 @@ import time
 
 from harness import kinds
 from harness.gates import gate
+from harness.usage import cpu_seconds, family, pss_mb
 from harness.world import BUILD, ROOT, wait_for
 from figures import Figure, ratio
 from rig import scenario
 from latency import SETTLE_SECONDS
-from usage import cpu_seconds, family, pss_mb
 
 
 @scenario(cluster="own")

@@ -10,12 +10,12 @@ from figures import Figure, latency, ratio
 from finished import MOST_MB, peak_and_present_mb
 from harness.gated_pods import opening_gates
 from harness.transitions import watched
+from harness.usage import cpu_seconds, pss_mb
 from harness.world import Operator, create_all, wait_for
 from latency import free_semaphore
 from observing import POD
 from rig import Rig, scenario
 from starting import heard
-from usage import cpu_seconds, pss_mb
 
 Object = dict[str, Any]
 GATES = [{"name": "semaphore.sync.konductor.io/q"}]

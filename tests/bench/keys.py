@@ -12,10 +12,10 @@ from figures import RATIO, Figure, latency, ratio
 from harness.kinds import SEMAPHORE, permit
 from harness.primitive import Primitive
 from harness.transitions import History, watched
+from harness.usage import pss_mb
 from harness.world import create_all, wait_for
 from latency import SETTLE_SECONDS
 from rig import Rig, scenario
-from usage import pss_mb
 
 KEYS = 10_000
 FEW = 30            # keys, to compare with: enough to fill the holders that a status shows

@@ -3,9 +3,9 @@ import time
 
 from figures import Figure, latency, ratio
 from harness.kinds import semaphore
+from harness.usage import peak_rss_mb, pss_mb
 from rig import scenario
 from spawned import kondctl, rounds_of, run
-from usage import peak_rss_mb, pss_mb
 
 SETTLE_SECONDS = 2  # nothing happens any more
 

@@ -5,9 +5,9 @@ import subprocess
 import time
 
 from figures import RATIO, Figure
+from harness.usage import cpu_seconds
 from harness.world import POOL, create_all, wait_for
 from rig import scenario
-from usage import cpu_seconds
 
 POD = {"schedulerName": "nobody", "automountServiceAccountToken": False, "restartPolicy": "Never", "containers": [{"name": "main", "image": "none"}]}
 OBJECTS = {  # the driver's `watch` follows the same types; nothing runs, and no controller changes them by itself for long

@@ -3,8 +3,8 @@ import statistics
 import threading
 
 from figures import RATIO, Figure
+from harness.usage import cpu_seconds, peak_rss_mb, pss_mb
 from rig import scenario
-from usage import cpu_seconds, peak_rss_mb, pss_mb
 
 
 @scenario(cluster="own")

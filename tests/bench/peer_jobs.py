@@ -11,11 +11,11 @@ from figures import Figure
 from frameworks import on_host
 from harness.jobs import FOR_JOB, LABEL
 from harness.kinds import semaphore
+from harness.usage import cpu_seconds, pss_mb
 from harness.world import BUILD, World
 from observing import POD
 from peer_line import Contender, Handoffs, Object, Sizes, line
 from rig import Rig
-from usage import cpu_seconds, pss_mb
 
 # A negative qps turns the client's rate limit off. StrictFIFO tries the first Job again and again; the default waits for a second.
 TUNED = {"clientConnection": {"qps": -1, "burst": 1000},

@@ -14,11 +14,11 @@ from figures import RATIO, Figure
 from frameworks import on_host
 from gated import GATES, small_pod
 from harness.gated_pods import opening_gates
+from harness.usage import pss_mb
 from peer_jobs import create_semaphore, erase
 from peer_line import Contender, Line, Object, Sizes, has_succeeded, line
 from peer_workflows import Settings, argo_line, config_map, install_argo, workflows_with
 from rig import Rig
-from usage import pss_mb
 
 # A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/reference/measured-comparison.md from these names.
 SCENARIO = "gated-peers"

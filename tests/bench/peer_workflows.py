@@ -13,11 +13,11 @@ from figures import Figure
 from frameworks import on_host
 from frameworks.programs import folder_of, source_of
 from harness.jobs import LABEL
+from harness.usage import cpu_seconds
 from harness.world import OTHER_GROUPS, World
 from peer_jobs import create_semaphore, erase, handoff_figure, konductor
 from peer_line import Contender, Line, Object, Sizes, line
 from rig import Rig
-from usage import cpu_seconds
 
 OTHER_GROUPS["workflows"] = "/apis/argoproj.io/v1alpha1"
 OWN_SEMAPHORE = {"synchronization": {"semaphores": [{"configMapKeyRef": {"name": "limits", "key": "q"}}]}}

@@ -30,7 +30,7 @@ class Installation(World):
 class Rig:
     def __init__(self, driver, claims=None):
         self.driver = driver
-        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `gated*` and `peers`; None: as many as their limits are for
+        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `gated*`, `neighbours` and `peers`; None: as many as their limits are for
         self.figures = []
         self.samples = {}  # name: blocks of milliseconds
         self.world = None
@@ -157,9 +157,9 @@ class Rig:
             print(f"{name}: {time.monotonic() - began:.0f} s", flush=True)
 
 
-def scenario(cluster="shared", by_default=True):
+def scenario(cluster="shared", by_default=True, needs_driver=True):
     """`own`: a cluster for it alone, as it leaves much behind; `none`: it needs no cluster. Some run only when they are named."""
     def decorate(function):
-        function.cluster, function.by_default = cluster, by_default
+        function.cluster, function.by_default, function.needs_driver = cluster, by_default, needs_driver
         return function
     return decorate

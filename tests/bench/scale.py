@@ -8,10 +8,10 @@ import time
 from collections.abc import Iterator
 
 from figures import Figure, latency, ratio
+from harness.usage import peak_rss_mb
 from harness.world import Operator, wait_for
 from latency import SETTLE_SECONDS
 from rig import Rig, scenario
-from usage import peak_rss_mb
 
 CLAIMS = 100_000
 HOLDING = 0.81        # of these; all others wait

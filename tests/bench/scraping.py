@@ -5,9 +5,9 @@ import time
 from collections.abc import Iterator
 
 from figures import Figure, latency, ratio
+from harness.usage import cpu_seconds
 from harness.world import Operator
 from rig import Rig, scenario
-from usage import cpu_seconds
 
 
 @scenario(cluster="own")

@@ -15,6 +15,7 @@ import hints
 import keys
 import latency
 import machine
+import neighbours
 import observing
 import overload
 import peers
@@ -61,6 +62,7 @@ SCENARIOS = {
     "gated-crowd": gated.crowd,
     "finished": finished.finished,
     "hints": hints.hints,
+    "neighbours": neighbours.neighbours,
     "rates": rates.rates,
     "scale": scale.scale,
     "peers": peers.peers,
@@ -75,7 +77,7 @@ def run(chosen, docs, claims=None):
         print("DOCS=1 would remove the published figures of Redis from the scenario rates. Install Debian's package redis-server.")
         return 1
     described = machine.describe()
-    rig, failed, measured = Rig(driver(), claims), [], {}
+    rig, failed, measured = Rig(driver() if any(SCENARIOS[name].needs_driver for name in chosen) else None, claims), [], {}
     try:
         for name in chosen:
             try:

@@ -5,10 +5,10 @@ import threading
 import time
 
 from figures import RATIO, Figure
+from harness.usage import cpu_seconds
 from latency import free_semaphore
 from rig import scenario
 from spawned import kondctl, run
-from usage import cpu_seconds
 
 
 @scenario()

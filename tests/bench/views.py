@@ -15,10 +15,10 @@ from collections.abc import Callable, Iterator
 
 from figures import Figure, ratio
 from harness.credentials import until_access, user
+from harness.usage import cpu_seconds, pss_mb
 from harness.world import Client, World, wait_for
 from rig import Rig, scenario
 from spawned import kondctl, run
-from usage import cpu_seconds, pss_mb
 
 CLAIMS, CLAIMS_EACH, PERMITS = 10_000, 5, 2
 VIEWER = "viewer"   # a user, and the FlowSchema by which the API server counts the requests of this user

@@ -2,6 +2,7 @@
 import os
 import pathlib
 import re
+import time
 
 TICKS = os.sysconf("SC_CLK_TCK")
 
@@ -12,9 +13,11 @@ def family(pid: int) -> list[int]:
 
 
 def cpu_seconds(pid: int) -> float:
-    """User and system time so far, also of children that have ended; known to a hundredth of a second for each process."""
-    stats = [pathlib.Path(f"/proc/{one}/stat").read_text().rpartition(")")[2].split() for one in family(pid)]
-    return sum(int(ticks) for fields in stats for ticks in fields[11:15]) / TICKS
+    """User and system time so far, also of children that have ended. Their part is known only to a hundredth of a second."""
+    pids = family(pid)
+    stats = [pathlib.Path(f"/proc/{one}/stat").read_text().rpartition(")")[2].split() for one in pids]
+    clocks = [~one << 3 | 2 for one in pids]  # as clock_getcpuclockid(3) makes them
+    return sum(map(time.clock_gettime, clocks)) + sum(int(ticks) for fields in stats for ticks in fields[13:15]) / TICKS
 
 
 def memory_mb(pids: list[int], file: str, line: str) -> float:
