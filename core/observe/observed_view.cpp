@@ -266,25 +266,31 @@ bool ObservedView::is_evicted(const Wanted& wanted) const {
   return watch != nullptr && !wanted.is_hidden && watch->has_evicted(wanted.fields);
 }
 
-/// An object counts once for each need, because the plugin reads it so often.
-std::size_t ObservedView::bytes_of(const Wants& wants) const {
-  std::size_t sum = 0;
-  for (const auto& wanted : wants) {
-    const auto* watch = source(wanted);
-    if (watch != nullptr && !wanted.is_hidden) sum += watch->bytes_of(wanted.fields);
-    for (const auto& gone : wanted.gone) sum += gone.last->bytes();
-  }
+std::size_t ObservedView::bytes_of(const Wanted& wanted) const {
+  const auto* watch = source(wanted);
+  std::size_t sum = watch == nullptr || wanted.is_hidden ? 0 : watch->bytes_of(wanted.fields);
+  for (const auto& gone : wanted.gone) sum += gone.last->bytes();
   return sum;
+}
+
+bool ObservedView::is_large(const Wanted& wanted) const {
+  return is_evicted(wanted) || bytes_of(wanted) > small_input;
 }
 
 std::size_t ObservedView::input_bytes(const kube::NamespacedName& primitive) const {
   const Wants& wants = wants_of(primitive);
-  return why_too_large(wants) ? 0 : bytes_of(wants);
+  const bool is_refused = why_too_large(wants).has_value();
+  std::size_t sum = 0;
+  for (const auto& wanted : wants) sum += is_refused && is_large(wanted) ? 0 : bytes_of(wanted);
+  return sum;
 }
 
+/// An object counts once for each need, because the plugin reads it so often.
 std::optional<PlanCondition> ObservedView::why_too_large(const Wants& wants) const {
+  std::size_t bytes = 0;
+  for (const auto& wanted : wants) bytes += bytes_of(wanted);
   const bool lacks_fields = std::ranges::any_of(wants, [this](const Wanted& one) { return is_evicted(one); });
-  if (!lacks_fields && bytes_of(wants) <= max_input_bytes) return std::nullopt;
+  if (!lacks_fields && bytes <= max_input_bytes) return std::nullopt;
   std::string why = "the fields that it reads take more than " + in_mebibytes(max_input_bytes);
   if (lacks_fields) why += ", or are the largest of over " + in_mebibytes(max_tenant_bytes) + " in its namespace";
   return PlanCondition{"Ready", ConditionStatus::false_, input_too_large,
@@ -428,7 +434,7 @@ std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& p
   std::vector<ObservedObject> all;
   Texts texts;
   for (const auto& wanted : wants) {
-    if (refusal) {
+    if (refusal && is_large(wanted)) {
       all.push_back(
           {ObservedState::too_many, wanted.need.id, wanted.need.object_name, {}, {}, refusal->message, wanted.at.type});
     } else {

@@ -30,6 +30,7 @@ namespace konductor::core {
 class ObservedView {
  public:
   static constexpr std::size_t max_input_bytes = ObjectWatch::max_bytes;  // of one decision
+  static constexpr std::size_t small_input = std::size_t{64} << 10U;      // a need up to this size is always answered
   static constexpr std::size_t max_tenant_bytes = 2 * max_input_bytes;
 
   struct Settings {
@@ -127,7 +128,8 @@ class ObservedView {
   [[nodiscard]] const WatchGroup& group_of(const Wanted& wanted) const;
   [[nodiscard]] const ObjectWatch* source(const Wanted& wanted) const;
   [[nodiscard]] bool is_evicted(const Wanted& wanted) const;
-  [[nodiscard]] std::size_t bytes_of(const Wants& wants) const;
+  [[nodiscard]] std::size_t bytes_of(const Wanted& wanted) const;
+  [[nodiscard]] bool is_large(const Wanted& wanted) const;
   [[nodiscard]] std::optional<PlanCondition> why_too_large(const Wants& wants) const;
   [[nodiscard]] std::optional<PlanCondition> why_no_watch(const Wanted& wanted) const;
   [[nodiscard]] bool may_see(const std::string& ns, const Wanted& wanted, const KeptObject& object) const;

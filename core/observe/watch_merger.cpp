@@ -14,6 +14,10 @@ std::uint64_t version_of(const kube::ViewEvent& event) {
   return kube::parse_resource_version(event.resource_version).value_or(0);
 }
 
+bool is_refusal(const kube::ViewEvent& event) {
+  return event.kind == Kind::failed && (event.code == Errc::forbidden || event.code == Errc::not_installed);
+}
+
 }  // namespace
 
 WatchTarget WatchMerger::family_of(WatchTarget target) const {
@@ -35,6 +39,7 @@ void WatchMerger::remove(const WatchTarget& member) {
   stop_own(family, removed.mapped());
   if (removed.mapped().is_merged) --family.merged;
   family.queued.erase(member);
+  family.parked.erase(member);
 }
 
 void WatchMerger::stop_own(Family& family, Member& member) {
@@ -46,9 +51,9 @@ void WatchMerger::stop_own(Family& family, Member& member) {
 }
 
 bool WatchMerger::may_start_own(const Family& family) const {
-  if (!family.shared || family.state == State::refused) return true;
-  if (family.state == State::watching) return family.starting < settings_.max_starting;
-  return family.members.size() - family.merged - family.queued.size() < settings_.max_own;
+  if (!family.shared) return true;
+  if (family.state != State::listing) return family.starting < settings_.max_starting;
+  return family.members.size() - family.merged - family.queued.size() - family.parked.size() < settings_.max_own;
 }
 
 WatchMerger::Changes WatchMerger::arrange(std::uint32_t& edition) {
@@ -66,6 +71,7 @@ WatchMerger::Changes WatchMerger::arrange(std::uint32_t& edition) {
       family.state = State::listing;
       family.version = 0;
     }
+    if (!family.shared || family.state == State::watching) family.queued.merge(family.parked);
     while (!family.queued.empty() && may_start_own(family)) {
       const auto target = std::move(family.queued.extract(family.queued.begin()).value());
       Member& member = family.members.at(target);
@@ -85,7 +91,7 @@ std::vector<WatchTarget> WatchMerger::route(const WatchTarget& source, const kub
   changed_.insert(found->first);
   if (const auto owner = owners_.find(source); owner != owners_.end()) {
     std::vector<WatchTarget> member{owner->second};
-    on_own_event(family, family.members.at(member.front()), event);
+    on_own_event(family, member.front(), event);
     return member;
   }
   if (family.shared != source) return {};
@@ -95,9 +101,15 @@ std::vector<WatchTarget> WatchMerger::route(const WatchTarget& source, const kub
   return {};
 }
 
-void WatchMerger::on_own_event(Family& family, Member& member, const kube::ViewEvent& event) {
+void WatchMerger::on_own_event(Family& family, const WatchTarget& target, const kube::ViewEvent& event) {
+  Member& member = family.members.at(target);
   const bool is_answer = event.kind == Kind::synced || event.kind == Kind::failed;
   if (is_answer && std::exchange(member.is_starting, false)) --family.starting;
+  if (is_refusal(event) && family.state == State::refused && !settings_.across_namespaces) {
+    stop_own(family, member);
+    member.version = 0;
+    family.parked.insert(target);
+  }
   if (event.kind == Kind::failed) return;
   // The objects of a list have old versions, so the member's version is unknown until the list ends.
   if (event.kind == Kind::synced || member.version != 0)
@@ -120,7 +132,7 @@ std::vector<WatchTarget> WatchMerger::on_shared_list(Family& family, const kube:
   } else if (event.kind == Kind::synced) {
     family.version = version_of(event);
     family.state = family.version == 0 ? State::refused : State::watching;
-  } else if (family.version == 0 || event.code == Errc::forbidden || event.code == Errc::not_installed) {
+  } else if (family.version == 0 || is_refusal(event)) {
     family.state = State::refused;
   } else {
     return {};  // it continues where it stopped, or lists again

@@ -22,7 +22,7 @@ class WatchMerger {
     bool across_namespaces = false;  // otherwise a shared watch shows one namespace, and serves one tenant
     std::size_t threshold = 0;       // more members than this share a watch
     std::size_t max_own = 0;         // most own watches while the shared one lists; further members wait
-    std::size_t max_starting = 0;    // most own watches without an answer, once the shared one has listed
+    std::size_t max_starting = 0;    // most own watches without an answer, once the shared one has answered
   };
   struct Changes {
     std::vector<WatchTarget> stop;
@@ -39,7 +39,7 @@ class WatchMerger {
   Changes arrange(std::uint32_t& edition);
 
  private:
-  /// A member waits in Family::queued, has its own watch, or is merged. Versions are resourceVersions; 0: unknown.
+  /// A member is queued or parked, has its own watch, or is merged. Versions are resourceVersions; 0: unknown.
   struct Member {
     std::optional<WatchTarget> own;
     bool is_starting = false;  // its own watch has not answered yet
@@ -53,6 +53,7 @@ class WatchMerger {
   struct Family {
     Members members;
     std::set<WatchTarget> queued;
+    std::set<WatchTarget> parked;  // refused like the shared watch, which retries for all
     std::size_t starting = 0;
     std::size_t merged = 0;
     std::optional<WatchTarget> shared;
@@ -62,7 +63,7 @@ class WatchMerger {
 
   [[nodiscard]] WatchTarget family_of(WatchTarget target) const;
   [[nodiscard]] bool may_start_own(const Family& family) const;
-  void on_own_event(Family& family, Member& member, const kube::ViewEvent& event);
+  void on_own_event(Family& family, const WatchTarget& target, const kube::ViewEvent& event);
   std::vector<WatchTarget> on_shared_list(Family& family, const kube::ViewEvent& event);
   static std::vector<WatchTarget> on_shared_object(Family& family, const kube::Resource& type,
                                                    const kube::ViewEvent& event);

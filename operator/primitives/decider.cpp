@@ -18,7 +18,6 @@ constexpr auto unavailable_look = std::chrono::milliseconds{500};
 constexpr const char* plugin_unavailable = "PluginUnavailable";  // reason of the condition Ready
 constexpr const char* namespace_throttled = "NamespaceThrottled";
 constexpr auto throttled_look = std::chrono::seconds{1};
-constexpr std::size_t small_input = std::size_t{64} << 10U;      // bytes that need no reservation
 constexpr std::size_t input_per_second = std::size_t{5} << 20U;  // a plugin reads about ten times as much
 constexpr auto input_burst = std::chrono::seconds{6};
 constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores its decisions sooner, or no longer leads
@@ -27,7 +26,7 @@ constexpr auto takeover_time = std::chrono::seconds{30};  // a leader stores its
 
 void Decider::reserve(const Entry& entry, kube::MonoTime now) {
   const auto bytes = use_.observed.input_bytes(entry.name);
-  if (bytes <= small_input || states_[entry].reservation) return;
+  if (bytes <= core::ObservedView::small_input || states_[entry].reservation) return;
   std::erase_if(reserved_until_, [now](const auto& one) { return one.second <= now; });
   auto& until = reserved_until_.try_emplace(entry.name.ns, now).first->second;
   const kube::Duration cost{static_cast<std::int64_t>(bytes * 1'000'000 / input_per_second)};

@@ -52,7 +52,9 @@ struct ObservedLimits : testing::Test {
       }
     }
   }
-  [[nodiscard]] bool is_refused(const WatchTarget& target) const { return only_roles && target.ns.empty(); }
+  [[nodiscard]] bool is_refused(const WatchTarget& target) const {
+    return only_roles && (target.ns.empty() || target.ns == "noisy");
+  }
   [[nodiscard]] std::string reason(const Name& name) const {
     return view.why_limited(name).value_or(PlanCondition{}).reason;
   }
@@ -66,7 +68,7 @@ struct ObservedLimits : testing::Test {
   const Name quiet{"quiet", "gate"};
   ObservedView view{{}};
   std::vector<kube::ViewEvent> objects;
-  bool only_roles = false;  // the operator may read single namespaces, but not all
+  bool only_roles = false;  // the operator may read single namespaces, but not `noisy`
   std::set<WatchTarget> answered;
   ObservedView::Primitives woken;
 };
@@ -88,6 +90,28 @@ TEST_F(ObservedLimits, namespaces_keep_their_own_watches_if_the_shared_one_is_fo
   for (int i = 0; i < 200; ++i) view.want({std::to_string(i), "gate"}, {job("a")});
   answer_all();
   for (int i = 0; i < 200; ++i) ASSERT_EQ(view.shown_to({std::to_string(i), "gate"})[0].state, ObservedState::absent);
+}
+
+TEST_F(ObservedLimits, one_watch_retries_for_all_objects_of_a_forbidden_type) {
+  only_roles = true;
+  view.want(noisy, repeated(100, job));
+  answer_all();
+  EXPECT_THAT(view.shown_to(noisy), testing::Each(testing::Field(&ObservedObject::state, ObservedState::forbidden)));
+  EXPECT_LE(view.targets().size(), 1 + WatchPool::max_in_namespace);
+  only_roles = false;
+  answered.clear();
+  answer_all();
+  EXPECT_THAT(view.shown_to(noisy), testing::Each(testing::Field(&ObservedObject::state, ObservedState::absent)));
+}
+
+TEST_F(ObservedLimits, a_small_need_is_answered_beside_those_that_are_too_large) {
+  create_large_objects();
+  auto needs = repeated(4, [](const std::string&) { return selection("a=b", "spec"); });
+  needs.push_back(job("8"));
+  view.want(noisy, needs);
+  answer_all();
+  EXPECT_EQ(reason(noisy), "InputTooLarge");
+  EXPECT_EQ(view.shown_to(noisy).back().json, R"({"status":"fine"})");
 }
 
 TEST_F(ObservedLimits, a_namespace_beyond_its_share_gets_no_new_watch_and_keeps_its_old_ones) {
