@@ -102,6 +102,7 @@ void judge_refusal(const Object& object, const Work& work, Broken& broken) {
     if (!claim.name.ends_with("/" + work.name)) continue;
     if (claim.was_freed_unmarked)
       broken.push_back(fmt::format("{} has freed {} without a mark", work.name, object.name));
+    if (claim.asked == ClaimLife::never) continue;
     // If the first dry run is lost, the work asks so that it keeps its position. The next one shows the refusal.
     const WallTime known = claim.asked + longest_outage;
     if (work.is_refused(*work.created) && !work.refusal->of_each_write && work.is_refused(known) && claim.ended > known)
@@ -109,6 +110,7 @@ void judge_refusal(const Object& object, const Work& work, Broken& broken) {
     if (!work.is_refused(claim.granted)) continue;
     if (object.sort == Sort::rate && ++grants > leaders)
       broken.push_back(fmt::format("{} uses up {} while its start is refused", work.name, object.name));
+    if (claim.granted == ClaimLife::never) continue;
     const WallTime latest = claim.granted + longest_outage;
     if (work.uses.size() == 1 && !work.refusal->of_each_write && work.is_refused(latest) && claim.ended > latest)
       broken.push_back(fmt::format("{} keeps {} while its start is refused", work.name, object.name));
