@@ -2,6 +2,7 @@
 
 #include "core/decision/reserving.hpp"
 #include "core/decision/turns.hpp"
+#include "core/model/released_messages.hpp"
 #include "core/model/tokens.hpp"
 #include "kube/values/resource_version.hpp"
 
@@ -228,7 +229,7 @@ std::string_view reason_of(const Verdict* verdict) noexcept {
 }
 
 Ending waiting_of(const Verdict* verdict) {
-  Ending waits{Phase::pending, std::string(reason_of(verdict)), "its turn has not come"};
+  Ending waits{Phase::pending, std::string(reason_of(verdict)), default_wait_message};
   if (verdict != nullptr && !verdict->message.empty()) waits.message = verdict->message;
   return waits;
 }

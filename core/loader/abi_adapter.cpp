@@ -261,7 +261,7 @@ std::function<Result<Facts>(const FactsQuestion&)> adapt_describe(DescribeCall c
     const auto input = buffers->fill(asked.primitive);
     auto facts = describe(
         {sizeof(konductor_question), asked.has_claims ? 1 : 0, &input, borrow(asked.status), borrow(asked.value)});
-    if (!facts) return Error{facts.error().code, subject + ": describe " + facts.error().detail};
+    if (!facts) return prefixed(subject + ": describe ", facts.error());
     return facts;
   };
 }

@@ -4,6 +4,7 @@
 #include "core/manifests/claim_policies.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/claim_lifetime.hpp"
+#include "core/model/released_messages.hpp"
 #include "core/model/user_annotation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -18,7 +19,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* claims_policy = "konductor-claims";
 constexpr const char* status_policy = "konductor-status";
 constexpr const char* names_policy = "konductor-names";
 constexpr const char* users_policy = "konductor-users";
@@ -99,7 +99,8 @@ json only_its_pod() {
   auto rule = validation(std::string("variables.isOwn || variables.isOver || ") + has_right,
                          "only the Pod that a claim names may create, change or delete it");
   rule["messageExpression"] =
-      "'this ' + request.kind.kind + ' names Pod ' + variables.claim.spec.pod.name + ', but the request comes from ' + "
+      std::string("'this ' + request.kind.kind + '") + names_pod_message +
+      "' + variables.claim.spec.pod.name + ', but the request comes from ' + "
       "(variables.podUid == '' ? 'a user or token that is bound to no Pod' : "
       "variables.podName == variables.claim.spec.pod.name ? 'another Pod of that name' : "
       "'Pod ' + variables.podName) + "

@@ -11,6 +11,9 @@
 
 namespace konductor::core {
 
+/// The guard that lets only the Pod that a claim names create, change or delete the claim.
+inline constexpr const char* claims_policy = "konductor-claims";
+
 /// The guards refuse a request, or warn and let it pass, in each namespace that has no label guards_label.
 enum class GuardLevel { refuse, warn };
 

@@ -45,6 +45,7 @@ konductor_library(core_model
     primitive_status.hpp
     readiness.hpp
     reasons.hpp
+    released_messages.hpp
     reservation.hpp
     reserved_words.hpp
     unknown_field.hpp

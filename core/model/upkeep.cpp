@@ -1,5 +1,6 @@
 #include "core/model/upkeep.hpp"
 
+#include "core/model/released_messages.hpp"
 #include "core/model/reservation.hpp"
 #include "kube/values/time.hpp"
 
@@ -21,7 +22,7 @@ std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
   };
   if (pod == PodState::succeeded) return with(" has succeeded");
   if (pod == PodState::failed) return with(" has failed");
-  if (pod == PodState::gone) return with(" has finished, or was deleted");
+  if (pod == PodState::gone) return with(pod_gone_message);
   return std::nullopt;
 }
 

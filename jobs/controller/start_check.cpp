@@ -17,15 +17,9 @@ namespace {
 constexpr kube::Duration longest_withdrawal = std::chrono::hours{1};
 constexpr kube::Duration outage_poll = std::chrono::seconds{2};  // for a Job whose turn has come
 
-/// Returns whether the write has failed without a verdict of admission. These are the API server's words.
+/// Returns whether the write has failed without a verdict of admission.
 bool is_outage(const Error& error) {
-  return is_refused_write(error) ? error.detail.find("failed calling webhook \"") != std::string::npos
-                                 : is_retryable(error.code);
-}
-
-/// These are the API server's words about a webhook that may have side effects.
-bool allows_no_dry_run(const Error& error) {
-  return error.detail.find("does not support dry run") != std::string::npos;
+  return is_refused_write(error) ? error.cause.reason == ErrorReason::webhook_unreachable : is_retryable(error.code);
 }
 
 bool has_yet_to_ask(const std::vector<KeptClaim>& claims, const Needs& needs) {
@@ -51,8 +45,10 @@ Step withdraw(const std::vector<KeptClaim>& claims, const std::set<std::string>&
 
 bool is_refused_write(const Error& error) {
   // An API server that is starting denies permissions for a moment. A webhook can answer with any status.
+  const ErrorReason reason = error.cause.reason;
   return error.code == Errc::invalid || (error.code == Errc::forbidden && !kube::is_missing_right(error)) ||
-         error.detail.find("webhook \"") != std::string::npos;
+         reason == ErrorReason::denied_by_webhook || reason == ErrorReason::webhook_unreachable ||
+         reason == ErrorReason::webhook_without_dry_run;
 }
 
 std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& known, const Needs& needs,
@@ -136,7 +132,7 @@ void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool ha
                   const Result<nlohmann::json>& answer, kube::Now then) -> Result<Answered> {
     finish(request);
     PerJob& checked = jobs_[key];
-    if (!answer && !allows_no_dry_run(answer.error())) {
+    if (!answer && answer.error().cause.reason != ErrorReason::webhook_without_dry_run) {
       if (note_outage(checked, answer.error(), then.mono)) return Answered::undecided;
       if (!is_refused_write(answer.error())) return lose_job_if_gone(use_.view, key, answer.error());
       checked.refusals.unforeseen = 0;

@@ -117,6 +117,7 @@ class ClaimMachine::Impl {
   void send_due();
   kube::Request compose_request(Ask ask);
 
+  void add_cause(ClaimOutcome& outcome) const;
   void give_up(ClaimOutcome verdict);
   void fail(const Error& error);
   void finish(ClaimOutcome outcome);
@@ -390,11 +391,21 @@ void ClaimMachine::Impl::on_signal(Signal signal) {
 
 void ClaimMachine::Impl::fail(const Error& error) {
   const ClaimWish& wish = context_.wish;
-  give_up({exit_code_for(error), sentence_for(error, *wish.kind, wish.claim.ns), std::nullopt});
+  give_up(
+      {.code = exit_code_for(error), .message = sentence_for(error, *wish.kind, wish.claim.ns), .cause = error.cause});
 }
 
 /// Ends the machine with `verdict`, but first withdraws the claim if it exists or may exist.
+/// Gives a failure without a cause of its own, such as a timeout, the cause of the wait.
+void ClaimMachine::Impl::add_cause(ClaimOutcome& outcome) const {
+  if (outcome.grant || outcome.cause.reason != ErrorReason::none) return;
+  if (view() != nullptr) outcome.cause = view()->cause();
+  if (absence_.lasts()) outcome.cause = {ErrorReason::primitive_not_found, context_.wish.primitive.ns};
+  if (context_.last_error) outcome.cause = context_.last_error->cause;
+}
+
 void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
+  add_cause(verdict);
   const ClaimSnapshot* known = view();
   if (known != nullptr && waiting_.was_found_holding()) {
     verdict.message += "; " + what_stays(context_.wish, *known);
@@ -418,6 +429,7 @@ void ClaimMachine::Impl::give_up(ClaimOutcome verdict) {
 
 void ClaimMachine::Impl::finish(ClaimOutcome outcome) {
   stage_ = Stage::finished;
+  add_cause(outcome);
   if (too_long_ && !was_signalled_) {
     too_long_->message += outcome.grant ? "; the longest allowed time was accepted instead"
                                         : "; the request for the longest allowed time failed too: " + outcome.message;

@@ -57,10 +57,11 @@ struct ClaimOutcome {
     MonoTime void_at = MonoTime::max();  // no work may start after this time
     std::int64_t remainder = 0;          // reported units that were not counted
   };
-  std::optional<Grant> grant;
+  std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work
   bool leaves_claim = false;       // the claim could not be withdrawn, and the message says so
   std::int64_t retry_after_s = 0;  // from the denial; 0: it names no time
+  ErrorCause cause = {};
 };
 
 /// How a claim stands while its machine runs.

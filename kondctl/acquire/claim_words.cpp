@@ -1,6 +1,7 @@
 #include "kondctl/acquire/claim_words.hpp"
 
 #include "core/decision/decision.hpp"
+#include "core/model/released_messages.hpp"
 #include "kondctl/dialogue/advice.hpp"
 #include "kube/values/time.hpp"
 
@@ -21,7 +22,7 @@ bool is_held_up(const ClaimContext& known, const ClaimSnapshot& view) {
 
 /// Returns whether others hold the primitive, and the claim has only the operator's default message.
 bool waits_for_holders(const ClaimContext& known, const ClaimSnapshot& view) {
-  return !known.occupancy.usage.empty() && view.message == core::waiting_of(nullptr).message;
+  return !known.occupancy.usage.empty() && view.message == core::default_wait_message;
 }
 
 /// Says why there is no grant yet. `view` is the existing claim, or null.
@@ -70,7 +71,7 @@ std::string why_waiting(const ClaimContext& known, const ClaimSnapshot& view) {
   if (is_held_up(known, view)) return why_silent(known);
   if (waits_for_holders(known, view)) return "in use";
   if (!view.why().empty()) return view.why();
-  return view.answered ? core::waiting_of(nullptr).message : why_silent(known);
+  return view.answered ? core::default_wait_message : why_silent(known);
 }
 
 std::string why_waiting_now(const ClaimContext& known, const ClaimSnapshot& view) {
@@ -106,7 +107,7 @@ std::string what_stays(const ClaimWish& wish, const ClaimSnapshot& view) {
 }
 
 ClaimOutcome failure(const Error& error) {
-  return {exit_code_for(error), sentence_for(error), std::nullopt};
+  return {.code = exit_code_for(error), .message = sentence_for(error), .cause = error.cause};
 }
 
 ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view, const std::string& holders) {
@@ -139,13 +140,16 @@ ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view, c
 }
 
 ClaimOutcome not_available_now(const ClaimWish& wish, const std::string& because) {
-  return {ExitCode::not_available, subject_of(wish) + " is not available now" + because + wait_hint, std::nullopt};
+  return {.code = ExitCode::not_available,
+          .message = subject_of(wish) + " is not available now" + because + " (--wait waits for it)",
+          .cause = {ErrorReason::would_wait}};
 }
 
 ClaimOutcome deleted_by_somebody(const ClaimWish& wish) {
-  return {ExitCode::failed,
-          "somebody deleted the claim " + kube::to_string(wish.claim) + " while it waited for " + subject_of(wish),
-          std::nullopt};
+  return {.code = ExitCode::failed,
+          .message =
+              "somebody deleted the claim " + kube::to_string(wish.claim) + " while it waited for " + subject_of(wish),
+          .cause = {ErrorReason::claim_deleted}};
 }
 
 ClaimOutcome out_of_patience(const ClaimContext& known, const ClaimSnapshot* view) {

@@ -7,9 +7,6 @@
 /// Messages of ClaimMachine for the user. Each depends only on what the machine knows.
 namespace konductor::kondctl {
 
-/// Ends the refusal of a command that was not told to wait.
-inline constexpr const char* wait_hint = " (--wait waits for it)";
-
 /// Names the primitive, such as "widget team/q".
 [[nodiscard]] std::string subject_of(const ClaimWish& wish);
 /// Names a request in errors: "create tickets.sync.konductor.io team/q-1".

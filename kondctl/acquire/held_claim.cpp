@@ -12,7 +12,8 @@ std::optional<Loss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& he
     return Loss{fmt::format("{} was deleted, and a new claim has its name", name), now, true};
   if (claim.metadata.deleting) return Loss{name + " is being deleted", now, true};
   if (core::is_terminal(claim.status.phase)) {
-    return Loss{name + " became " + std::string(to_string(claim.status.phase)) + seen.because(), now, true};
+    return Loss{name + " became " + std::string(to_string(claim.status.phase)) + seen.because(), now, true, false,
+                seen.cause()};
   }
   if (claim.status.phase == core::Phase::revoking) {
     // The end of the grace period frees no place. The operator gives the place away after the release or after

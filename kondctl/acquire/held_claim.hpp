@@ -24,6 +24,8 @@ struct Loss {
   MonoTime stop_by;         // everything that relies on the claim must have stopped by then
   bool is_over = false;     // the claim has ended, so there is nothing to release
   bool is_planned = false;  // the holder is asked to leave, and still holds: a hand-over or a preemption
+  ErrorCause cause = {};
+  bool names_renewal_error = false;  // `why` says why renewals have failed
 };
 
 struct HoldStep : DialogueStep {

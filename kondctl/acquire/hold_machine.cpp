@@ -85,10 +85,6 @@ void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
 }
 
-std::string HoldMachine::renewal_problem() const {
-  return renewals_.problem() ? renewals_.problem()->detail : std::string{};
-}
-
 // ---- events
 
 void HoldMachine::on_event(const DialogueEvent& event) {
@@ -110,8 +106,7 @@ void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
   if (!answer) {
     const Errc code = answer.error().code;
     if (code == Errc::not_found) {
-      return lose(
-          {"the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it", state_.now.mono, true});
+      return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
     }
     // The claim may have been deleted and created again, with another UID.
     if (code == Errc::conflict || code == Errc::invalid) look_now();
@@ -130,7 +125,7 @@ void HoldMachine::on_look(const Result<json>& answer) {
   const MonoTime now = state_.now.mono;
   if (!answer) {
     if (answer.error().code == Errc::not_found) {
-      return lose({"the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it", now, true});
+      return lose_deleted("the claim " + kube::to_string(held_.claim) + " is gone: somebody deleted it");
     }
     // Without a watch, renewals show the same, only later.
     if (!is_retryable(answer.error().code)) return watch_.forbid();
@@ -203,7 +198,7 @@ void HoldMachine::on_removal(const Result<json>& answer) {
 
 void HoldMachine::on_news(const WatchTurn::News& news) {
   if (!news.object) {
-    return lose({"somebody deleted the claim " + kube::to_string(held_.claim), state_.now.mono, true});
+    return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
   }
   const auto seen = view_of_claim(*news.object, *held_.kind);
   if (!seen) return;
@@ -230,10 +225,10 @@ Deadlines<HoldMachine::Due> HoldMachine::deadlines() const {
 
 void HoldMachine::on_due(Due due) {
   if (due == Due::release_over) return finish(release_.problem);
-  const std::string problem = renewal_problem();
+  const auto& problem = renewal_problem();
   lose({fmt::format("no renewal was answered within the TTL of {}{}", kube::to_string(held_.grant.ttl),
-                    (problem.empty() ? "" : ": " + problem)),
-        renewals_.lost_at()});
+                    (problem ? ": " + problem->detail : "")),
+        renewals_.lost_at(), false, false, problem ? problem->cause : ErrorCause{}, problem.has_value()});
 }
 
 // ---- what to send
@@ -275,6 +270,10 @@ void HoldMachine::lose(Loss loss) {
   renewals_.slot().clear();
   look_.clear();
   state_.step.loss = std::move(loss);
+}
+
+void HoldMachine::lose_deleted(std::string why) {
+  lose({std::move(why), state_.now.mono, true, false, {ErrorReason::claim_deleted}});
 }
 
 void HoldMachine::finish(const std::string& problem) {

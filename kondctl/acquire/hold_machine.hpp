@@ -27,7 +27,7 @@ class HoldMachine {
   void give_back(MonoTime until);
   [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
   /// Returns why renewals have failed since the last one that succeeded. Empty if none has.
-  [[nodiscard]] std::string renewal_problem() const;
+  [[nodiscard]] const std::optional<Error>& renewal_problem() const { return renewals_.problem(); }
 
  private:
   enum class Stage {
@@ -67,6 +67,7 @@ class HoldMachine {
   [[nodiscard]] std::string doing(Ask ask) const;
 
   void lose(Loss loss);
+  void lose_deleted(std::string why);
   void finish(const std::string& problem);
   [[nodiscard]] std::string what_is_left(const std::string& problem) const;
 

@@ -78,11 +78,11 @@ const ClaimWish* JointMachine::awaited() const {
   return nullptr;
 }
 
-std::vector<std::string> JointMachine::renewal_problems() const {
-  std::vector<std::string> problems;
+std::vector<Error> JointMachine::renewal_problems() const {
+  std::vector<Error> problems;
   for (const Part& part : parts_)
-    if (part.attempt.holding) problems.push_back(part.attempt.holding->renewal_problem());
-  std::erase(problems, "");
+    if (const auto& holding = part.attempt.holding; holding && holding->renewal_problem())
+      problems.push_back(*holding->renewal_problem());
   return problems;
 }
 
@@ -117,6 +117,7 @@ void JointMachine::on_outcome(std::size_t index, const ClaimOutcome& outcome) {
     if (!is_dropped && !failure_) failure_ = outcome.is_done_already ? ExitCode::done : outcome.code;
     if ((is_dropped && !outcome.leaves_claim) || outcome.message.empty()) return;
     if (outcome.is_done_already) return step_.notes.push_back({outcome.message});
+    step_.causes.push_back(outcome.cause);
     return step_.errors.push_back(outcome.message);
   }
   attempt.asking.reset();
@@ -145,6 +146,7 @@ void JointMachine::on_holding(std::size_t index, const DialogueEvent& event) {
   }
   // A request to leave names its primitive already.
   if (next.loss && !next.loss->is_planned && parts_.size() > 1) next.loss->why.insert(0, subject_of(need.wish) + ": ");
+  if (next.loss && (!granted_.empty() || !failure_)) step_.causes.push_back(next.loss->cause);
   if (next.loss && !granted_.empty()) {
     step_.losses.push_back(*next.loss);
   } else if (next.loss && !failure_) {
@@ -240,7 +242,9 @@ bool JointMachine::take_together() {
     case Kind::drop:
       if (const ClaimWish& wish = parts_[index].need.wish; !wish.wait) {
         failure_ = ExitCode::not_available;
-        step_.errors.push_back(not_available_now(wish, ": it did not last until all others were granted").message);
+        const ClaimOutcome outcome = not_available_now(wish, ": it did not last until all others were granted");
+        step_.errors.push_back(outcome.message);
+        step_.causes.push_back(outcome.cause);
       }
       drop(index);
       break;

@@ -24,6 +24,7 @@ struct JointNeed {
 
 struct JointStep : DialogueStep {
   std::vector<std::string> errors;
+  std::vector<ErrorCause> causes;    // of the errors and the losses
   std::optional<ExitCode> finish;    // set once, if the work will not start. No claim is left
   std::optional<JointTerm> granted;  // set once: the work may start now
   // Only after that.
@@ -48,7 +49,7 @@ class JointMachine {
   /// Returns the claim that the work waits for at the moment, or null.
   [[nodiscard]] const ClaimWish* awaited() const;
   /// Returns why claims cannot be renewed.
-  [[nodiscard]] std::vector<std::string> renewal_problems() const;
+  [[nodiscard]] std::vector<Error> renewal_problems() const;
 
  private:
   /// One claim for a need, from its creation to its end.

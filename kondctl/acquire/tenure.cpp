@@ -1,27 +1,22 @@
 #include "kondctl/acquire/tenure.hpp"
 
-#include <string>
-
 namespace konductor::kondctl {
-
-namespace {
-
-Notice with_cause(Notice notice, const std::vector<std::string>& renewal_problems) {
-  for (const std::string& problem : renewal_problems) {
-    if (notice.allows_work() || notice.message.find(problem) != std::string::npos) continue;
-    notice.message += ": " + problem;
-    break;
-  }
-  return notice;
-}
-
-}  // namespace
 
 TenureStep Tenure::resume(const DialogueEvent& event, Now now) {
   std::vector<Notice> notices;
+  std::vector<ErrorCause> causes;
   const auto tell_stop = [&](const StopEvent& news) {
     const StopStep next = stop_ ? stop_->resume(news, now.mono) : StopStep{};
-    for (const Notice& notice : next.notices) notices.push_back(with_cause(notice, claims_.renewal_problems()));
+    for (Notice notice : next.notices) {
+      const auto* loss = std::get_if<Loss>(&news);
+      if (loss != nullptr) names_renewal_error_ = loss->names_renewal_error;
+      if (const auto errors = claims_.renewal_problems();
+          !errors.empty() && !notice.allows_work() && !names_renewal_error_) {
+        notice.message += ": " + errors.front().detail;
+        causes.push_back(errors.front().cause);
+      }
+      notices.push_back(std::move(notice));
+    }
     if (next.release) claims_.release(next.release->until, next.release->end.has_begun, next.release->end.succeeded);
     return next.wake_at;
   };
@@ -32,6 +27,7 @@ TenureStep Tenure::resume(const DialogueEvent& event, Now now) {
   for (const Loss& loss : step.losses) tell_stop(loss);
   step.wake_at = earlier(step.wake_at, tell_stop(Woken{}));
   step.notices = std::move(notices);
+  step.causes.insert(step.causes.end(), causes.begin(), causes.end());
   return step;
 }
 

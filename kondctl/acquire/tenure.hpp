@@ -30,6 +30,7 @@ class Tenure {
   StopSettings settings_;
   std::optional<StopMachine> stop_;  // set once all claims are granted
   std::optional<WorkEnded> end_;
+  bool names_renewal_error_ = false;  // of the loss that the notices now repeat
 };
 
 }  // namespace konductor::kondctl

@@ -2,7 +2,7 @@
 
 #include "kondctl/commands/suggestion.hpp"
 #include "kondctl/tables/colour.hpp"
-#include "kube/values/missing_right.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -35,7 +35,7 @@ const StatusWords& words_for(const CheckLine& line) {
 
 CheckLine line_for_error(const std::string& name, const Error& error) {
   if (error.code != Errc::forbidden) return {name, Grade::failed, error.detail, fix_for_connection};
-  const auto right = kube::missing_right_in(error.detail);
+  const auto right = kube::missing_right(error.cause);
   return {name, Grade::not_checked,
           right ? fmt::format("you may not {} {}", right->verb, right->resource) : error.detail};
 }

@@ -2,6 +2,7 @@
 
 #include "core/model/claim.hpp"
 #include "core/model/kind.hpp"
+#include "core/model/upkeep.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/values/resource.hpp"
 
@@ -28,6 +29,14 @@ struct ClaimSnapshot {
   [[nodiscard]] const std::string& why() const { return message.empty() ? claim.status.reason : message; }
   /// Returns why() as the end of a sentence: ": WHY". Empty if there is no reason.
   [[nodiscard]] std::string because() const { return why().empty() ? std::string{} : ": " + why(); }
+  /// Returns the cause that goes with why().
+  [[nodiscard]] ErrorCause cause() const {
+    const std::string& reason = claim.status.reason;
+    if (reason == core::pod_ended) return {ErrorReason::pod_not_found};
+    if (reason == core::not_available || (reason.ends_with(core::not_found_suffix) && !claim.crosses_namespaces()))
+      return {ErrorReason::primitive_not_found, claim.metadata.name.ns};
+    return {};
+  }
   /// Returns whether the claim still has this grant.
   [[nodiscard]] bool is_granted(const std::string& uid, std::int64_t token) const {
     return claim.status.phase == core::Phase::granted && claim.metadata.uid == uid && claim.status.token == token;

@@ -40,7 +40,7 @@ class DirectHost : public Call::Host {
  private:
   boost::asio::awaitable<void> exchange(DialogueStep::Sending sending) {
     auto answer = co_await session_.client->send(sending.request, sending.time);
-    session_.learn_rights(sending.request.method, answer);
+    session_.learn_rights(answer);
     call_.tell(Answered{sending.id, std::move(answer)});
   }
 

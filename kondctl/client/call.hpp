@@ -80,6 +80,7 @@ class MachineCall : public Call {
     if (step.finish) {
       outcome_ = std::move(*step.finish);
       if (!outcome_.message.empty()) step.notes.push_back({outcome_.message, Topic::error});
+      session().console.add_cause(outcome_.cause);
       end(outcome_.code);
     }
     return std::move(static_cast<DialogueStep&>(step));

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t longest_sentence = 4000;  // with what is around it, a pipe takes it in one write
 constexpr std::size_t longest_memory = std::size_t{1} << 16U;
+constexpr std::size_t max_causes = 20;
 constexpr std::size_t longest_warning = 1000;
 constexpr std::size_t most_warnings = 20;  // a warning that has a time in it never comes twice
 constexpr std::chrono::milliseconds moment{20};
@@ -34,6 +35,15 @@ void Console::write(const Note& printed) {
 
 void Console::say(std::string_view sentence, Topic topic) {
   write({"kondctl: " + kube::one_line(sentence, longest_sentence) + '\n', topic});
+}
+
+void Console::error(std::string_view sentence, const ErrorCause& cause) {
+  add_cause(cause);
+  note(sentence, Topic::error);
+}
+
+void Console::add_cause(const ErrorCause& cause) {
+  if (cause.reason != ErrorReason::none && causes_.size() < max_causes) causes_.push_back(cause);
 }
 
 void Console::note(std::string_view sentence, Topic topic) {

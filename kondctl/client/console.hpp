@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace konductor::kondctl {
 
@@ -27,9 +28,10 @@ class Console {
   /// Returns whether a result could not be written: the disk is full, or the reader has gone.
   [[nodiscard]] bool has_failed() const;
   /// Says why the exit code is not 0.
-  void error(std::string_view sentence) { note(sentence, Topic::error); }
-  /// Returns whether an earlier error contained these words.
-  [[nodiscard]] bool has_said(std::string_view words) const { return said_.find(words) != std::string::npos; }
+  void error(std::string_view sentence, const ErrorCause& cause = {});
+  /// Stores the cause of an error that is printed by another call. The advice at the end of a command depends on it.
+  void add_cause(const ErrorCause& cause);
+  [[nodiscard]] const std::vector<ErrorCause>& causes() const { return causes_; }
   [[nodiscard]] const std::string& errors() const { return said_; }
   /// Prints a sentence that is worth knowing. With -q it prints only errors.
   void note(std::string_view sentence, Topic topic = Topic::none);
@@ -57,6 +59,7 @@ class Console {
   bool quiet_;
   bool waits_ = true;
   std::string said_;                // all errors so far
+  std::vector<ErrorCause> causes_;  // of these errors
   std::set<std::string> warnings_;  // all texts so far, as printed
 };
 

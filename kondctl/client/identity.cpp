@@ -1,10 +1,12 @@
 #include "kondctl/client/identity.hpp"
 
+#include "core/manifests/guards.hpp"
 #include "kondctl/claim/claim_name.hpp"
 #include "kube/config/jwt.hpp"
 #include "kube/http/pem.hpp"
 #include "kube/values/resource.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <fmt/format.h>
 #include <sstream>
@@ -64,20 +66,21 @@ std::string why_not_this_pod(const Surroundings& surroundings) {
          "Pod's: its certificate-authority is not the service account's ca.crt";
 }
 
-std::string advice_on_pod_variables(const Surroundings& surroundings, std::string_view error) {
+std::string advice_on_pod_variables(const Surroundings& surroundings, std::span<const ErrorCause> causes) {
   const Surroundings& found = surroundings;
-  if (!found.has_unproven_pod()) return {};
-  const auto says = [error](const std::string& words) { return error.find(words) != std::string_view::npos; };
   const std::string& ns = found.pod_namespace;
-  const bool refuses_namespace = says(fmt::format("in the namespace \"{}\"", ns)) ||
-                                 says(fmt::format("namespaces \"{}\" not found", ns)) ||
-                                 ((says("check the name") || says("does not exist")) && !ns.empty() &&
-                                  (says(" " + ns + "/") || says("namespace " + ns)));
-  // The words of the guards, of the operator, and of kondctl after the garbage collector has taken the claim.
-  const bool lacks_pod = says("names Pod " + found.pod_name) ||
-                         says(found.pod_name + " has finished, or was deleted") || says("does not count this Pod") ||
-                         says("somebody deleted");
-  if (!refuses_namespace && !lacks_pod) return {};
+  const auto concerns_pod = [&ns](const ErrorCause& cause) {
+    switch (cause.reason) {
+      case ErrorReason::missing_permission:
+      case ErrorReason::namespace_not_found:
+      case ErrorReason::primitive_not_found: return !ns.empty() && cause.ns == ns;
+      case ErrorReason::denied_by_policy: return cause.name == core::claims_policy;
+      case ErrorReason::pod_not_found:
+      case ErrorReason::claim_deleted: return true;  // the garbage collector deletes the claim of an unknown Pod
+      default: return false;
+    }
+  };
+  if (!found.has_unproven_pod() || std::ranges::none_of(causes, concerns_pod)) return {};
   return fmt::format(
       "the environment makes kondctl act as Pod {}{}. If that Pod is in another cluster, unset POD_NAME, POD_NAMESPACE "
       "and POD_UID",

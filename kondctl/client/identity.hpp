@@ -5,8 +5,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
-#include <string_view>
 
 namespace konductor::kondctl {
 
@@ -49,9 +49,9 @@ struct Identity {
 /// not set. In another cluster no Pod has this UID, so the operator there would delete a claim that names this Pod.
 std::string why_not_this_pod(const Surroundings& surroundings);
 
-/// Returns the advice to unset these variables if `error` is about an unproven Pod or its namespace, else an empty
-/// text.
-std::string advice_on_pod_variables(const Surroundings& surroundings, std::string_view error);
+/// Returns the advice to unset these variables if one of `causes` is about an unproven Pod or its namespace, else an
+/// empty string.
+std::string advice_on_pod_variables(const Surroundings& surroundings, std::span<const ErrorCause> causes);
 
 /// Returns the Pod that the token is bound to. Otherwise it returns the Pod that POD_NAME and POD_UID name, if they
 /// count, or else user@host. `holder` replaces the Pod with any other name: the claim is then bound to no Pod.

@@ -107,17 +107,16 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
   session.io.run();
   if (refusal) {
     // A 403 can also be the kubelet's answer to the API server, about nodes/proxy.
-    const auto right = kube::missing_right(*refusal);
-    if (right && right->resource == "pods/log") return lacks_log_right("get pods/log", log.pod.ns);
     const auto answer = kube::classify(*refusal, doing);
-    return answer ? Error{Errc::protocol_violation, fmt::format("{}: status {}", doing, refusal->status)}
-                  : answer.error();
+    if (answer) return Error{Errc::protocol_violation, fmt::format("{}: status {}", doing, refusal->status)};
+    const auto right = kube::missing_right(answer.error().cause);
+    return right && right->resource == "pods/log" ? lacks_log_right("get pods/log", log.pod.ns) : answer.error();
   }
   if (!ended) return Error{Errc::cancelled, doing + ": interrupted"};
   if (*ended) return {};
   // Refusals of rights come as errors for a while, because a server that has just started gives them wrongly.
-  if (kube::missing_right_in(ended->error().detail)) return lacks_log_right("get pods/log", log.pod.ns);
-  return Error{ended->error().code, doing + ": " + ended->error().detail};
+  if (kube::missing_right(ended->error().cause)) return lacks_log_right("get pods/log", log.pod.ns);
+  return prefixed(doing + ": ", ended->error());
 }
 
 }  // namespace konductor::kondctl

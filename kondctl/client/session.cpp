@@ -178,10 +178,9 @@ boost::asio::awaitable<Result<nlohmann::json>> Session::async_ask(kube::Request 
     const kube::Duration left = until - kube::mono_now();
     const kube::Duration time = std::clamp(left, kube::Duration{1}, longest_request);
     const auto response = co_await client->send(request, time);
-    learn_rights(request.method, response);
+    learn_rights(response);
     Result<nlohmann::json> answer = kube::read_answer(response, doing);
-    if (!response)
-      answer = Error{response.error().code, doing + ": " + response.error().detail, response.error().retry_after_s};
+    if (!response) answer = prefixed(doing + ": ", response.error());
     if (answer || !is_retryable(answer.error().code)) co_return answer;
     timer.expires_at(std::min(kube::mono_now() + delay.next(answer.error()), until));
     co_await timer.async_wait(boost::asio::use_awaitable);
@@ -214,26 +213,14 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
   }
 }
 
-void Session::learn_rights(kube::Method method, const Result<kube::Response>& answer) {
-  if (!answer) {
-    // The refusal may pass. If it does not, the advice at the end needs the right.
-    if (auto right = kube::missing_right_in(answer.error().detail)) missing_rights_[method] = std::move(*right);
-    return;
-  }
-  if (auto right = kube::missing_right(*answer)) {
-    // Say this before the error, because `kubectl describe pod` may show only the first lines.
-    const auto known = missing_rights_.find(method);
-    const bool is_new = known == missing_rights_.end() || known->second.verb != right->verb;
-    const std::string command = is_new && invocation.kind != nullptr && !is_misled_by_pod(*right)
-                                    ? allowing_command(*right, invocation.action, *invocation.kind)
-                                    : std::string{};
-    // Several rights may be missing, and one command gives them all.
-    if (!command.empty() && std::exchange(allowing_, command) != command)
-      console.note("to allow this: " + command, Topic::permission);
-    missing_rights_[method] = std::move(*right);
-  } else if (answer->status < 300) {
-    missing_rights_.erase(method);
-  }
+void Session::learn_rights(const Result<kube::Response>& answer) {
+  if (!answer || answer->status != 403 || invocation.kind == nullptr) return;
+  const auto right = kube::missing_right(kube::classify(*answer, {}).error().cause);
+  if (!right || is_misled_by_pod(*right)) return;
+  // Several rights may be missing, and one command gives them all.
+  const std::string command = allowing_command(*right, invocation.action, *invocation.kind);
+  if (!command.empty() && printed_fixes_.insert(command).second)
+    console.note("to allow this: " + command, Topic::permission);
 }
 
 kube::NamespacedName Session::primitive() const {
@@ -247,7 +234,7 @@ Result<std::string> Session::claim_ns(const Identity& holder) const {
 }
 
 std::string Session::advice_on_pod() const {
-  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.errors());
+  return invocation.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.causes());
 }
 
 bool Session::is_misled_by_pod(const kube::MissingRight& right) const {

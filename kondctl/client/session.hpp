@@ -5,17 +5,17 @@
 #include "kondctl/client/orphan_sweeper.hpp"
 #include "kondctl/commands/options.hpp"
 #include "kube/http/kube_client.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/error.hpp"
-#include "kube/values/missing_right.hpp"
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 #include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
-#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -72,11 +72,9 @@ class Session {
   Result<std::vector<nlohmann::json>> list(const kube::Resource& resource, const std::string& ns,
                                            const std::string& field_selector, kube::MonoTime until);
 
-  /// Learns from the answer to any request: a 403 may say which right is missing.
-  void learn_rights(kube::Method method, const Result<kube::Response>& answer);
-  /// The rights that were missing when requests were last refused. A later request of the same method that succeeds
-  /// removes its entry.
-  [[nodiscard]] const std::map<kube::Method, kube::MissingRight>& missing_rights() const { return missing_rights_; }
+  /// If RBAC has refused a request, prints the command that grants the permission. It comes before the error, because
+  /// `kubectl describe pod` may show only the first lines.
+  void learn_rights(const Result<kube::Response>& answer);
 
   /// Returns the holder in whose name claims are made. Fails if the environment contradicts itself.
   Result<Identity> identity() const;
@@ -119,8 +117,7 @@ class Session {
 
   std::string ns_;
   std::optional<kube::MonoTime> ready_;
-  std::map<kube::Method, kube::MissingRight> missing_rights_;
-  std::string allowing_;  // the last command that was shown to give a missing right
+  std::set<std::string> printed_fixes_;
 };
 
 }  // namespace konductor::kondctl

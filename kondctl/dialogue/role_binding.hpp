@@ -1,6 +1,6 @@
 #pragma once
 
-#include "kube/values/missing_right.hpp"
+#include "kube/values/api_messages.hpp"
 
 #include <string>
 #include <string_view>

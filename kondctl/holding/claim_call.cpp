@@ -89,6 +89,7 @@ DialogueStep ClaimCall::resume(const DialogueEvent& event, Now now) {
     return {};
   }
   TenureStep step = tenure_->resume(event, now);
+  for (const ErrorCause& cause : step.causes) session().console.add_cause(cause);
   for (std::string& error : step.errors) step.notes.push_back({std::move(error), Topic::error});
   // The work's own output comes after the notes about its wait.
   if (step.granted)

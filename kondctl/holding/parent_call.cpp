@@ -44,7 +44,8 @@ void ParentCall::on_notice(const Notice& notice) {
   }
   line.update(members_of(notice));
   parent_.say(id_, std::move(line));
-  if (!notice.allows_work() && !console.has_said(notice.message)) console.error(notice.message);
+  if (!notice.allows_work() && std::exchange(last_error_, notice.message) != notice.message)
+    console.error(notice.message);
 }
 
 }  // namespace konductor::kondctl

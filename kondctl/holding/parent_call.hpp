@@ -27,6 +27,7 @@ class ParentCall : public ClaimCall {
 
   Parent& parent_;
   CallId id_;
+  std::string last_error_;  // several notices have the same message
   std::int64_t retry_after_s_ = 0;
   int signal_ = session().invocation.claim.holding.parent_signal;  // 0: no signal is sent to the parent
 };

@@ -13,8 +13,7 @@ SidecarCall::SidecarCall(Session& session, ClaimPlan plan, OnGrant on_grant)
 
 Result<void> SidecarCall::open() {
   if (!options_.ready_file.empty()) {
-    if (const auto cleared = ready_file_.clear(); !cleared)
-      return Error{cleared.error().code, "--ready-file: " + cleared.error().detail};
+    if (const auto cleared = ready_file_.clear(); !cleared) return prefixed("--ready-file: ", cleared.error());
   }
   if (options_.probe_address.empty() || options_.probe_address == "off") return {};
   auto probe = kube::ProbeServer::listen(session().io.get_executor(), options_.probe_address,

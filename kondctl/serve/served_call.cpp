@@ -95,10 +95,9 @@ void ServedCall::finish(WorkEnded work, const std::string& how) {
 void ServedCall::send(DialogueStep::Sending sending) {
   const std::string withdrawn = sending.ask == Ask::withdraw ? sending.request.target : "";
   if (!withdrawn.empty()) undecided_deletions_.emplace(withdrawn, sending.request);
-  const auto reply = [this, id = sending.id, method = sending.request.method,
-                      withdrawn](const Result<kube::Response>& answer) {
+  const auto reply = [this, id = sending.id, withdrawn](const Result<kube::Response>& answer) {
     if (!withdrawn.empty() && !is_undecided(answer)) undecided_deletions_.erase(withdrawn);
-    session_->learn_rights(method, answer);
+    session_->learn_rights(answer);
     if (answer)
       for (const std::string& warning : answer->warnings) console_.warning(warning);
     call_->tell(Answered{id, answer});

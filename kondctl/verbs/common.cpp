@@ -23,7 +23,7 @@
 namespace konductor::kondctl {
 
 ExitCode report(Console& console, const Error& error) {
-  console.error(sentence_for(error));
+  console.error(sentence_for(error), error.cause);
   return exit_code_for(error);
 }
 

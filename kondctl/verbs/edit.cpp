@@ -8,6 +8,7 @@
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/deletion_warning.hpp"
 #include "kube/os/clock.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
 
@@ -185,7 +186,7 @@ ExitCode set(Session& session) {
   if (!changed) {
     // Only the API server knows whether the object has the field already.
     const auto lacked = lacked_flag(*invocation.kind, *invocation.command, invocation.fields);
-    if (!lacked || changed.error().detail.find(lacked->path + ": Required value") == std::string::npos)
+    if (!lacked || !kube::lacks_required_field(changed.error(), lacked->path))
       return report(session.console, changed.error());
     session.console.error(lacked->sentence + ", because " + subject(session) + " has no " + lacked->path);
     return ExitCode::usage;

@@ -92,7 +92,7 @@ void Evaluation::warn_of(const MissingKinds& missing) {
 void Evaluation::report(const WaitOutcome& outcome) {
   // This comes before the error, because `kubectl describe pod` may show only the first lines.
   if (outcome.code == ExitCode::refused) say_how_to_allow(machine_, session_.console);
-  if (!outcome.message.empty()) session_.console.error(outcome.message);
+  if (!outcome.message.empty()) session_.console.error(outcome.message, outcome.cause);
   if (outcome.code == ExitCode::done) warn_of_unchecked_namespaces(machine_, session_);
 }
 

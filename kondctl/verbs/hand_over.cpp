@@ -101,9 +101,8 @@ Result<KnownClaims> known_claims(Session& session, const HolderThere& who, kube:
 // If some claims are hidden, the error says so, because the wanted one may be among them.
 ExitCode not_meant(Session& session, const Error& error, const KnownClaims& known) {
   if (error.code != Errc::not_found) return report(session.console, error);
-  if (!known.hidden) return report(session.console, {error.code, error.detail + known.left_out, 0});
-  return report(session.console,
-                {known.hidden->code, error.detail + "; others can't be seen: " + known.hidden->detail, 0});
+  if (!known.hidden) return report(session.console, {error.code, error.detail + known.left_out, 0, error.cause});
+  return report(session.console, prefixed(error.detail + "; others can't be seen: ", *known.hidden));
 }
 
 // In a Pod the command is about the Pod's own claim. So a Pod that only waits cannot make another holder leave.
@@ -122,7 +121,7 @@ Result<HolderThere> holder_there(Session& session, kube::MonoTime until) {
   const auto own = find_claim(session, *place, until);
   if (own) return HolderThere{{own->view.claim.metadata.name.name, {}, ns}, ns};
   const bool none = own.error().code == Errc::not_found;
-  return Error{own.error().code, (none ? "nothing to hand over: " : "") + own.error().detail, 0};
+  return prefixed(none ? "nothing to hand over: " : "", own.error());
 }
 
 void print_asked(Session& session, const ClaimSnapshot& holder, const ClaimSnapshot* successor) {

@@ -52,7 +52,7 @@ ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohman
   if (!view) return report(session.console, view.error());
   ExitCode code = ExitCode::done;
   if (const auto held = check_held(*view, kube::to_string(place.claim), code); !held) {
-    session.console.error(held.error().detail);
+    session.console.error(held.error().detail, held.error().cause);
     return code;
   }
   print_renewed(session, place, *view);

@@ -74,8 +74,10 @@ ExitCode list_waiting(Session& session, const Catalogue& catalogue) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);
     if (!typed.name.empty() && !graph.ids.contains(id_of(primitives)))
-      return report(session.console,
-                    {Errc::not_found, graph.label(primitives) + " does not exist in namespace " + primitives.ns});
+      return report(session.console, {Errc::not_found,
+                                      graph.label(primitives) + " does not exist in namespace " + primitives.ns,
+                                      0,
+                                      {ErrorReason::primitive_not_found, primitives.ns}});
     const std::vector<Waiting> all = waiting_in(graph, primitives);
     if (wants_object(typed.global)) {
       session.console.print(to_text(as_json(all, graph), typed.global.output));

@@ -145,7 +145,7 @@ class EvaluationMachine::Impl {
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
   [[nodiscard]] std::string why_not_yet() const;
-  void finish(ExitCode code, std::string message);
+  void finish(ExitCode code, std::string message, ErrorCause cause = {});
 
   DialogueState<EvaluationStep, DialogueSettings> state_;
   UnstoredPrimitive primitive_;
@@ -154,6 +154,7 @@ class EvaluationMachine::Impl {
   bool changed_ = true;                // something has changed that the decision looks at
   std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
   std::string refusal_;                // why the API server last refused a watch
+  ErrorCause refusal_cause_;
   std::map<core::WatchTarget, kube::MissingRight> missing_rights_;
   bool polls_ = false;            // the user was told that a watch is forbidden
   std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
@@ -196,7 +197,8 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
     outage_.begin(state_.now.mono, event.event.message);
   } else {
     refusal_ = event.event.message;
-    if (auto right = kube::missing_right_in(refusal_)) missing_rights_[event.target] = std::move(*right);
+    refusal_cause_ = event.event.cause;
+    if (auto right = kube::missing_right(event.event.cause)) missing_rights_[event.target] = std::move(*right);
   }
   changed_ = !view_.on_event(event.target, event.event).empty() || changed_;
 }
@@ -278,7 +280,7 @@ void EvaluationMachine::Impl::judge(const std::vector<core::Need>& needs) {
   }
   for (const core::ObservedObject& object : view_.shown_to(primitive_.name(), state_.now.server)) {
     if (const auto code = hopeless(object, needs)) {
-      return finish(*code, object.message.empty() ? refusal_ : object.message);
+      return finish(*code, object.message.empty() ? refusal_ : object.message, refusal_cause_);
     }
   }
   if (verdict.words.empty()) return progress_.nothing();
@@ -315,10 +317,11 @@ std::string EvaluationMachine::Impl::why_not_yet() const {
   return outcome_.words.empty() ? "no answer from " + state_.settings.answerer : outcome_.words;
 }
 
-void EvaluationMachine::Impl::finish(ExitCode code, std::string message) {
+void EvaluationMachine::Impl::finish(ExitCode code, std::string message, ErrorCause cause) {
   finished_ = true;
   outcome_.code = code;
   outcome_.message = std::move(message);
+  outcome_.cause = std::move(cause);
   state_.step.finish = outcome_;
 }
 

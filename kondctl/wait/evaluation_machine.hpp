@@ -7,7 +7,7 @@
 #include "kondctl/dialogue/progress.hpp"
 #include "kondctl/wait/wait_machine.hpp"
 #include "kube/client/view_event.hpp"
-#include "kube/values/missing_right.hpp"
+#include "kube/values/api_messages.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

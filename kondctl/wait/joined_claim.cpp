@@ -42,12 +42,13 @@ JoinedClaim::Next JoinedClaim::on_look(const Result<nlohmann::json>& answer, con
     look_at_.reset();
     return wish.wait ? Next{} : End{};
   }
-  if (core::is_terminal(view->claim.status.phase)) return End{ExitCode::refused, why_refused(wish, *view)};
+  if (core::is_terminal(view->claim.status.phase))
+    return End{ExitCode::refused, why_refused(wish, *view), view->cause()};
   if (!wish.wait && is_certain(*view, wish, served)) return End{};
   if (!view->claim.participant.empty()) return {};
   std::string why = why_unresolved(*answer);
   if (!wish.wait && !why.empty()) {
-    return End{ExitCode::refused, subject_of(wish) + " does not count this Pod: " + why};
+    return End{ExitCode::refused, subject_of(wish) + " does not count this Pod: " + why, {ErrorReason::pod_not_found}};
   }
   if (why.empty() || why == said_) return {};
   said_ = why;

@@ -29,6 +29,7 @@ class JoinedClaim {
   struct End {
     ExitCode code = ExitCode::done;
     std::string message;
+    ErrorCause cause = {};
   };
   /// std::monostate: nothing is new. std::string: a message for the user.
   using Next = std::variant<std::monostate, std::string, Gone, End>;

@@ -102,7 +102,7 @@ void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& un
   if (core::is_terminal(view.claim.status.phase)) {
     const ClaimOutcome refused = decided_against(*wish_.join, view);
     outcome_.joined.reset();
-    return finish(refused.code, refused.message);
+    return finish(refused.code, refused.message, view.cause());
   }
   // The operator writes the UID of the primitive before that counts the claim.
   const bool counts = !view.claim.status.bound_uid.empty();
@@ -113,7 +113,8 @@ void RemoteJoinMachine::observe(const ClaimSnapshot& view, const std::string& un
   }
   if (counts && is_certain(view, wish_, false)) return wish_.wait ? await(view) : finish(ExitCode::done, {});
   if (counts && !unresolved.empty()) {
-    return finish(ExitCode::refused, subject_of(wish_) + " does not count this Pod: " + unresolved);
+    return finish(ExitCode::refused, subject_of(wish_) + " does not count this Pod: " + unresolved,
+                  {ErrorReason::pod_not_found});
   }
   slot_.plan(Ask::refresh, state_.now.mono + pause_);
   pause_ = std::min(pause_ * 2, most_between_looks);
@@ -182,12 +183,13 @@ void RemoteJoinMachine::fail(const Error& error) {
   const ExitCode code = error.code == Errc::conflict ? ExitCode::refused : exit_code_for(error);
   const bool known = establishing_.may_have_created() || outcome_.joined;
   const std::string why = sentence_for(error, *wish_.kind, wish_.join->claim.ns);
-  finish(code, why + (known ? what_stays_now() : std::string{}));
+  finish(code, why + (known ? what_stays_now() : std::string{}), error.cause);
 }
 
-void RemoteJoinMachine::finish(ExitCode code, std::string message) {
+void RemoteJoinMachine::finish(ExitCode code, std::string message, ErrorCause cause) {
   outcome_.code = code;
   outcome_.message = std::move(message);
+  outcome_.cause = std::move(cause);
   state_.step.finish = outcome_;
   finished_ = true;
 }

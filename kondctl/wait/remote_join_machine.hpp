@@ -36,7 +36,7 @@ class RemoteJoinMachine {
   kube::Request compose_request(Ask ask);
 
   void fail(const Error& error);
-  void finish(ExitCode code, std::string message);
+  void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string what_stays_now() const;
 
   WaitWish wish_;

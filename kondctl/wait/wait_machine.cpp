@@ -73,8 +73,11 @@ class WaitMachine::Impl {
 
   void succeed();
   void fail(const Error& error);
-  void finish(ExitCode code, std::string message);
+  void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string why_not_yet() const;
+  [[nodiscard]] ErrorCause cause_of_delay() const {
+    return absence_.lasts() ? ErrorCause{ErrorReason::primitive_not_found, wish_.primitive.ns} : ErrorCause{};
+  }
   [[nodiscard]] std::string what_stays_now() const;
   [[nodiscard]] bool has_to_join() const { return wish_.join && !outcome_.joined; }
 
@@ -171,8 +174,10 @@ void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
   if (found == nullptr) return on_absence(Absence::Kind::missing);
   on_object(std::make_shared<const json>(*found));
   if (!claim_gone_ || finished_) return;
-  finish(ExitCode::failed, "somebody deleted the claim " + kube::to_string(wish_.join->claim) +
-                               " while it waited for " + subject_of(wish_) + ": run the same command to join again");
+  finish(ExitCode::failed,
+         "somebody deleted the claim " + kube::to_string(wish_.join->claim) + " while it waited for " +
+             subject_of(wish_) + ": run the same command to join again",
+         {ErrorReason::claim_deleted});
 }
 
 void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
@@ -250,7 +255,7 @@ void WaitMachine::Impl::join() {
 void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
   // A new object cannot conflict with an older state. So the conflict comes from elsewhere, for example from a quota.
   if (asked == Ask::create && !answer && answer.error().code == Errc::conflict) {
-    return finish(ExitCode::refused, sentence_for(answer.error()));
+    return finish(ExitCode::refused, sentence_for(answer.error()), answer.error().cause);
   }
   const auto judge_it = [this](const json& object, const ClaimSnapshot& view) {
     return judge_participant(object, view, wish_, primitive_.meta());
@@ -275,7 +280,8 @@ void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
 }
 
 void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
-  if (core::is_terminal(view.claim.status.phase)) return finish(ExitCode::refused, why_refused(wish_, view));
+  if (core::is_terminal(view.claim.status.phase))
+    return finish(ExitCode::refused, why_refused(wish_, view), view.cause());
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
   may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || wish_.wait;
   hear_warning(view);
@@ -300,7 +306,8 @@ void WaitMachine::Impl::on_joined(const Result<json>& answer) {
     return slot_.plan(Ask::refresh, state_.now.mono + warning_pause);
   }
   JoinedClaim::Next next = joined_.on_look(answer, wish_, primitive_.is_served(), state_.now.mono);
-  if (auto* end = std::get_if<JoinedClaim::End>(&next)) return finish(end->code, std::move(end->message));
+  if (auto* end = std::get_if<JoinedClaim::End>(&next))
+    return finish(end->code, std::move(end->message), std::move(end->cause));
   if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
   if (!std::holds_alternative<JoinedClaim::Gone>(next)) return;
   // Kubernetes also deletes the claim if its primitive is deleted. A look shows which of them somebody deleted.
@@ -330,12 +337,16 @@ Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
 void WaitMachine::Impl::on_due(Due due) {
   const DialogueSettings& settings = state_.settings;
   switch (due) {
-    case Due::absence_over: return finish(ExitCode::no_such_object, absence_.sentence(subject_of(wish_)));
+    case Due::absence_over:
+      return finish(ExitCode::no_such_object, absence_.sentence(subject_of(wish_)), cause_of_delay());
     case Due::timeout:
-      return finish(ExitCode::timed_out, "timed out after " + kube::to_string(*settings.deadline - state_.started) +
-                                             " " + while_waiting(wish_) + why_not_yet());
+      return finish(ExitCode::timed_out,
+                    "timed out after " + kube::to_string(*settings.deadline - state_.started) + " " +
+                        while_waiting(wish_) + why_not_yet(),
+                    cause_of_delay());
     case Due::patience_over:
-      return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet());
+      return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet(),
+                    cause_of_delay());
     case Due::outage: return state_.note(outage_.take_due(state_.now.mono).value_or(std::string{}), Topic::retry);
     case Due::silence:
       silence_.said = true;
@@ -411,12 +422,13 @@ void WaitMachine::Impl::succeed() {
 void WaitMachine::Impl::fail(const Error& error) {
   const bool known = establishing_.may_have_created() || outcome_.joined;
   const std::string why = sentence_for(error, *wish_.kind, wish_.primitive.ns);
-  finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}));
+  finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}), error.cause);
 }
 
-void WaitMachine::Impl::finish(ExitCode code, std::string message) {
+void WaitMachine::Impl::finish(ExitCode code, std::string message, ErrorCause cause) {
   outcome_.code = code;
   outcome_.message = std::move(message);
+  outcome_.cause = std::move(cause);
   state_.step.finish = outcome_;
   finished_ = true;
 }

@@ -38,8 +38,9 @@ struct WaitOutcome {
   };
   std::optional<Joined> joined;  // absent: no claim has joined
   bool served = false;
-  std::string phase;  // phase of the primitive when it was last seen
-  std::string words;  // message of the condition that explains this phase
+  std::string phase;      // phase of the primitive when it was last seen
+  std::string words;      // message of the condition that explains this phase
+  ErrorCause cause = {};  // goes with `message`
 };
 
 struct WaitStep : DialogueStep {

@@ -7,8 +7,6 @@
 namespace konductor::kube {
 namespace {
 
-constexpr std::string_view too_large_words = ": the answer is larger than the limit of ";
-
 /// Returns the parameter `limit` of a request's target, or 0. Values are percent-encoded, so none looks like a key.
 int objects_asked_for(std::string_view target) {
   int objects = 0;
@@ -25,11 +23,14 @@ std::size_t answer_limit(const Request& request, std::size_t most) {
 }
 
 Error answer_too_large(std::string_view origin, std::size_t limit) {
-  return {Errc::protocol_violation, std::string(origin).append(too_large_words) + std::to_string(limit) + " bytes"};
+  return {Errc::protocol_violation,
+          std::string(origin) + ": the answer is larger than the limit of " + std::to_string(limit) + " bytes",
+          0,
+          {ErrorReason::response_too_large}};
 }
 
 bool is_too_large(const Error& error) {
-  return error.code == Errc::protocol_violation && error.detail.find(too_large_words) != std::string::npos;
+  return error.cause.reason == ErrorReason::response_too_large;
 }
 
 }  // namespace konductor::kube

@@ -35,11 +35,6 @@ bool is_about_rights(const Error& error, const Response& response) {
   return is_missing_right(error) || text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") != "Status";
 }
 
-/// Admission plugins say this until their caches are filled (WaitForReady in k8s.io/apiserver/pkg/admission).
-bool is_not_ready(const Error& error) {
-  return error.code == Errc::forbidden && error.detail.ends_with("is forbidden: not yet ready to handle request");
-}
-
 Error retryable(Error error) {
   error.code = Errc::unavailable;
   return error;
@@ -78,7 +73,7 @@ std::optional<TransientRefusals::Refusal> TransientRefusals::on_answer(const Req
   if (!is_denied) allow(access);
   // A create has no resourceVersion. Its conflict is that of a ResourceQuota, whose status each create updates.
   const bool is_quota_conflict = request.method == Method::post && error.code == Errc::conflict;
-  if (is_quota_conflict || is_not_ready(error)) return Refusal{retryable(error), {}};
+  if (is_quota_conflict || error.cause.reason == ErrorReason::server_starting) return Refusal{retryable(error), {}};
   if (!is_denied) return std::nullopt;
 
   const bool may_pass = was_allowed(access, status, now);

@@ -27,6 +27,7 @@ struct ViewEvent {
   std::string message;                           // for failed; for synced, why the view polls and does not watch
   Errc code = Errc::unavailable;                 // only for failed
   bool is_added = false;  // for apply: a watch shows the write that has created the object, or made it match
+  ErrorCause cause = {};  // only for failed
 };
 
 }  // namespace konductor::kube

@@ -336,6 +336,7 @@ WatchMachine::Step WatchMachine::back_off(const Error& error, const Moment& mome
   failed.kind = ViewEvent::Kind::failed;
   failed.message = error.detail;
   failed.code = error.code;
+  failed.cause = error.cause;
   failed_ = true;
   return {Wait{backoff_.next(moment.jitter, requested_pause(error.retry_after_s))}, {std::move(failed)}};
 }

@@ -24,7 +24,7 @@ Error content_error(std::string_view source) {
 
 Result<KubeconfigFile> read_kubeconfig(const std::string& path, const Environment& environment) {
   auto text = environment.read_file(path);
-  if (!text) return Error{text.error().code, "kubeconfig: " + text.error().detail};
+  if (!text) return prefixed("kubeconfig: ", text.error());
   return parse_kubeconfig(*text, path);
 }
 

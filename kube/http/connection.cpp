@@ -117,7 +117,7 @@ Error Connection::Impl::failure(const std::string& doing, const error_code& code
 
 Error Connection::Impl::not_connected(const Error& error) {
   close();
-  return Error{error.code, connecting() + ": " + error.detail};
+  return prefixed(connecting() + ": ", error);
 }
 
 asio::awaitable<Result<void>> Connection::Impl::connect(NameLookup& names) {

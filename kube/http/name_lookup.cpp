@@ -144,7 +144,7 @@ asio::awaitable<Result<Endpoints>> NameLookup::resolve(std::string host, std::ui
     }
   }
   if (!query->answer) {
-    co_return Error{query->answer.error().code, "look up " + host + ": " + query->answer.error().detail};
+    co_return prefixed("look up " + host + ": ", query->answer.error());
   }
   Endpoints endpoints;
   for (const auto& address : *query->answer) endpoints.emplace_back(address, port);

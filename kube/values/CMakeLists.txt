@@ -9,7 +9,7 @@ konductor_library(kube_values
     json_text.cpp
     label_selector.cpp
     line_splitter.cpp
-    missing_right.cpp
+    api_messages.cpp
     object_meta.cpp
     request.cpp
     resource.cpp
@@ -29,7 +29,7 @@ konductor_library(kube_values
     json_text.hpp
     label_selector.hpp
     line_splitter.hpp
-    missing_right.hpp
+    api_messages.hpp
     object_meta.hpp
     request.hpp
     resource.hpp

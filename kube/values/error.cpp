@@ -56,6 +56,11 @@ void throw_exception_from_error(const Error& error, const boost::source_location
   boost::throw_with_location(boost::system::system_error(make_error_code(error.code), error.detail), where);
 }
 
+Error prefixed(std::string_view prefix, Error error) {
+  error.detail.insert(0, prefix);
+  return error;
+}
+
 bool is_retryable(Errc code) noexcept {
   return code == Errc::unavailable || code == Errc::timeout || code == Errc::too_many_requests;
 }

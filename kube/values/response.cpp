@@ -1,5 +1,6 @@
 #include "kube/values/response.hpp"
 
+#include "kube/values/api_messages.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -17,7 +18,6 @@ namespace konductor::kube {
 namespace {
 
 constexpr std::int64_t max_retry_after_s = 3600;
-constexpr std::string_view role_question = "; ask for a ";
 
 std::string_view phrase_of(Errc code) noexcept {
   switch (code) {
@@ -35,31 +35,6 @@ std::string_view phrase_of(Errc code) noexcept {
   }
 }
 
-/// Returns the text between `before` and `after`, made printable. It is empty if one of them is missing.
-std::string between(std::string_view text, std::string_view before, std::string_view after) {
-  const std::size_t start = text.find(before);
-  if (start == std::string_view::npos) return {};
-  text.remove_prefix(start + before.size());
-  const std::size_t end = text.find(after);
-  return end == std::string_view::npos ? std::string{} : one_line(text.substr(0, end), 253);
-}
-
-/// Reads RBAC's sentence: User "u" cannot VERB resource "R" in API group "G" in the namespace "N". Other refusals
-/// (admission, quota) are not about roles, and get no advice.
-std::string role_advice(std::string_view message) {
-  const std::string verb = between(message, " cannot ", " ");
-  const std::string plural = between(message, " resource \"", "\"");
-  if (verb.empty() || plural.empty()) return {};
-  const std::string group = between(message, " in API group \"", "\"");
-  const std::string ns = between(message, " in the namespace \"", "\"");
-  std::string advice(role_question);
-  advice.append(ns.empty() ? "ClusterRole" : "Role").append(" that allows ");
-  advice.append(verb).append(" on ").append(plural);
-  if (!group.empty()) advice.append(" of API group ").append(group);
-  if (!ns.empty()) advice.append(" in namespace ").append(ns);
-  return advice;
-}
-
 std::string advice_for(const Error& error, std::string_view words) {
   switch (error.code) {
     case Errc::unauthorized: return "; the credentials are missing, wrong or expired: log in again or get a new token";
@@ -72,7 +47,7 @@ std::string advice_for(const Error& error, std::string_view words) {
 }
 
 Error make_error(Errc code, std::string_view doing, std::string_view words, int retry_after_s) {
-  Error error{code, {}, retry_after_s};
+  Error error{code, {}, retry_after_s, cause_of_message(code, words)};
   if (!doing.empty()) error.detail.append(doing).append(": ");
   // The server often says it too, as in `widgets "x" not found`.
   const std::string line = one_line(words);
@@ -82,43 +57,14 @@ Error make_error(Errc code, std::string_view doing, std::string_view words, int 
   return error;
 }
 
-/// The parts of the API server's error message after an admission policy or webhook has refused a request.
-struct Refusal {
-  std::string_view by;        // names the policy and its binding, or the webhook
-  std::string_view sentence;  // the policy's own words
-};
-
-/// Splits `OBJECT is forbidden: BY denied request: SENTENCE`. Returns nothing if nobody else than the server refuses.
-std::optional<Refusal> refusal_in(std::string_view message) {
-  constexpr std::string_view forbidden = " is forbidden: ";
-  for (const std::string_view denied : {" denied request: ", " denied the request: "}) {  // by a policy, by a webhook
-    const std::size_t end = message.find(denied);
-    if (end == std::string_view::npos) continue;
-    const std::string_view before = message.substr(0, end);
-    const std::size_t begin = before.find(forbidden);
-    return Refusal{begin == std::string_view::npos ? before : before.substr(begin + forbidden.size()),
-                   message.substr(end + denied.size())};
-  }
-  return std::nullopt;
-}
-
 /// Puts the sentence that helps first. Whoever looks for the policy finds its name at the end.
-Error refused_by_policy(Errc code, std::string_view doing, const Refusal& refusal, int retry_after_s) {
-  Error error{code, one_line(refusal.sentence), retry_after_s};
-  error.detail.append(" (").append(doing).append(doing.empty() ? "" : ": ");
-  error.detail.append("refused by ").append(one_line(refusal.by)).append(")");
-  return error;
+std::string describe(const AdmissionDenial& denial, std::string_view doing) {
+  std::string text = one_line(denial.message).append(" (").append(doing).append(doing.empty() ? "" : ": ");
+  return text.append("refused by ").append(one_line(denial.by)).append(")");
 }
 
 int clamp_retry_after(std::int64_t seconds) noexcept {
   return static_cast<int>(std::clamp<std::int64_t>(seconds, 0, max_retry_after_s));
-}
-
-/// Removes the object that a strict server may quote before it names the unknown field.
-std::string_view without_object(std::string_view message) {
-  constexpr std::string_view strict = "strict decoding error: ";
-  const std::size_t at = message.rfind(strict);
-  return at == std::string_view::npos ? message : message.substr(at + strict.size());
 }
 
 Error error_of(const nlohmann::json& status, int http_status, int retry_after_s, std::string_view doing) {
@@ -129,8 +75,9 @@ Error error_of(const nlohmann::json& status, int http_status, int retry_after_s,
   retry_after_s = std::max(retry_after_s, clamp_retry_after(asked));
   const std::string& message = text_at(status, "message");
   if (message.empty()) return make_error(code, doing, "HTTP status " + std::to_string(http_status), retry_after_s);
-  if (const auto refusal = refusal_in(message)) return refused_by_policy(code, doing, *refusal, retry_after_s);
-  return make_error(code, doing, without_object(message), retry_after_s);
+  if (const auto denial = admission_denial(message))
+    return {code, describe(*denial, doing), retry_after_s, cause_of_message(code, message)};
+  return make_error(code, doing, without_quoted_object(message), retry_after_s);
 }
 
 /// Makes the Error for an answer without a metav1.Status: a proxy's page, or a bare page of the server.
@@ -140,13 +87,15 @@ Error error_of_page(const Response& response, std::string_view doing) {
   std::string words = "HTTP status " + std::to_string(response.status);
   const std::string page = one_line(response.body, 200);
   if (!page.empty()) words += ": " + page;
-  return make_error(code, doing, words, clamp_retry_after(response.retry_after_s));
+  Error error = make_error(code, doing, words, clamp_retry_after(response.retry_after_s));
+  error.cause.api_message.clear();  // anybody on the way may have written the page
+  return error;
 }
 
 }  // namespace
 
 bool is_missing_right(const Error& error) {
-  return error.code == Errc::forbidden && error.detail.find(role_question) != std::string::npos;
+  return error.code == Errc::forbidden && error.cause.reason == ErrorReason::missing_permission;
 }
 
 Errc errc_of(int http_status, std::string_view reason) noexcept {

@@ -3,6 +3,7 @@
 #include "core/decision/problems.hpp"
 #include "core/model/apply_manifests.hpp"
 #include "core/model/readiness.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/json_fields.hpp"
 #include "operator/primitives/write_outcome.hpp"
 
@@ -35,7 +36,7 @@ bool is_final(const core::ShownStatus& shown, const core::WaitDeclaration& wait)
 /// Returns whether the API server may have refused the write because of the plugin's status fields. An error about the
 /// ledger is not about them.
 bool may_be_about_fields(const Error& error) {
-  return error.code == Errc::invalid && error.detail.find("status.ledger") == std::string::npos;
+  return error.code == Errc::invalid && !kube::is_about_field(error, "status.ledger");
 }
 
 /// Says that the status of this primitive never comes to rest, and names the fields that the last write changes.

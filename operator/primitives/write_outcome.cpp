@@ -1,5 +1,7 @@
 #include "operator/primitives/write_outcome.hpp"
 
+#include "kube/values/api_messages.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace konductor::engine {
@@ -9,8 +11,7 @@ WriteOutcome outcome_of(const Result<nlohmann::json>& answer) {
   const auto& error = answer.error();
   if (error.code == Errc::not_found) return WriteOutcome::gone;
   // If an object was created again, the API server answers a patch with the old UID by 422.
-  const bool other_uid = error.code == Errc::invalid && error.detail.find("metadata.uid") != std::string::npos;
-  if (error.code == Errc::conflict || other_uid) return WriteOutcome::conflict;
+  if (error.code == Errc::conflict || kube::is_about_field(error, "metadata.uid")) return WriteOutcome::conflict;
   return error.code == Errc::invalid || error.code == Errc::forbidden ? WriteOutcome::refused : WriteOutcome::failed;
 }
 

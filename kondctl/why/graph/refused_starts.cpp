@@ -1,5 +1,7 @@
 #include "kondctl/why/graph/refused_starts.hpp"
 
+#include "kube/values/api_messages.hpp"
+
 #include <algorithm>
 #include <fmt/format.h>
 #include <string_view>
@@ -16,7 +18,7 @@ const WorkloadFacts* waiting_workload_at(const Snapshot& cluster, const Node& no
 
 Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
   // OpenShift judges an update of a Pod by the constraints of the user who updates, and of the Pod's service account.
-  const bool is_of_openshift = refusal.find("security context constraint") != std::string_view::npos;
+  const bool is_of_openshift = kube::is_about_security_context_constraints(refusal);
   return hint(is_of_openshift ? "Let the Pod's service account use the constraint in its annotation openshift.io/scc"
                               : "Correct what the message names, or ask the owner of that policy or webhook",
               kubectl_command("describe", ref));
@@ -30,8 +32,7 @@ bool is_current(const RefusalFacts& failure, const jobs::Job& job, kube::WallTim
 }  // namespace
 
 Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
-  // These are the words of the API server's validation.
-  if (refusal.find("cannot be set until all schedulingGates") != std::string_view::npos)
+  if (kube::forbids_node_name(refusal))
     return hint("In its Pod template, replace nodeName by a nodeSelector for the label kubernetes.io/hostname");
   return hint("Correct what the message names. Its Events have more", kubectl_command("describe", workload));
 }

@@ -1,6 +1,7 @@
 #include "kondctl/why/graph/work_signs.hpp"
 
 #include "kondctl/why/graph/refused_starts.hpp"
+#include "kube/values/api_messages.hpp"
 #include "kube/values/text.hpp"
 
 #include <algorithm>
@@ -92,9 +93,7 @@ void judge_by_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::
 /// The Job controller says in an Event why the API server refuses its Pods.
 void quote_refusal(Graph& graph, NodeId id, const WorkloadFacts& facts, const RefusalFacts& refusal) {
   Node& node = graph.nodes[id];
-  // These are the words of the admission plugin ServiceAccount.
-  const bool lacks_account =
-      refusal.message.find(fmt::format("serviceaccount \"{}\" not found", facts.service_account)) != std::string::npos;
+  const bool lacks_account = kube::lacks_service_account(refusal.message, facts.service_account);
   const ObjectRef account{"serviceaccount", node.ref.ns, facts.service_account};
   node.cause = Cause{
       no_pod_reason,

@@ -24,6 +24,15 @@ TEST_F(Words, show_each_warning_of_the_api_server_once_and_never_as_a_result) {
   EXPECT_EQ(out_.str(), "");
 }
 
+TEST_F(Words, take_causes_only_from_values) {
+  Console console(out_, err_, {});
+  console.error("widget team/unauthorized-jobs does not exist");
+  EXPECT_TRUE(console.causes().empty());
+  console.error("no", {ErrorReason::unauthenticated});
+  ASSERT_EQ(console.causes().size(), 1U);
+  EXPECT_EQ(console.causes()[0].reason, ErrorReason::unauthenticated);
+}
+
 TEST_F(Words, keep_a_warning_from_acting_on_the_terminal) {
   Console console(out_, err_, {});
   console.warning("a\x1b[2J\r\nWarning: b");

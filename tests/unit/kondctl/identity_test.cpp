@@ -37,21 +37,25 @@ TEST(Identity, has_the_same_host_only_where_both_see_the_same_sockets) {
 }
 
 TEST(Identity, advises_to_unset_the_variables_only_if_the_error_is_about_an_unproven_pod) {
-  const std::pair<const char*, bool> cases[] = {{R"(cannot create resource "tickets" in the namespace "ci")", true},
-                                                {R"(cannot create resource "tickets" in the namespace "ci-2")", false},
-                                                {R"(namespaces "ci" not found)", true},
-                                                {"its pod runner has finished, or was deleted", true},
-                                                {"widget ci/db does not exist: it was not created within 30s", true},
-                                                {"widget shared/db does not exist", false},
-                                                {"its pod runner has failed", false},
-                                                {"timed out after 1s waiting for widget ci/db", false}};
-  for (const auto& [error, is_advised] : cases) {
+  using enum ErrorReason;
+  const std::pair<ErrorCause, bool> cases[] = {{{missing_permission, "ci"}, true},
+                                               {{missing_permission, "ci-2"}, false},
+                                               {{namespace_not_found, "ci"}, true},
+                                               {{pod_not_found}, true},
+                                               {{claim_deleted}, true},
+                                               {{primitive_not_found, "ci"}, true},
+                                               {{primitive_not_found, "shared"}, false},
+                                               {{denied_by_policy, "", "konductor-claims"}, true},
+                                               {{denied_by_policy, "", "another"}, false},
+                                               {{would_wait}, false}};
+  for (const auto& [cause, is_advised] : cases) {
+    const std::span error(&cause, 1);
     Surroundings found = outside();
     EXPECT_EQ(advice_on_pod_variables(found, error), "");
     found.pod_name = "runner";
     found.pod_namespace = "ci";
     found.pod_uid = "u";
-    EXPECT_EQ(!advice_on_pod_variables(found, error).empty(), is_advised) << error;
+    EXPECT_EQ(!advice_on_pod_variables(found, error).empty(), is_advised) << static_cast<int>(cause.reason) << cause.ns;
     found.token = bound_token;
     EXPECT_EQ(advice_on_pod_variables(found, error), "");
   }

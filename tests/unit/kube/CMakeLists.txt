@@ -13,7 +13,7 @@ konductor_test(NAME unit_kube
     values/json_path_test.cpp
     values/label_selector_test.cpp
     values/line_splitter_test.cpp
-    values/missing_right_test.cpp
+    values/api_messages_test.cpp
     values/object_meta_test.cpp
     values/request_test.cpp
     values/resource_test.cpp

@@ -1,9 +1,12 @@
-#include "kube/values/missing_right.hpp"
+#include "kube/values/api_messages.hpp"
+
+#include "kube/values/response.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
 #include <string>
+#include <tuple>
 
 namespace konductor::kube {
 namespace {
@@ -11,6 +14,10 @@ namespace {
 Response forbidden(const std::string& message) {
   const nlohmann::json status = {{"kind", "Status"}, {"reason", "Forbidden"}, {"code", 403}, {"message", message}};
   return {.status = 403, .body = status.dump(), .retry_after_s = 0, .date = {}};
+}
+
+std::optional<MissingRight> missing_right(const Response& response) {
+  return kube::missing_right(classify(response, "get x").error().cause);
 }
 
 const std::string sentence = R"(permits.sync.konductor.io "q-1" is forbidden: User "system:serviceaccount:ci:worker" )"
@@ -60,6 +67,34 @@ TEST(MissingRight, is_for_the_api_server_to_say) {
   EXPECT_FALSE(missing_right({.status = 403, .body = message, .retry_after_s = 0, .date = {}})) << "a proxy's page";
   EXPECT_FALSE(missing_right({.status = 503, .body = forbidden(message).body, .retry_after_s = 0, .date = {}}));
   EXPECT_FALSE(missing_right({.status = 403, .body = "[]", .retry_after_s = 0, .date = {}}));
+}
+
+TEST(ApiMessages, give_each_refusal_its_cause) {
+  using enum ErrorReason;
+  const std::string policy = R"(x "a" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: )";
+  const std::pair<std::string, ErrorCause> cases[] = {
+      {sentence + R"(in the namespace "team")", {missing_permission, "team"}},
+      {sentence + "at the cluster scope", {missing_permission}},
+      {R"(namespaces "ci" not found)", {namespace_not_found, "ci"}},
+      {R"(x "a" is forbidden: not yet ready to handle request)", {server_starting}},
+      {policy + "no", {denied_by_policy, "", "p"}},
+      {policy + sentence + "at the cluster scope", {denied_by_policy, "", "p"}},
+      {R"(admission webhook "w" denied the request: no)", {denied_by_webhook}},
+      {R"(Internal error occurred: failed calling webhook "w": EOF)", {webhook_unreachable}},
+      {R"(admission webhook "w" does not support dry run)", {webhook_without_dry_run}},
+      {R"(x "unauthorized-jobs" is forbidden: exceeded quota: q)", {none}}};
+  for (const auto& [message, expected] : cases) {
+    const ErrorCause cause = prefixed("try: ", classify(forbidden(message), "get x").error()).cause;
+    EXPECT_EQ(std::tie(cause.reason, cause.ns, cause.name), std::tie(expected.reason, expected.ns, expected.name))
+        << message;
+  }
+}
+
+TEST(ApiMessages, are_not_sought_in_the_name_of_the_request) {
+  const nlohmann::json status = {{"kind", "Status"}, {"message", "spec.size: Required value"}};
+  const Error error = classify({.status = 422, .body = status.dump(), .date = {}}, "patch x team/metadata.uid").error();
+  EXPECT_TRUE(lacks_required_field(error, "spec.size"));
+  EXPECT_FALSE(is_about_field(error, "metadata.uid"));
 }
 
 }  // namespace

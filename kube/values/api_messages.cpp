@@ -1,0 +1,195 @@
+#include "kube/values/api_messages.hpp"
+
+#include "kube/values/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace konductor::kube {
+
+namespace {
+
+constexpr std::size_t max_message_bytes = 4096;  // errors are stored, and a message may quote a whole object
+constexpr std::array<std::string_view, 8> verbs{
+    "get", "list", "watch", "create", "patch", "update", "deletecollection", "delete"};
+
+/// Reads a sentence from its beginning. After the first part that is missing, all further parts count as missing too.
+class Sentence {
+ public:
+  explicit Sentence(std::string_view text) : rest_(text) {}
+
+  [[nodiscard]] bool is_sound() const { return sound_; }
+
+  /// Skips everything up to the end of `words`.
+  void find(std::string_view words) {
+    const std::size_t at = rest_.find(words);
+    sound_ = sound_ && at != std::string_view::npos;
+    if (sound_) rest_.remove_prefix(at + words.size());
+  }
+
+  bool skip(std::string_view words) {
+    const bool there = rest_.starts_with(words);
+    if (there) rest_.remove_prefix(words.size());
+    return there;
+  }
+
+  void expect(std::string_view words) { sound_ = skip(words) && sound_; }
+
+  /// Reads up to the closing quote. Characters that Go escapes make the sentence unsound: no name in a rule has them.
+  std::string rest_of_quoted() {
+    const std::size_t end = rest_.find('"');
+    const std::string_view text = rest_.substr(0, end);
+    const bool plain = std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f' && c != '\\'; });
+    sound_ = sound_ && end != std::string_view::npos && plain;
+    if (!sound_) return {};
+    rest_.remove_prefix(end + 1);
+    return std::string(text);
+  }
+
+  std::string one_of(std::span<const std::string_view> words) {
+    for (const std::string_view word : words) {
+      if (skip(word)) return std::string(word);
+    }
+    sound_ = false;
+    return {};
+  }
+
+ private:
+  std::string_view rest_;
+  bool sound_ = true;
+};
+
+bool contains(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+/// Returns the text between `before` and `after`, made printable. It is empty if one of them is missing.
+std::string between(std::string_view text, std::string_view before, std::string_view after) {
+  const std::size_t start = text.find(before);
+  if (start == std::string_view::npos) return {};
+  text.remove_prefix(start + before.size());
+  const std::size_t end = text.find(after);
+  return end == std::string_view::npos ? std::string{} : one_line(text.substr(0, end), 253);
+}
+
+bool is_lower_name(std::string_view text, std::string_view also) {
+  return std::ranges::all_of(text, [also](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || also.find(c) != std::string_view::npos;
+  });
+}
+
+}  // namespace
+
+ErrorCause cause_of_message(Errc code, std::string_view message) {
+  const auto cause = [message](ErrorReason reason, std::string ns = {}, std::string name = {}) {
+    return ErrorCause{reason, std::move(ns), std::move(name), std::string(message.substr(0, max_message_bytes))};
+  };
+  if (code == Errc::unauthorized) return cause(ErrorReason::unauthenticated);
+  if (contains(message, "failed calling webhook \"")) return cause(ErrorReason::webhook_unreachable);
+  if (contains(message, "does not support dry run")) return cause(ErrorReason::webhook_without_dry_run);
+  if (contains(message, "webhook \"")) return cause(ErrorReason::denied_by_webhook);
+  if (const auto denial = admission_denial(message))
+    return cause(ErrorReason::denied_by_policy, {}, between(denial->by, "ValidatingAdmissionPolicy '", "'"));
+  if (code == Errc::forbidden && !role_advice(message).empty())
+    return cause(ErrorReason::missing_permission, between(message, " in the namespace \"", "\""));
+  // WaitForReady in k8s.io/apiserver/pkg/admission
+  if (code == Errc::forbidden && message.ends_with("is forbidden: not yet ready to handle request"))
+    return cause(ErrorReason::server_starting);
+  if (std::string ns = between(message, "namespaces \"", "\" not found"); !ns.empty())
+    return cause(ErrorReason::namespace_not_found, std::move(ns));
+  return cause(ErrorReason::none);
+}
+
+std::optional<MissingRight> missing_right(const ErrorCause& cause) {
+  if (cause.reason != ErrorReason::missing_permission) return std::nullopt;
+  Sentence sentence(cause.api_message);
+  MissingRight right;
+  sentence.find(" is forbidden: User \"");
+  right.user = sentence.rest_of_quoted();
+  sentence.expect(" cannot ");
+  right.verb = sentence.one_of(verbs);
+  sentence.expect(" resource \"");
+  right.resource = sentence.rest_of_quoted();
+  sentence.expect(" in API group \"");
+  right.group = sentence.rest_of_quoted();
+  if (sentence.skip(" in the namespace \"")) {
+    right.ns = sentence.rest_of_quoted();
+  } else {
+    sentence.expect(" at the cluster scope");
+  }
+  const bool possible = sentence.is_sound() && !right.resource.empty() && is_lower_name(right.resource, "-/") &&
+                        is_lower_name(right.group, "-.") && is_lower_name(right.ns, "-");
+  return possible ? std::optional(std::move(right)) : std::nullopt;
+}
+
+// The message is: User "u" cannot VERB resource "R" in API group "G" in the namespace "N".
+std::string role_advice(std::string_view message) {
+  const std::string verb = between(message, " cannot ", " ");
+  const std::string plural = between(message, " resource \"", "\"");
+  if (verb.empty() || plural.empty()) return {};
+  const std::string group = between(message, " in API group \"", "\"");
+  const std::string ns = between(message, " in the namespace \"", "\"");
+  std::string advice = "; ask for a ";
+  advice.append(ns.empty() ? "ClusterRole" : "Role").append(" that allows ");
+  advice.append(verb).append(" on ").append(plural);
+  if (!group.empty()) advice.append(" of API group ").append(group);
+  if (!ns.empty()) advice.append(" in namespace ").append(ns);
+  return advice;
+}
+
+// The message is: OBJECT is forbidden: BY denied request: MESSAGE.
+std::optional<AdmissionDenial> admission_denial(std::string_view message) {
+  constexpr std::string_view forbidden = " is forbidden: ";
+  for (const std::string_view denied : {" denied request: ", " denied the request: "}) {  // by a policy, by a webhook
+    const std::size_t end = message.find(denied);
+    if (end == std::string_view::npos) continue;
+    const std::string_view before = message.substr(0, end);
+    const std::size_t begin = before.find(forbidden);
+    return AdmissionDenial{begin == std::string_view::npos ? before : before.substr(begin + forbidden.size()),
+                           message.substr(end + denied.size())};
+  }
+  return std::nullopt;
+}
+
+std::string_view without_quoted_object(std::string_view message) {
+  constexpr std::string_view strict = "strict decoding error: ";
+  const std::size_t at = message.rfind(strict);
+  return at == std::string_view::npos ? message : message.substr(at + strict.size());
+}
+
+bool is_about_field(const Error& error, std::string_view path) {
+  return error.code == Errc::invalid && contains(error.cause.api_message, path);
+}
+
+bool lacks_required_field(const Error& error, std::string_view path) {
+  return is_about_field(error, std::string(path) + ": Required value");
+}
+
+bool has_unknown_field(const Error& error, std::string_view prefix) {
+  return is_about_field(error, "unknown field \"" + std::string(prefix));
+}
+
+bool exceeds_object_quota(const Error& error, std::string_view resource) {
+  const std::string& message = error.cause.api_message;
+  return error.code == Errc::forbidden && contains(message, "exceeded quota: ") &&
+         contains(message, "count/" + std::string(resource) + "=");
+}
+
+bool is_about_security_context_constraints(std::string_view message) {
+  return contains(message, "security context constraint");
+}
+
+bool forbids_node_name(std::string_view message) {
+  return contains(message, "cannot be set until all schedulingGates");
+}
+
+bool lacks_service_account(std::string_view message, std::string_view name) {
+  return contains(message, "serviceaccount \"" + std::string(name) + "\" not found");
+}
+
+}  // namespace konductor::kube

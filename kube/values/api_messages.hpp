@@ -1,0 +1,54 @@
+#pragma once
+
+#include "kube/values/error.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+/// The only code that matches the API server's English. metav1.Status has no fields for these facts.
+namespace konductor::kube {
+
+/// Returns the cause of a failed request, from its code and from metav1.Status.message.
+ErrorCause cause_of_message(Errc code, std::string_view message);
+
+/// A permission that RBAC has refused.
+struct MissingRight {
+  std::string user;
+  std::string verb;
+  std::string resource;  // with its subresource: "widgets/status"
+  std::string group;     // empty: the core group
+  std::string ns;        // empty: in the whole cluster
+};
+
+/// Returns nothing for other causes, and for names that no RBAC rule can have. The result is safe to put into YAML and
+/// commands. forbiddenMessage() in k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go builds the
+/// message.
+std::optional<MissingRight> missing_right(const ErrorCause& cause);
+/// Returns the end of an error's sentence that says which role to ask for. It is empty unless RBAC has refused.
+std::string role_advice(std::string_view message);
+
+/// The parts of the message after an admission policy or webhook has denied a request.
+struct AdmissionDenial {
+  std::string_view by;       // names the policy and its binding, or the webhook
+  std::string_view message;  // the policy's or webhook's own
+};
+std::optional<AdmissionDenial> admission_denial(std::string_view message);
+
+/// Removes the object that a strict server may quote before it names the unknown field.
+std::string_view without_quoted_object(std::string_view message);
+
+/// Returns whether validation has failed and names this field, such as "metadata.uid".
+bool is_about_field(const Error& error, std::string_view path);
+bool lacks_required_field(const Error& error, std::string_view path);
+/// Returns whether strict validation has refused a field whose path begins with `prefix`.
+bool has_unknown_field(const Error& error, std::string_view prefix = {});
+/// Returns whether a ResourceQuota allows no more objects of `resource`, given as PLURAL.GROUP.
+bool exceeds_object_quota(const Error& error, std::string_view resource);
+
+// These read the reason for a refused Pod, as an Event quotes it.
+bool is_about_security_context_constraints(std::string_view message);  // OpenShift
+bool forbids_node_name(std::string_view message);
+bool lacks_service_account(std::string_view message, std::string_view name);
+
+}  // namespace konductor::kube
