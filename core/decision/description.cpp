@@ -117,7 +117,7 @@ Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, 
   }
   std::vector<ClaimFacts> shown;
   for (const Claim* claim : claims.value_or(AllClaims{})) shown.push_back(stored_facts(*claim));
-  const json* stored = kube::member(*primitive.object, "status");
+  const json* stored = kube::find_field(*primitive.object, "status");
   const std::string status = stored == nullptr ? "{}" : stored->dump(-1, ' ', false, json::error_handler_t::replace);
   FactsQuestion question{observation_of(primitive, now), claims.has_value(), status};
   question.primitive.claims = shown;

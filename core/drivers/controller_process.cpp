@@ -121,13 +121,13 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
     } else {
       spdlog::info("{}{}", leading ? "leading" : "not leading", other_leads ? ": " + holder + " leads" : "");
     }
-    nudge();
+    on_leadership_change();
   };
   elector_ = std::make_unique<kube::ElectorDriver>(context_.get_executor(), *election_client_, settings, on_change);
   asio::co_spawn(context_, elector_->run(), [this](const std::exception_ptr& exception) {
     if (stopping_) return finish();
     // Without the election this process would never lead again. So it ends, and Kubernetes starts it again.
-    kube::end_loop_by(exception);
+    kube::rethrow_if_failed(exception);
   });
 }
 
@@ -157,7 +157,7 @@ void ControllerProcess::on_restore(kube::Restore restore) {
     spdlog::log(restore == kube::Restore::proven ? spdlog::level::err : spdlog::level::warn, "{}", restore_problem());
   }
   if (restore == kube::Restore::acknowledged) asio::post(context_, [this] { shut_down(); });
-  nudge();
+  on_leadership_change();
 }
 
 std::string ControllerProcess::restore_problem() const {
@@ -192,19 +192,19 @@ std::vector<std::string> ControllerProcess::connection_problems() const {
   return problems;
 }
 
-kube::ProbeAnswer ControllerProcess::answer(std::string_view path) const {
+kube::ProbeResponse ControllerProcess::answer(std::string_view path) const {
   if (path == "/healthz") return {200, "ok\n"};
   if (path == "/readyz") {
     const auto why = why_not_ready();
-    return why.empty() ? kube::ProbeAnswer{200, "ok\n"} : kube::ProbeAnswer{503, why};
+    return why.empty() ? kube::ProbeResponse{200, "ok\n"} : kube::ProbeResponse{503, why};
   }
   if (path != "/metrics") return {404, "not found: use /healthz, /readyz or /metrics\n"};
   std::string text = metrics();
-  append_head(text, "konductor_log_dropped_lines_total", "counter",
-              "Lines of the log that were dropped, because its reader was too slow");
+  append_metric_header(text, "konductor_log_dropped_lines_total", "counter",
+                       "Lines of the log that were dropped, because its reader was too slow");
   text += "konductor_log_dropped_lines_total " + std::to_string(dropped_log_lines()) + "\n";
-  append_head(text, "konductor_etcd_restored", "gauge",
-              "1 if this process has stopped, because etcd was restored from a backup");
+  append_metric_header(text, "konductor_etcd_restored", "gauge",
+                       "1 if this process has stopped, because etcd was restored from a backup");
   text += fmt::format("konductor_etcd_restored {:d}\n", restore_ == kube::Restore::proven);
   return {200, std::move(text), "text/plain; version=0.0.4; charset=utf-8"};
 }

@@ -56,7 +56,7 @@ class ControllerProcess {
   /// Ends everything that start() has started. may_lead() already returns false.
   virtual void stop() = 0;
   /// Called when may_lead() may have changed its answer.
-  virtual void nudge() = 0;
+  virtual void on_leadership_change() = 0;
   /// Returns the body of /readyz if the process is not ready. Empty: it is ready.
   [[nodiscard]] virtual std::string why_not_ready() const = 0;
   /// Returns the body of /metrics, in Prometheus' text exposition format 0.0.4.
@@ -84,7 +84,7 @@ class ControllerProcess {
   boost::asio::awaitable<void> compare_versions();
   void on_restore(kube::Restore restore);
   [[nodiscard]] std::string restore_problem() const;
-  [[nodiscard]] kube::ProbeAnswer answer(std::string_view path) const;
+  [[nodiscard]] kube::ProbeResponse answer(std::string_view path) const;
   void shut_down();
   void finish();
 

@@ -17,14 +17,15 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-void append_head(std::string& out, std::string_view name, std::string_view type, std::string_view help) {
+void append_metric_header(std::string& out, std::string_view name, std::string_view type, std::string_view help) {
   out.append("# HELP ").append(name).append(" ").append(help).append("\n");
   out.append("# TYPE ").append(name).append(" ").append(type).append("\n");
 }
 
 void append_throttled(std::string& out, std::uint64_t total, const std::map<std::string, std::uint64_t>& by_kind) {
-  append_head(out, "konductor_throttled_total", "counter",
-              "Requests that were answered with 429; kind is empty for lists, watches, the election and workloads");
+  append_metric_header(
+      out, "konductor_throttled_total", "counter",
+      "Requests that were answered with 429; kind is empty for lists, watches, the election and workloads");
   const auto add = [&out](std::string_view kind, std::uint64_t count) {
     out += "konductor_throttled_total{kind=\"" + escaped(kind) + "\"} " + std::to_string(count) + "\n";
   };

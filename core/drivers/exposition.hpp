@@ -13,7 +13,7 @@ namespace konductor::core {
 
 /// Appends the lines HELP and TYPE, which come before the series of a metric. `help` must contain no backslash and no
 /// line break.
-void append_head(std::string& out, std::string_view name, std::string_view type, std::string_view help);
+void append_metric_header(std::string& out, std::string_view name, std::string_view type, std::string_view help);
 
 /// Appends konductor_throttled_total. `total` counts all 429s of the process, and includes those of `by_kind`. The rest
 /// gets the series with an empty `kind`.

@@ -74,7 +74,7 @@ void ObservedWatches::start(const WatchTarget& target) {
   drivers_.emplace(target, driver);
   // The driver lives until its coroutine is over, which is a moment after stop().
   asio::co_spawn(executor_, driver->run(),
-                 [driver](const std::exception_ptr& exception) { kube::end_loop_by(exception); });
+                 [driver](const std::exception_ptr& exception) { kube::rethrow_if_failed(exception); });
 }
 
 void ObservedWatches::stop() {
@@ -92,7 +92,7 @@ asio::awaitable<void> ObservedWatches::find_types() {
     timer_.expires_after(pause);
     const auto waiting = asio::as_tuple(asio::use_awaitable);
     co_await timer_.async_wait(waiting);
-    pause = std::min({2 * pause, last_pause, pace_.retry_most});
+    pause = std::min({2 * pause, last_pause, pace_.retry_max});
   }
   asking_ = false;
 }

@@ -24,7 +24,7 @@ class ObservedWatches {
     std::function<void(const Result<ObservedView::Types>&)> on_types;
   };
 
-  /// Each watch takes its `retry_most` and `poll_every` from `pace`. `retry_most` also limits the time between two
+  /// Each watch takes its `retry_max` and `poll_every` from `pace`. `retry_max` also limits the time between two
   /// requests for a type that is missing.
   ObservedWatches(boost::asio::any_io_executor executor, kube::KubeClient& client, Consumer consumer,
                   kube::WatchSettings pace = {});

@@ -8,7 +8,7 @@
 
 namespace konductor::core {
 
-boost::asio::awaitable<bool> wait_for_turn(kube::Pacer& pacer) {
+boost::asio::awaitable<bool> wait_for_pacer(kube::Pacer& pacer) {
   const auto now = kube::mono_now();
   const auto at = pacer.reserve(now);
   if (at <= now) co_return false;

@@ -4,7 +4,7 @@
 
 namespace konductor::core {
 
-void WatchTrouble::see(const kube::ViewEvent& event) {
+void WatchHealth::see(const kube::ViewEvent& event) {
   using Kind = kube::ViewEvent::Kind;
   // The first pages of a list are no recovery yet, because a later one may fail again.
   const bool is_current = event.kind == Kind::synced || event.kind == Kind::progress;

@@ -7,7 +7,7 @@
 namespace konductor::core {
 
 /// Remembers why a watch fails, for the probes. Logs each new failure and its end once.
-class WatchTrouble {
+class WatchHealth {
  public:
   void see(const kube::ViewEvent& event);
   /// Returns why the watch fails. Empty if it works.

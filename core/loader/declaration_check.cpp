@@ -21,13 +21,13 @@ std::string item(const char* list, std::size_t index, const char* member) {
 }
 
 std::string why_not_names(const Names& names, const std::string& member) {
-  if (!kube::is_kind_word(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
+  if (!kube::is_kind_name(names.kind)) return member + ".kind: \"" + names.kind + "\" is not a CamelCase word";
   for (const auto& [which, word] : {std::pair{"plural", names.plural}, std::pair{"singular", names.singular}}) {
-    if (!kube::is_resource_word(word)) {
+    if (!kube::is_resource_name(word)) {
       return member + "." + which + ": \"" + word + "\" is not a lower-case DNS label that starts with a letter";
     }
   }
-  if (!names.short_name.empty() && !kube::is_resource_word(names.short_name)) {
+  if (!names.short_name.empty() && !kube::is_resource_name(names.short_name)) {
     return member + ".short_name: \"" + names.short_name + "\" is not a lower-case DNS label that starts with a letter";
   }
   return {};
@@ -36,10 +36,10 @@ std::string why_not_names(const Names& names, const std::string& member) {
 std::string why_not_claim_names(const KindDeclaration& kind) {
   if (kind.mode != Mode::observed) {
     if (auto why = why_not_names(kind.claim, "claim"); !why.empty()) return why;
-    if (!kube::is_member_name(kind.primitive_field)) {
+    if (!kube::is_field_name(kind.primitive_field)) {
       return "primitive_field: \"" + kind.primitive_field + "\" is not a camelCase member name";
     }
-    if (!kind.units_field.empty() && !kube::is_member_name(kind.units_field)) {
+    if (!kind.units_field.empty() && !kube::is_field_name(kind.units_field)) {
       return "units_field: \"" + kind.units_field + "\" is not a camelCase member name";
     }
     static constexpr std::array host_names = {"pod",      "holder",      "ttl",       "namespace",
@@ -71,8 +71,8 @@ std::string why_not_wait(const KindDeclaration& kind) {
   const auto no_word = [](const char* member, const std::string& phase) {
     return std::string("wait.") + member + ": \"" + phase + "\" is not a CamelCase word";
   };
-  if (!kube::is_reason_word(wait.open_phase)) return no_word("open_phase", wait.open_phase);
-  if (!wait.failed_phase.empty() && !kube::is_reason_word(wait.failed_phase))
+  if (!kube::is_reason_name(wait.open_phase)) return no_word("open_phase", wait.open_phase);
+  if (!wait.failed_phase.empty() && !kube::is_reason_name(wait.failed_phase))
     return no_word("failed_phase", wait.failed_phase);
   if (wait.open_phase == wait.failed_phase) return "wait.failed_phase: is the same as open_phase";
   if (given != 0 && given != std::ssize(rounds))
@@ -175,7 +175,7 @@ std::string why_not_flags(const CommandDeclaration& command) {
   std::set<std::string> seen;
   for (std::size_t i = 0; i < command.flags.size(); ++i) {
     const auto& flag = command.flags[i];
-    if (!kube::is_command_word(flag.name))
+    if (!kube::is_command_name(flag.name))
       return item("flags", i, "name") + "\"" + flag.name + "\" is not a lower-case word";
     if (is_host_flag(command.action, flag.name))
       return item("flags", i, "name") + "--" + flag.name + " is reserved by the host";
@@ -198,7 +198,7 @@ std::string why_not_commands(const KindDeclaration& kind) {
   std::set<std::string> verbs;
   for (const auto& command : kind.commands) {
     const std::string where = "command \"" + command.verb + "\": ";
-    if (!kube::is_command_word(command.verb)) return where + "the verb is not a lower-case word";
+    if (!kube::is_command_name(command.verb)) return where + "the verb is not a lower-case word";
     if (!verbs.insert(command.verb).second) return where + "the verb is declared twice";
     if (command.summary.empty() || command.summary.find('\n') != std::string::npos) {
       return where + "the summary must be one line";
@@ -225,7 +225,7 @@ std::string why_not_for_job(const KindDeclaration& kind) {
   if (word.empty()) return {};
   if (kind.mode != Mode::observed || kind.wait.open_phase.empty())
     return "for_job: is for kinds without claims (KONDUCTOR_MODE_OBSERVED) that declare `wait`";
-  if (!kube::is_command_word(word)) return "for_job.word: \"" + word + "\" is not a lower-case word";
+  if (!kube::is_command_name(word)) return "for_job.word: \"" + word + "\" is not a lower-case word";
   if (is_reserved_word(word)) return "for_job.word: \"" + word + "\" is reserved by the host";
   if (list_field.empty() || item_field.empty() || job_field.empty())
     return "for_job: list_field, item_field or job_field is missing";

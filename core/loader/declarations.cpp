@@ -368,7 +368,7 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
   PluginDeclaration plugin{
       reader.text(from.name, "name"), reader.text(from.version, "version"), from.abi_major, from.min_host_minor, {}};
   const std::string who = "plugin " + (plugin.name.empty() ? "without a name" : plugin.name);
-  if (!kube::is_resource_word(plugin.name)) reader.fail("name: is not a lower-case DNS label");
+  if (!kube::is_resource_name(plugin.name)) reader.fail("name: is not a lower-case DNS label");
   if (!kube::is_semantic_version(plugin.version))
     reader.fail("version: \"" + plugin.version + "\" is not of the form 1.2.3");
   if (from.kind_count == 0) reader.fail("kinds: there are none");

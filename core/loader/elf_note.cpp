@@ -79,7 +79,7 @@ Result<PluginNote> read_descriptor(Bytes descriptor) {
   const auto name = fixed_text(note->name);
   const auto version = fixed_text(note->version);
   if (!name || !version) return refused("has a Konductor note whose strings do not end");
-  if (!kube::is_resource_word(*name))
+  if (!kube::is_resource_name(*name))
     return refused("has a Konductor note whose plugin name is not a lower-case DNS label");
   if (!kube::is_semantic_version(*version))
     return refused("has a Konductor note whose plugin version is not of the form 1.2.3");

@@ -143,7 +143,7 @@ std::vector<PluginDirectory> plugin_folders(std::span<const std::string> flags, 
 
 std::optional<PluginRegistry> load_plugin_of(const std::string& kind, std::span<const PluginDirectory> folders,
                                              const MonoClock& clock) {
-  if (folders.size() != 1 || !kube::is_resource_word(kind)) return std::nullopt;
+  if (folders.size() != 1 || !kube::is_resource_name(kind)) return std::nullopt;
   auto plugin = load_plugin(folders.front().path / (kind + ".so"), folders.front(), clock);
   if (!plugin) return std::nullopt;
   // A kind of another group may have to yield its name to a plugin that is not loaded here.

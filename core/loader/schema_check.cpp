@@ -22,7 +22,7 @@ std::string why_not_property(const std::string& path, const json& schema);
 std::string why_not_properties(const std::string& path, const json& properties) {
   if (!properties.is_object()) return path + ": properties is not an object";
   for (const auto& [name, schema] : properties.items()) {
-    if (!kube::is_member_name(name)) return path + "." + name + ": the name must be camelCase letters and digits";
+    if (!kube::is_field_name(name)) return path + "." + name + ": the name must be camelCase letters and digits";
     if (auto why = why_not_property(path + "." + name, schema); !why.empty()) return why;
   }
   return {};

@@ -135,7 +135,7 @@ std::string Sink::take_sentence(konductor_str text, std::string_view what) {
 std::string Sink::take_reason_word(konductor_str text, bool required, std::string_view what) {
   auto word = take_words(text, max_word + 1, what);
   if (word.empty() && !required) return word;
-  if (word.size() > max_word || !kube::is_reason_word(word)) {
+  if (word.size() > max_word || !kube::is_reason_name(word)) {
     fail(std::string(what) + " is not a CamelCase word of at most " + std::to_string(max_word) + " characters");
   }
   return word;

@@ -47,7 +47,7 @@ void replace_enum_by_pattern(json& schema) {
 
 void replace_bare_enums(json& schema) {
   const auto loses_quotes = [](const json& value) { return value == "=" || value == "<<"; };
-  const json* values = kube::member(schema, "enum");
+  const json* values = kube::find_field(schema, "enum");
   if (values != nullptr && kube::text_at(schema, "type") == "string" && !schema.contains("pattern") &&
       std::ranges::any_of(*values, loses_quotes))
     replace_enum_by_pattern(schema);

@@ -32,7 +32,7 @@ ListedOption listed_option(const std::string& word, const KindDeclaration& kind)
     if (!is_field && flag.name == typed.name && (!chooses || value.value_or("true") == "true"))
       option.field = {member_at(flag.path), chooses ? std::optional(flag.name) : value};
     if (!is_flag && member_at(flag.path) == typed.name &&
-        (!chooses || kube::is_same_word(flag.name, value.value_or(""))))
+        (!chooses || kube::is_same_name(flag.name, value.value_or(""))))
       option.flag = {flag.name, chooses ? std::nullopt : value};
   }
   return option;

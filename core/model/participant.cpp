@@ -31,7 +31,7 @@ bool is_index(const std::string& text) {
 std::string index_of(const json& pod) {
   for (const char* where : {"metadata.labels", "metadata.annotations"}) {
     const json* all = kube::find_path(pod, where);
-    const json* index = all == nullptr ? nullptr : kube::member(*all, index_key);
+    const json* index = all == nullptr ? nullptr : kube::find_field(*all, index_key);
     if (index == nullptr || !index->is_string()) continue;
     const auto& text = index->get_ref<const std::string&>();
     if (is_index(text)) return text;

@@ -45,7 +45,7 @@ kube::Request list_our_crds() {
 
 PluginOrigins origins_in(const nlohmann::json& crds) {
   PluginOrigins origins;
-  const auto* items = kube::member(crds, "items");
+  const auto* items = kube::find_field(crds, "items");
   if (items == nullptr) return origins;
   for (const auto& crd : *items)
     if (kube::annotation_at(crd, claims_of_annotation).empty())

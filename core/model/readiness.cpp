@@ -79,7 +79,7 @@ std::string withheld_message(kube::WallTime until) {
 }
 
 std::string shown_phase(const json& primitive, const KindDeclaration& kind) {
-  const json* status = kube::member(primitive, "status");
+  const json* status = kube::find_field(primitive, "status");
   const std::string word = status == nullptr ? std::string{} : kube::text_at(*status, not_ready_field);
   return word.empty() || kind.own_not_ready ? kube::text_at(primitive, "status.phase") : word;
 }

@@ -14,7 +14,7 @@ namespace {
 using nlohmann::json;
 
 const json* keyword_of(const json* schema, std::string_view keyword) {
-  return schema == nullptr ? nullptr : kube::member(*schema, keyword);
+  return schema == nullptr ? nullptr : kube::find_field(*schema, keyword);
 }
 
 /// Returns null if the schema does not describe this member of an object.
@@ -35,7 +35,7 @@ json with_defaults(json value, const json* schema) {
   if (!value.is_object()) return value;
   if (const json* properties = keyword_of(schema, "properties")) {
     for (const auto& [name, property] : properties->items())
-      if (const json* usual = kube::member(property, "default")) value.emplace(name, *usual);
+      if (const json* usual = kube::find_field(property, "default")) value.emplace(name, *usual);
   }
   for (const auto& [name, member] : value.items()) member = with_defaults(member, schema_of_member(schema, name));
   return value;
@@ -45,7 +45,7 @@ json with_defaults(json value, const json* schema) {
 bool is_in_use(const std::string& name, const json& value, const json* served, CrdRead read) {
   const json* schema = schema_of_member(served, name);
   if (schema == nullptr) return read == CrdRead::before_object || takes_any_member(served);
-  const json* usual = kube::member(*schema, "default");
+  const json* usual = kube::find_field(*schema, "default");
   return usual == nullptr ? !value.is_null() : value != with_defaults(*usual, schema);
 }
 
@@ -61,12 +61,12 @@ std::string unknown_below(const json& value, const json& known, const json* serv
       }
     }
   } else if (value.is_array()) {
-    const json* schema = kube::member(known, "items");
+    const json* schema = kube::find_field(known, "items");
     for (std::size_t i = 0; schema != nullptr && i < value.size(); ++i) {
       const auto rest = unknown_below(value[i], *schema, keyword_of(served, "items"), read);
       if (!rest.empty()) return fmt::format("[{}]{}", i, rest);
     }
-  } else if (const json* choices = kube::member(known, "enum"); choices != nullptr && !value.is_null()) {
+  } else if (const json* choices = kube::find_field(known, "enum"); choices != nullptr && !value.is_null()) {
     if (std::count(choices->begin(), choices->end(), value) == 0) return ": " + value.dump();
   }
   return {};

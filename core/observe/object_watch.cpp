@@ -132,7 +132,7 @@ KeptObject ObjectWatch::reduce(const json& whole) {
   const json secret = is_secrets(target_.resource) ? without_secret_values(whole) : json();
   const json& object = secret.is_null() ? whole : secret;
   KeptObject kept{kube::text_at(object, "metadata.uid"), {}};
-  const json* status = kube::member(object, "status");
+  const json* status = kube::find_field(object, "status");
   kept.has_status = status != nullptr && !status->empty();
   std::size_t bytes = 0;
   for (const auto& [name, path] : fields_) {

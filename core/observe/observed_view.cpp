@@ -37,7 +37,7 @@ std::string shown(const KeptObject& object, const FieldNames& fields) {
 std::string why_cut(const KeptObject& object, const FieldNames& fields) {
   const auto cut = std::ranges::find_first_of(object.cut, fields);
   if (cut == object.cut.end()) return {};
-  return *cut + " matches more than " + std::to_string(kube::JsonPath::most_matches) +
+  return *cut + " matches more than " + std::to_string(kube::JsonPath::max_matches) +
          " values or 1 MiB: write a more exact path";
 }
 

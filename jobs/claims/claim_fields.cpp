@@ -44,7 +44,7 @@ Result<std::string> value_for(const Settable& field, std::string_view text, cons
   for (const auto& choice : *field.choices)
     if (kube::in_lower_case(choice) == kube::in_lower_case(text)) return choice;
   for (const auto& choice : *field.choices)
-    if (kube::is_same_word(choice, text)) return choice;
+    if (kube::is_same_name(choice, text)) return choice;
   return Error{Errc::invalid, fmt::format("is {}: write {}", kube::quoted(text), joined(*field.choices, " or "))};
 }
 

@@ -93,7 +93,7 @@ std::optional<KeptClaim> parse_kept_claim(const json& object, const core::KindDe
                                           std::span<const WorkloadType> types) {
   auto claim = core::parse_claim(object, kind);
   const json* labels = kube::find_path(object, "metadata.labels");
-  const json* uid = labels == nullptr ? nullptr : kube::member(*labels, uid_label_of(types.front()));
+  const json* uid = labels == nullptr ? nullptr : kube::find_field(*labels, uid_label_of(types.front()));
   if (!claim || uid == nullptr || !uid->is_string()) return std::nullopt;
   // Only controllers may create claims that last until they are released, or that name a Pod which does not run.
   if (kind.offers_lifetime() && claim->spec.lifetime != lifetime_for(types.front())) return std::nullopt;

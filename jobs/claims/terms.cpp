@@ -14,7 +14,7 @@ namespace {
 // These read one annotation, whose value `word` is in lower case. They return what to write instead, or an empty text.
 
 std::string read_timeout(const std::string& word, std::optional<kube::Duration>& into) {
-  const auto timeout = kube::parse_typed_duration(word);
+  const auto timeout = kube::parse_duration_with_days(word);
   if (!timeout || timeout->count() <= 0) return "write a duration such as 90m, 6h or 2d";
   into = *timeout;
   return {};

@@ -222,7 +222,7 @@ void JobMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
 void JobMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answer, Now now) {
   const auto call = outbox_.finish(id);
   if (!call) return;
-  auto object = kube::read_answer(answer, call->doing);
+  auto object = kube::parse_response(answer, call->doing);
   if (call->lane == Call::Lane::event) {
     if (!object) reporter_.log_warning(object.error().detail);
     return;
@@ -242,12 +242,11 @@ void JobMachine::on_failure(const Call& call, const Error& error, Now now) {
   // The object has changed, and the watch will show how. Normally nobody needs to hear of that.
   const bool is_old = error.code == Errc::conflict || error.code == Errc::already_exists;
   if (is_old) {
-    retry.ask_again(settings_.retry_first, now.mono);
+    retry.poll_later(settings_.retry_first, now.mono);
   } else {
     // An API server that is starting denies requests for a moment, so the first pauses are short.
     const bool may_pass = error.code == Errc::forbidden || error.code == Errc::unauthorized;
-    retry.fail(may_pass ? Error{Errc::unavailable, {}} : error, {settings_.retry_first, settings_.retry_most},
-               now.mono);
+    retry.fail(may_pass ? Error{Errc::unavailable, {}} : error, {settings_.retry_first, settings_.retry_max}, now.mono);
     // Admission that refuses the start often refuses each write of the Job. People have been told of it.
     if (is_refused_write(error) && starts_.has_withdrawn(call.job)) return;
     reporter_.log_warning(error.detail);

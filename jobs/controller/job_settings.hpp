@@ -28,7 +28,7 @@ struct JobSettings {
   kube::Duration watch_lag = std::chrono::milliseconds{500};
   kube::Duration warn_after = std::chrono::seconds{30};  // of a name that does not exist, or a silent operator
   kube::Duration retry_first = std::chrono::milliseconds{100};
-  kube::Duration retry_most = std::chrono::seconds{30};
+  kube::Duration retry_max = std::chrono::seconds{30};
 };
 
 }  // namespace konductor::jobs

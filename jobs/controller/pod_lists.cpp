@@ -34,13 +34,13 @@ const WorkloadType* type_in_nested_list(const KeptClaim& claim, std::size_t inde
 kube::Request list_members(const KeptClaim& claim, const kube::PagedList& pages) {
   kube::ListOptions options;
   options.label_selector = widest_selector(claim);
-  pages.ask_for_next(options);
+  pages.set_next_page(options);
   return kube::list(claim.type->pods.through->resource, claim.claim.metadata.name.ns, options);
 }
 
 Members with_page(Members members, const KeptClaim& claim, const nlohmann::json& page) {
   const auto& pods = claim.type->pods;
-  const auto* items = kube::member(page, "items");
+  const auto* items = kube::find_field(page, "items");
   if (items == nullptr || !items->is_array()) return {.may_create_pods = true, .others = {}};
   for (const auto& item : *items) {
     const auto member = parse_job(item, *pods.through);
@@ -76,7 +76,7 @@ kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube:
   const auto& ns = claim.claim.metadata.name.ns;
   kube::ListOptions options;
   options.label_selector = fmt::format("{}={}", run_label, claim.job_uid);
-  pages.ask_for_next(options);
+  pages.set_next_page(options);
   const auto* type = type_in_nested_list(claim, index);
   return type == nullptr ? core::list_running_pod(ns, options.label_selector) : kube::list(type->resource, ns, options);
 }
@@ -84,7 +84,7 @@ kube::Request list_nested(const KeptClaim& claim, std::size_t index, const kube:
 bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohmann::json& list) {
   const auto* type = type_in_nested_list(claim, index);
   if (type == nullptr) return !core::shows_running_pod(list);
-  const auto* items = kube::member(list, "items");
+  const auto* items = kube::find_field(list, "items");
   return items != nullptr && items->is_array() && std::ranges::all_of(*items, [type](const nlohmann::json& item) {
            const auto one = parse_job(item, *type);
            return one && (one->is_over() || one->suspended);

@@ -46,7 +46,7 @@ Step withdraw(const std::vector<KeptClaim>& claims, const std::set<std::string>&
 bool is_refused_write(const Error& error) {
   // An API server that is starting denies permissions for a moment. A webhook can answer with any status.
   const ErrorReason reason = error.cause.reason;
-  return error.code == Errc::invalid || (error.code == Errc::forbidden && !kube::is_missing_right(error)) ||
+  return error.code == Errc::invalid || (error.code == Errc::forbidden && !kube::is_missing_permission(error)) ||
          reason == ErrorReason::denied_by_webhook || reason == ErrorReason::webhook_unreachable ||
          reason == ErrorReason::webhook_without_dry_run;
 }
@@ -106,7 +106,7 @@ bool StartCheck::note_outage(PerJob& state, const Error& error, kube::MonoTime n
   }
   if (!state.outage) state.outage = Outage{now + outage_grace, error.detail};
   state.outage->last = now;
-  state.outage->retry.fail({Errc::unavailable, {}}, {use_.settings.retry_first, use_.settings.retry_most}, now);
+  state.outage->retry.fail({Errc::unavailable, {}}, {use_.settings.retry_first, use_.settings.retry_max}, now);
   return now < state.outage->end;
 }
 
@@ -156,7 +156,7 @@ void StartCheck::on_refused_start(const std::string& key, const Error& error, ku
   note_refusal(state, error.detail, now);
   Refusals& refusals = state.refusals;
   ++refusals.unforeseen;
-  refusals.ask_at = now + std::clamp(now - refusals.first, use_.settings.retry_most, longest_withdrawal);
+  refusals.ask_at = now + std::clamp(now - refusals.first, use_.settings.retry_max, longest_withdrawal);
 }
 
 void StartCheck::note_refusal(PerJob& state, std::string words, kube::MonoTime now) const {
@@ -166,7 +166,7 @@ void StartCheck::note_refusal(PerJob& state, std::string words, kube::MonoTime n
   // Words that differ each time, as by the id of a request, would keep an alert from firing.
   if (refusals.retry.failures == 0 || words == refusals.last_words) refusals.quoted_words = words;
   refusals.last_words = std::move(words);
-  refusals.retry.fail({Errc::unavailable, {}}, {use_.settings.retry_first, use_.settings.retry_most}, now);
+  refusals.retry.fail({Errc::unavailable, {}}, {use_.settings.retry_first, use_.settings.retry_max}, now);
 }
 
 /// Answers come in any order, but Jobs must ask in the order of their dry runs. Returns whether this Job has to wait.

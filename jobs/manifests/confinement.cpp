@@ -51,7 +51,7 @@ std::string_view flaw_of_policy(const json& policy) {
   if (kube::text_at(policy, "spec.failurePolicy") != "Fail") return "lacks spec.failurePolicy: Fail";
   if (!value_at(policy, "spec.paramKind").empty()) return "depends on a parameter";
   if (value_at(policy, "spec.matchConditions").size() != 1) return "has other spec.matchConditions than the user name";
-  const json* checksum = kube::member(value_at(policy, "metadata.annotations"), checksum_annotation);
+  const json* checksum = kube::find_field(value_at(policy, "metadata.annotations"), checksum_annotation);
   if (checksum == nullptr || *checksum != checksum_of_rules(policy)) return "has rules that were edited";
   return {};
 }
@@ -76,9 +76,9 @@ Confinement unconfined(const std::string& cause, std::string_view cure) {
 Confinement confinement_of(const ConfinementAnswers& answers) {
   const auto the_policy = fmt::format("the ValidatingAdmissionPolicy {}", pods_name);
   const auto the_binding = fmt::format("the ValidatingAdmissionPolicyBinding {}", pods_name);
-  const auto review = kube::read_answer(answers.user, "create a SelfSubjectReview");
-  const auto policy = kube::read_answer(answers.policy, "get " + the_policy);
-  const auto binding = kube::read_answer(answers.binding, "get " + the_binding);
+  const auto review = kube::parse_response(answers.user, "create a SelfSubjectReview");
+  const auto policy = kube::parse_response(answers.policy, "get " + the_policy);
+  const auto binding = kube::parse_response(answers.binding, "get " + the_binding);
   for (const auto* answer : {&review, &policy, &binding}) {
     if (answer->has_value()) continue;
     const Error error = answer->error();

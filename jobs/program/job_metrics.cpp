@@ -36,7 +36,7 @@ void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers
   }
   const auto add = [&](std::string_view word, std::string_view help, const std::map<std::string, std::int64_t>& all) {
     const auto name = fmt::format("konductor_{}_{}", type.program(), word);
-    core::append_head(out, name, "gauge", help);
+    core::append_metric_header(out, name, "gauge", help);
     for (const auto& [labels, value] : all) out += fmt::format("{}{{{}}} {}\n", name, labels, value);
   };
   add("blocked", fmt::format("{}s that wait until somebody corrects the named object", type.noun()), blocked);
@@ -60,7 +60,7 @@ std::string render(const WorkloadType& type, const JobNumbers& numbers, bool lea
   std::string out;
   const auto add = [&](std::string_view word, std::string_view help, std::size_t value) {
     const auto name = fmt::format("konductor_{}_{}", type.program(), word);
-    core::append_head(out, name, "gauge", help);
+    core::append_metric_header(out, name, "gauge", help);
     out.append(name).append(" ").append(std::to_string(value)).append("\n");
   };
   add("waiting",

@@ -132,7 +132,7 @@ void JobRunner::pump() {
 }
 
 asio::awaitable<void> JobRunner::send(Outgoing outgoing) {
-  co_await core::wait_for_turn(pacer_);
+  co_await core::wait_for_pacer(pacer_);
   // Each write names the state that it was decided on. So it does no harm if another replica leads by now.
   const auto answer = co_await client_.send(outgoing.request, answer_deadline);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,

@@ -30,7 +30,7 @@ class JobRunner {
   /// Starts the watches.
   void start();
   /// Call this when may_lead() may have changed its answer.
-  void nudge() { schedule(); }
+  void on_leadership_change() { schedule(); }
   void stop();
 
   [[nodiscard]] const JobMachine& machine() const { return machine_; }
@@ -39,7 +39,7 @@ class JobRunner {
 
  private:
   struct Watch {
-    core::WatchTrouble trouble;
+    core::WatchHealth trouble;
     bool is_optional = false;            // most Jobs do not need it. So its failures are no problem
     const WorkloadType* type = nullptr;  // null: it watches no workloads
     std::unique_ptr<kube::WatchDriver> driver;

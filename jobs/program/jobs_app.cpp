@@ -62,7 +62,7 @@ class JobsApp final : public core::ControllerProcess {
     if (confinement_) confinement_->stop();
     runner_->stop();
   }
-  void nudge() override { runner_->nudge(); }
+  void on_leadership_change() override { runner_->on_leadership_change(); }
 
   [[nodiscard]] std::string why_not_ready() const override {
     if (confinement_ && !confinement_->problem().empty()) return confinement_->problem() + "\n";

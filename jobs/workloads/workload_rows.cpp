@@ -79,7 +79,7 @@ struct Form {
   const char* name;
 };
 constexpr Form any_text{kube::is_text, "a text"};
-constexpr Form a_kind{kube::is_kind_word, "a kind such as Workflow"};
+constexpr Form a_kind{kube::is_kind_name, "a kind such as Workflow"};
 constexpr Form a_path{kube::is_dotted_path, "a path such as spec.suspend"};
 constexpr Form a_label{is_label_key, "the key of a label"};
 constexpr Form a_label_value{is_label_value, "the value of a label"};
@@ -173,8 +173,8 @@ kube::Resource read_resource(const Place& place) {
   std::istringstream parts(text);
   kube::Resource resource;
   std::getline(std::getline(std::getline(parts, resource.group, '/'), resource.version, '/'), resource.plural, '\0');
-  if (!kube::is_dns_name(resource.group) || !kube::is_resource_word(resource.version) ||
-      !kube::is_resource_word(resource.plural))
+  if (!kube::is_dns_name(resource.group) || !kube::is_resource_name(resource.version) ||
+      !kube::is_resource_name(resource.plural))
     place.refuse(fmt::format("is {}: write GROUP/VERSION/PLURAL in lower case", kube::quoted(text)));
   return resource;
 }

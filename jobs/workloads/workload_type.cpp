@@ -14,7 +14,7 @@ const nlohmann::json* subject_of(const nlohmann::json& object, const Sign& sign)
   if (sign.source == Sign::Source::field) return kube::find_path(object, sign.name);
   const bool is_label = sign.source == Sign::Source::label;
   const auto* owner = is_label ? kube::find_path(object, "metadata.labels") : kube::condition_of(object, sign.name);
-  return owner == nullptr ? nullptr : kube::member(*owner, is_label ? sign.name : "status");
+  return owner == nullptr ? nullptr : kube::find_field(*owner, is_label ? sign.name : "status");
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ void ClaimContext::assume_shorter_ttl() {
 }
 
 Result<nlohmann::json> ClaimContext::read(const Answered& event, Ask asked) {
-  Result<nlohmann::json> answer = kube::read_answer(event.answer, doing(asked, wish));
+  Result<nlohmann::json> answer = kube::parse_response(event.answer, doing(asked, wish));
   if (answer) {
     delay.reset();
     last_error.reset();

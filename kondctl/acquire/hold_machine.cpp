@@ -29,8 +29,8 @@ Duration bounded_request(Duration most, Duration ttl) {
 
 // Returns the settings with pauses that leave time for other attempts within the TTL.
 DialogueSettings with_short_pauses(DialogueSettings settings, Duration ttl) {
-  settings.retry_most = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{50}, settings.retry_most);
-  settings.retry_first = std::min(settings.retry_first, settings.retry_most);
+  settings.retry_max = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{50}, settings.retry_max);
+  settings.retry_first = std::min(settings.retry_first, settings.retry_max);
   return settings;
 }
 
@@ -93,7 +93,7 @@ void HoldMachine::on_event(const DialogueEvent& event) {
 }
 
 void HoldMachine::on_answer(const Answered& event) {
-  const auto read = [&](Ask ask) { return kube::read_answer(event.answer, doing(ask)); };
+  const auto read = [&](Ask ask) { return kube::parse_response(event.answer, doing(ask)); };
   if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Ask::renew), renewal->at);
   if (look_.take(event.id)) return on_look(read(Ask::refresh));
   const auto sent = release_.slot.take(event.id);

@@ -55,7 +55,7 @@ void HolderLookup::take(const Answered& event, ClaimContext& context, const core
   const core::KindDeclaration& kind = *context.wish.kind;
   Occupancy& found = context.occupancy;
   // RBAC may forbid the list, and the CRDs of 0.4.0 cannot select by identity. The message then names nobody.
-  if (auto answer = kube::read_answer(event.answer, doing(asked->ask, context.wish))) {
+  if (auto answer = kube::parse_response(event.answer, doing(asked->ask, context.wish))) {
     context.occupancy_read_at = context.now.mono;
     if (asked->ask == Ask::list) {
       found.holders = held_by_claims(*answer, kind, context.wish.primitive);

@@ -32,7 +32,7 @@ void PlaceInLine::clear() {
 
 bool PlaceInLine::take(const Answered& event, ClaimContext& context, const std::string& uid) {
   if (!slot_.take(event.id)) return false;
-  const Result<json> answer = kube::read_answer(event.answer, doing(Ask::list, context.wish));
+  const Result<json> answer = kube::parse_response(event.answer, doing(Ask::list, context.wish));
   // The user may not list claims, and so is not told the place in line.
   if (!answer && !is_retryable(answer.error().code)) return true;
   const json* items = answer ? kube::find_path(*answer, "items") : nullptr;

@@ -48,7 +48,7 @@ CheckLine check_try(const TriedClaim& tried) {
 CheckLine check_server(const Evidence& seen) {
   constexpr const char* check = "kubernetes";
   // Most clusters tell their version to anybody.
-  const auto refusal = seen.caller ? std::nullopt : kube::missing_right(seen.caller.error().cause);
+  const auto refusal = seen.caller ? std::nullopt : kube::missing_permission(seen.caller.error().cause);
   if (refusal && is_nobody(*refusal))
     return {check, Grade::failed, fmt::format("{} got no credentials that it accepts", seen.server),
             "log in, or get a token"};

@@ -35,7 +35,7 @@ const StatusWords& words_for(const CheckLine& line) {
 
 CheckLine line_for_error(const std::string& name, const Error& error) {
   if (error.code != Errc::forbidden) return {name, Grade::failed, error.detail, fix_for_connection};
-  const auto right = kube::missing_right(error.cause);
+  const auto right = kube::missing_permission(error.cause);
   return {name, Grade::not_checked,
           right ? fmt::format("you may not {} {}", right->verb, right->resource) : error.detail};
 }

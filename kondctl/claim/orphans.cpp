@@ -32,7 +32,7 @@ kube::Request list_marked_claims(const ClaimWish& wish) {
 std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimWish& wish,
                                     const std::function<bool(const std::string&)>& can_bind) {
   std::vector<core::Claim> orphans;
-  const nlohmann::json* items = kube::member(list, "items");
+  const nlohmann::json* items = kube::find_field(list, "items");
   if (items == nullptr || !wish.pod) return orphans;
   std::map<std::string, bool> is_free;
   for (const nlohmann::json& object : *items) {

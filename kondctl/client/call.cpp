@@ -92,8 +92,9 @@ void Call::on_signal(int number) {
 }
 
 void Call::spawn(boost::asio::awaitable<void> work) {
-  boost::asio::co_spawn(session_.io, std::move(work),
-                        [alive = host_->shared_from_this()](const std::exception_ptr& why) { kube::end_loop_by(why); });
+  boost::asio::co_spawn(
+      session_.io, std::move(work),
+      [alive = host_->shared_from_this()](const std::exception_ptr& why) { kube::rethrow_if_failed(why); });
 }
 
 void Call::end(ExitCode code, std::string warning) {

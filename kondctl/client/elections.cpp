@@ -30,7 +30,7 @@ boost::asio::awaitable<Result<nlohmann::json>> async_ask_once(Session& session, 
                                                               std::string doing) {
   constexpr kube::Duration patience = std::chrono::seconds{2};
   const auto answer = co_await session.client->send(request, patience);
-  co_return kube::read_answer(answer, doing);
+  co_return kube::parse_response(answer, doing);
 }
 
 Result<nlohmann::json> ask_once(Session& session, const kube::Request& request, const std::string& doing) {

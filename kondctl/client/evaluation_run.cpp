@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds longest_end{200};
 /// Pauses are short, because a user waits.
 kube::WatchSettings users_pace() {
   kube::WatchSettings pace;
-  pace.retry_most = std::chrono::seconds{2};
+  pace.retry_max = std::chrono::seconds{2};
   pace.poll_every = std::chrono::seconds{1};
   pace.lists_after_outage = true;
   return pace;

@@ -32,7 +32,7 @@ bool lists(const json& rule, const char* member, const std::string& text) {
   return std::ranges::find(rule[member], json(text)) != rule[member].end();
 }
 
-bool covers(const json& rules, const kube::MissingRight& right) {
+bool covers(const json& rules, const kube::MissingPermission& right) {
   return std::ranges::any_of(rules, [&right](const json& rule) {
     return lists(rule, "apiGroups", right.group) && lists(rule, "resources", right.resource) &&
            lists(rule, "verbs", right.verb);
@@ -43,7 +43,7 @@ json rule_for(const KindDeclaration& kind, json resources, json verbs) {
   return {{"apiGroups", json::array({kind.group})}, {"resources", std::move(resources)}, {"verbs", std::move(verbs)}};
 }
 
-bool is_of(const KindDeclaration& kind, const kube::MissingRight& right) {
+bool is_of(const KindDeclaration& kind, const kube::MissingPermission& right) {
   if (right.group != kind.group) return false;
   const std::string plural = right.resource.substr(0, right.resource.find('/'));
   return plural == kind.names.plural || (!kind.claim.plural.empty() && plural == kind.claim.plural);
@@ -68,7 +68,7 @@ bool is_of_readers(Action action) {
          action == Action::evaluate;
 }
 
-Needs needs_of(const KindDeclaration& kind, Action action, const kube::MissingRight& right) {
+Needs needs_of(const KindDeclaration& kind, Action action, const kube::MissingPermission& right) {
   // Two groups may have a resource of the same name.
   const std::string group = kind.group == core::api_group ? "" : "." + kind.group;
   const std::string before = "konductor-" + kind.names.plural + group;
@@ -115,7 +115,7 @@ std::string name_part(const std::string& user) {
 
 // Returns the installed ClusterRole that gives this right, if the action cannot do without it. Otherwise returns an
 // empty text. Without list and watch, kondctl polls.
-std::string installed_role(const kube::MissingRight& right, Action action, const KindDeclaration& kind) {
+std::string installed_role(const kube::MissingPermission& right, Action action, const KindDeclaration& kind) {
   if (is_of_workloads(action)) {
     const bool needed = right.verb != "list" && right.verb != "watch";
     return needed && covers(core::user_role({&kind, 1})["rules"], right) ? user_role_name : "";
@@ -126,13 +126,13 @@ std::string installed_role(const kube::MissingRight& right, Action action, const
 
 }  // namespace
 
-std::string allowing_command(const kube::MissingRight& right, Action action, const KindDeclaration& kind) {
+std::string allowing_command(const kube::MissingPermission& right, Action action, const KindDeclaration& kind) {
   const std::string role = right.group == kind.group ? installed_role(right, action, kind) : std::string{};
   if (role.empty() || (right.ns.empty() && role != view_role_name)) return {};
   return binding_command(right, "--clusterrole", role);
 }
 
-std::vector<std::string> commands_to_observe(const kube::MissingRight& right, const std::string& object) {
+std::vector<std::string> commands_to_observe(const kube::MissingPermission& right, const std::string& object) {
   const std::string to_view = binding_command(right, "--clusterrole", view_role_name);
   if (to_view.empty()) return {};
   if (right.group == core::api_group) return {to_view};
@@ -148,7 +148,7 @@ std::vector<std::string> commands_to_observe(const kube::MissingRight& right, co
           binding_command(right, right.ns.empty() ? "--clusterrole" : "--role", role)};
 }
 
-std::string missing_role(const kube::MissingRight& right, Action action, std::span<const KindDeclaration> kinds) {
+std::string missing_role(const kube::MissingPermission& right, Action action, std::span<const KindDeclaration> kinds) {
   const auto kind = std::ranges::find_if(kinds, [&right](const auto& one) { return is_of(one, right); });
   if (kind == kinds.end() || is_nobody(right)) return {};
   if (is_of_workloads(action) && (right.verb == "list" || right.verb == "watch")) return {};

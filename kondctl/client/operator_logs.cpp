@@ -72,7 +72,7 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
                                 "list the operator's Pods in namespace " + ns, kube::mono_now() + Session::for_objects);
   if (!pods) return pods.error().code == Errc::forbidden ? lacks_log_right("list pods", ns) : pods.error();
   std::vector<OperatorLog> logs;
-  if (const nlohmann::json* items = kube::member(*pods, "items"); items != nullptr && items->is_array())
+  if (const nlohmann::json* items = kube::find_field(*pods, "items"); items != nullptr && items->is_array())
     for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
   if (!logs.empty()) return logs;
   return Error{
@@ -109,13 +109,13 @@ Result<void> read_operator_log(Session& session, const OperatorLog& log,
     // A 403 can also be the kubelet's answer to the API server, about nodes/proxy.
     const auto answer = kube::classify(*refusal, doing);
     if (answer) return Error{Errc::protocol_violation, fmt::format("{}: status {}", doing, refusal->status)};
-    const auto right = kube::missing_right(answer.error().cause);
+    const auto right = kube::missing_permission(answer.error().cause);
     return right && right->resource == "pods/log" ? lacks_log_right("get pods/log", log.pod.ns) : answer.error();
   }
   if (!ended) return Error{Errc::cancelled, doing + ": interrupted"};
   if (*ended) return {};
   // Refusals of rights come as errors for a while, because a server that has just started gives them wrongly.
-  if (kube::missing_right(ended->error().cause)) return lacks_log_right("get pods/log", log.pod.ns);
+  if (kube::missing_permission(ended->error().cause)) return lacks_log_right("get pods/log", log.pod.ns);
   return prefixed(doing + ": ", ended->error());
 }
 

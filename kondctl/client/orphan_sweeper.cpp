@@ -80,14 +80,14 @@ boost::asio::awaitable<void> OrphanSweeper::run(ClaimWish wish, Sweep& state) {
 boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const ClaimWish& wish, Sweep& state) {
   const kube::Request listing = list_marked_claims(wish);
   const auto listed = co_await client_.send(listing, sweep_request_time);
-  const auto list = kube::read_answer(listed, "list " + wish.kind->claim.plural);
+  const auto list = kube::parse_response(listed, "list " + wish.kind->claim.plural);
   if (!list) co_return list.error();
   const std::vector<core::Claim> orphans = orphans_in(*list, wish, can_bind_process_socket);
   for (const core::Claim& orphan : orphans) {
     const kube::Request deletion =
         kube::delete_object(wish.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
     const auto answer = co_await client_.send(deletion, sweep_request_time);
-    const auto gone = kube::read_answer(answer, "delete the claim " + orphan.metadata.key);
+    const auto gone = kube::parse_response(answer, "delete the claim " + orphan.metadata.key);
     if (!gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict) co_return gone.error();
     state.deleted_at = kube::mono_now();
   }

@@ -31,7 +31,7 @@ constexpr const char* service_account_token = "/var/run/secrets/kubernetes.io/se
 constexpr const char* service_account_ca = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
 constexpr kube::Duration longest_request = std::chrono::seconds{10};
 constexpr kube::Duration retry_first = std::chrono::milliseconds{100};
-constexpr kube::Duration retry_most = std::chrono::seconds{2};
+constexpr kube::Duration retry_max = std::chrono::seconds{2};
 
 std::uint64_t random_number() {
   std::random_device device;
@@ -92,7 +92,8 @@ Result<std::unique_ptr<Session>> Session::open(const Invocation& invocation, Con
                                                Asks asks) {
   kube::Environment environment = kube::system_environment();
   if (asks == Asks::the_user) {
-    environment.audience = {.answers = is_terminal(StandardFile::input), .reads = is_terminal(StandardFile::error)};
+    environment.terminal_access = {.can_prompt = is_terminal(StandardFile::input),
+                                   .shows_stderr = is_terminal(StandardFile::error)};
   }
   const auto access = kube::load_config({invocation.global.kubeconfig, invocation.global.context}, environment);
   if (!access) return access.error();
@@ -172,14 +173,14 @@ Result<nlohmann::json> Session::ask(const kube::Request& request, const std::str
 boost::asio::awaitable<Result<nlohmann::json>> Session::async_ask(kube::Request request, std::string doing,
                                                                   kube::MonoTime until) {
   console.detail(std::string(to_string(request.method)) + " " + request.target);
-  RetryDelay delay(retry_first, retry_most, random_number());
+  RetryDelay delay(retry_first, retry_max, random_number());
   kube::BootTimer timer(io.get_executor());
   while (true) {
     const kube::Duration left = until - kube::mono_now();
     const kube::Duration time = std::clamp(left, kube::Duration{1}, longest_request);
     const auto response = co_await client->send(request, time);
     learn_rights(response);
-    Result<nlohmann::json> answer = kube::read_answer(response, doing);
+    Result<nlohmann::json> answer = kube::parse_response(response, doing);
     if (!response) answer = prefixed(doing + ": ", response.error());
     if (answer || !is_retryable(answer.error().code)) co_return answer;
     timer.expires_at(std::min(kube::mono_now() + delay.next(answer.error()), until));
@@ -196,7 +197,7 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
   kube::PagedList pages(options.limit);
   const std::string doing = "list " + to_string(resource);
   while (true) {
-    pages.ask_for_next(options);
+    pages.set_next_page(options);
     auto page = ask(kube::list(resource, ns, options), doing, until);
     if (!page) {
       if (pages.reduce_after(page.error())) continue;
@@ -215,7 +216,7 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
 
 void Session::learn_rights(const Result<kube::Response>& answer) {
   if (!answer || answer->status != 403 || invocation.kind == nullptr) return;
-  const auto right = kube::missing_right(kube::classify(*answer, {}).error().cause);
+  const auto right = kube::missing_permission(kube::classify(*answer, {}).error().cause);
   if (!right || is_misled_by_pod(*right)) return;
   // Several rights may be missing, and one command gives them all.
   const std::string command = allowing_command(*right, invocation.action, *invocation.kind);
@@ -237,7 +238,7 @@ std::string Session::advice_on_pod() const {
   return invocation.claim.holder ? std::string{} : advice_on_pod_variables(cluster_->surroundings, console.causes());
 }
 
-bool Session::is_misled_by_pod(const kube::MissingRight& right) const {
+bool Session::is_misled_by_pod(const kube::MissingPermission& right) const {
   const Surroundings& found = cluster_->surroundings;
   return !invocation.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
          right.user.starts_with(of_service_account) &&

@@ -83,7 +83,7 @@ class Session {
   [[nodiscard]] std::string advice_on_pod() const;
   /// Returns whether only POD_NAMESPACE has led another namespace's service account to where it lacks this right. That
   /// account is not the Pod's, so a role for it would be the wrong cure.
-  [[nodiscard]] bool is_misled_by_pod(const kube::MissingRight& right) const;
+  [[nodiscard]] bool is_misled_by_pod(const kube::MissingPermission& right) const;
   /// The namespace that the command is about: -n, else the Pod's, else the kubeconfig's.
   [[nodiscard]] const std::string& ns() const { return ns_; }
   /// Returns the primitive of the command line. It is in ns(), unless NAMESPACE/NAME was typed.

@@ -14,7 +14,7 @@
 namespace konductor::kondctl {
 
 kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDriver::Consumer consumer) {
-  settings.retry_most = std::chrono::seconds{2};  // short, because a user looks on
+  settings.retry_max = std::chrono::seconds{2};  // short, because a user looks on
   settings.lists_after_outage = true;
   auto driver = std::make_shared<kube::WatchDriver>(session_.io.get_executor(), *session_.client, std::move(settings),
                                                     std::move(consumer));
@@ -22,7 +22,7 @@ kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDrive
   // Inside of the loop, co_spawn would run the driver at once.
   boost::asio::post(session_.io, [&loop = session_.io, driver] {
     boost::asio::co_spawn(loop, driver->run(),
-                          [driver](const std::exception_ptr& exception) { kube::end_loop_by(exception); });
+                          [driver](const std::exception_ptr& exception) { kube::rethrow_if_failed(exception); });
   });
   return *drivers_.emplace_back(std::move(driver));
 }

@@ -63,7 +63,7 @@ std::vector<std::string> values_of(const core::FlagDeclaration& flag, const std:
   if (flag.type == core::ValueType::boolean) return {"true", "false"};
   const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
-  const auto* values = field == nullptr ? nullptr : kube::member(*field, "enum");
+  const auto* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (values == nullptr || !values->is_array()) return {};
   std::vector<std::string> words;
   for (const auto& value : *values) {

@@ -38,32 +38,32 @@ std::string wrapped(const std::string& text, std::size_t indent) {
 std::string type_of(const json& schema) {
   const std::string& type = kube::text_at(schema, "type");
   if (type == "array") {
-    const json* items = kube::member(schema, "items");
+    const json* items = kube::find_field(schema, "items");
     return "[]" + (items == nullptr ? std::string("Object") : type_of(*items));
   }
   if (type != "object") return type.empty() ? "Object" : type;
-  const json* values = kube::member(schema, "additionalProperties");
+  const json* values = kube::find_field(schema, "additionalProperties");
   return values == nullptr || !values->is_object() ? "Object" : "map[string]" + type_of(*values);
 }
 
 // Returns the schema that has the fields. For a list or a map these are the fields of its elements.
 const json* element_of(const json* schema) {
   for (const char* step : {"items", "additionalProperties"}) {
-    const json* inner = kube::member(*schema, step);
+    const json* inner = kube::find_field(*schema, step);
     if (inner != nullptr && inner->is_object()) return element_of(inner);
   }
   return schema;
 }
 
 bool is_required(const json& schema, const std::string& name) {
-  const json* required = kube::member(schema, "required");
+  const json* required = kube::find_field(schema, "required");
   return required != nullptr && required->is_array() &&
          std::find(required->begin(), required->end(), name) != required->end();
 }
 
 std::vector<std::string> names_of(const json& schema) {
   std::vector<std::string> names;
-  const json* properties = kube::member(schema, "properties");
+  const json* properties = kube::find_field(schema, "properties");
   if (properties == nullptr || !properties->is_object()) return names;
   for (const auto& [name, field] : properties->items()) names.push_back(name);
   return names;
@@ -84,7 +84,7 @@ std::string fields_of(const json& schema) {
 }
 
 std::string enum_of(const json& schema) {
-  const json* values = kube::member(schema, "enum");
+  const json* values = kube::find_field(schema, "enum");
   if (values == nullptr || !values->is_array()) return {};
   std::string text = "ENUM:\n";
   for (const json& value : *values)

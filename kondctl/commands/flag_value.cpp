@@ -62,7 +62,7 @@ Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view 
 }
 
 Result<kube::Duration> parse_duration_flag(std::string_view flag, std::string_view text, IntegerRange range) {
-  const auto value = kube::parse_typed_duration(kube::trimmed(text));
+  const auto value = kube::parse_duration_with_days(kube::trimmed(text));
   // The usual advice, "0s", would be refused too.
   if (!value && kube::trimmed(text) == "0" && range.minimum > 0)
     return wrong(flag, "\"0\" has no unit, and " + out_of_range(0, range, duration));
@@ -80,7 +80,7 @@ std::string as_listed(const std::string& spec_schema, const core::FlagDeclaratio
   if (flag.type != core::ValueType::string) return text;
   const auto schema = nlohmann::json::parse(spec_schema, nullptr, false);
   const auto* field = field_schema(schema, flag.path);
-  const auto* listed = field == nullptr ? nullptr : kube::member(*field, "enum");
+  const auto* listed = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (listed == nullptr) return text;
   const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
   std::string typed = text;

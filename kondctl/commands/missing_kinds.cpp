@@ -35,7 +35,7 @@ std::string lack_in_words(const std::string& kinds, const std::string& group, co
 }  // namespace
 
 std::span<const json> elements_at(const json& object, std::string_view key) {
-  const json* list = kube::member(object, key);
+  const json* list = kube::find_field(object, key);
   if (list == nullptr || !list->is_array()) return {};
   return list->get_ref<const json::array_t&>();
 }

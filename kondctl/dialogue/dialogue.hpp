@@ -29,7 +29,7 @@ struct DialogueSettings {
   Duration patience = std::chrono::seconds{10};      // without --wait: how long to wait for an answer
   Duration request_time = std::chrono::seconds{10};  // longest time for one request
   Duration retry_first = std::chrono::milliseconds{100};
-  Duration retry_most = std::chrono::seconds{5};
+  Duration retry_max = std::chrono::seconds{5};
   Duration poll_first = std::chrono::milliseconds{250};  // first pause between GETs, if watches are forbidden
   Duration progress_every = std::chrono::minutes{1};     // shortest time between messages with the same reason
   bool progress_again = true;                            // repeat a message that has not changed

@@ -28,7 +28,7 @@ struct DialogueState {
       : settings(std::move(with)),
         started(at),
         patient_from(at),
-        delay(settings.retry_first, settings.retry_most, settings.seed) {}
+        delay(settings.retry_first, settings.retry_max, settings.seed) {}
 
   Settings settings;
   MonoTime started;

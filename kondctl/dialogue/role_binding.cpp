@@ -5,11 +5,11 @@
 
 namespace konductor::kondctl {
 
-bool is_nobody(const kube::MissingRight& right) {
+bool is_nobody(const kube::MissingPermission& right) {
   return right.user.empty() || right.user == "system:anonymous";
 }
 
-std::string binding_command(const kube::MissingRight& right, const std::string& option, const std::string& role) {
+std::string binding_command(const kube::MissingPermission& right, const std::string& option, const std::string& role) {
   const std::string& user = right.user;
   const auto is_plain = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||

@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 class WatchTurn {
  public:
   WatchTurn(const DialogueSettings& settings, MonoTime started)
-      : look_at_(started), poll_delay_(settings.poll_first), poll_most_(settings.retry_most), jitter_(settings.seed) {}
+      : look_at_(started), poll_delay_(settings.poll_first), poll_most_(settings.retry_max), jitter_(settings.seed) {}
 
   /// The news that a watch brings.
   struct News {

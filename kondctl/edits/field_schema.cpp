@@ -20,9 +20,9 @@ const nlohmann::json* field_schema(const nlohmann::json& spec_schema, std::strin
     path.remove_prefix(end == std::string_view::npos ? path.size() : end + 1);
     const bool is_list = name.ends_with(element);
     if (is_list) name.remove_suffix(element.size());
-    const nlohmann::json* properties = kube::member(*at, "properties");
-    at = properties == nullptr ? nullptr : kube::member(*properties, name);
-    if (at != nullptr && is_list) at = kube::member(*at, "items");
+    const nlohmann::json* properties = kube::find_field(*at, "properties");
+    at = properties == nullptr ? nullptr : kube::find_field(*properties, name);
+    if (at != nullptr && is_list) at = kube::find_field(*at, "items");
   }
   return at;
 }

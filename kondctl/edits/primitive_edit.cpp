@@ -74,7 +74,7 @@ std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind, const c
     const std::string parent = field.path.substr(0, field.path.rfind('.'));
     const json* object =
         given == nullptr || parent.find('[') != std::string::npos ? nullptr : field_schema(schema, parent);
-    const json* required = object == nullptr ? nullptr : kube::member(*object, "required");
+    const json* required = object == nullptr ? nullptr : kube::find_field(*object, "required");
     if (required == nullptr || !required->is_array()) continue;
     for (const json& name : *required) {
       const std::string path = parent + "." + kube::text_at(name, "");
@@ -96,7 +96,7 @@ std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& comma
     const core::FlagDeclaration* flag = command.flag_for(field.path);
     const std::string parent = field.path.substr(0, field.path.rfind('.'));
     if (flag == nullptr || !parent.starts_with("spec.") || parent.find('[') != std::string::npos) continue;
-    if (kube::is_same_word(flag->name, shown_name(parent))) asked_for.insert(parent);
+    if (kube::is_same_name(flag->name, shown_name(parent))) asked_for.insert(parent);
     if (std::ranges::count(implied, parent, &ImpliedObject::path) == 0) implied.push_back({flag->name, parent});
   }
   std::erase_if(implied, [&asked_for](const ImpliedObject& one) { return asked_for.contains(one.path); });

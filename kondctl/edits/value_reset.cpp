@@ -71,7 +71,7 @@ Result<std::string> ValueReset::why_refused(const json& primitive, kube::WallTim
   if (!kind_.facts.describe) return std::string{};
   const auto stored = core::parse_primitive(std::make_shared<const json>(primitive));
   if (!stored) return stored.error();
-  const json* shown = kube::member(primitive, "status");
+  const json* shown = kube::find_field(primitive, "status");
   const std::string status = shown == nullptr ? "{}" : shown->dump(-1, ' ', false, json::error_handler_t::replace);
   for (const std::string& value : values_) {
     const auto facts = kind_.facts.describe({core::observation_of(*stored, now), false, status, value});

@@ -19,7 +19,7 @@ constexpr std::size_t date_size = 10;  // "2024-01-15"
 /// Reads "24h" or "7d", also with "ago" behind it.
 std::optional<kube::Duration> parse_age(std::string_view text) {
   if (text.ends_with(" ago")) text.remove_suffix(4);
-  const auto age = kube::parse_typed_duration(text);
+  const auto age = kube::parse_duration_with_days(text);
   return age ? std::optional(*age) : std::nullopt;
 }
 

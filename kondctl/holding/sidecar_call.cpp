@@ -69,7 +69,7 @@ void SidecarCall::set(State state) {
   release({});
 }
 
-kube::ProbeAnswer SidecarCall::answer(std::string_view path) const {
+kube::ProbeResponse SidecarCall::answer(std::string_view path) const {
   if (path == "/healthz") return {.status = 200, .body = "ok\n"};
   if (path != "/readyz") return {.status = 404, .body = "not found: use /healthz or /readyz\n"};
   switch (state_) {

@@ -27,7 +27,7 @@ class SidecarCall : public ClaimCall {
   [[nodiscard]] ExitCode exit_code() const override { return failure_.value_or(ClaimCall::exit_code()); }
   void set(State state);
   [[nodiscard]] bool is_held() const { return state_ == State::held || state_ == State::expiring; }
-  [[nodiscard]] kube::ProbeAnswer answer(std::string_view path) const;
+  [[nodiscard]] kube::ProbeResponse answer(std::string_view path) const;
 
   const HoldingOptions& options_;
   OnGrant on_grant_;

@@ -22,7 +22,7 @@ constexpr Duration longest_stall = std::chrono::seconds{5};
 }  // namespace
 
 bool is_undecided(const Result<kube::Response>& answer) {
-  const auto read = kube::read_answer(answer, "");
+  const auto read = kube::parse_response(answer, "");
   return !read && is_retryable(read.error().code);
 }
 

@@ -54,7 +54,7 @@ std::string table_of_list(const json& list, const std::vector<std::string>& fiel
   for (const json& object : list) {
     Row row;
     for (const std::string& field : fields) {
-      const json* value = kube::member(object, field);
+      const json* value = kube::find_field(object, field);
       row.push_back(value == nullptr || value->is_null() ? std::string{} : text_of(*value, now));
     }
     rows.push_back(std::move(row));

@@ -12,9 +12,9 @@ bool has_reason(const Session& session, ErrorReason reason) {
 }
 
 /// Returns the permission whose lack has caused an error. A command can do without others, such as watch.
-std::optional<kube::MissingRight> fatal_missing_right(const Session& session) {
+std::optional<kube::MissingPermission> fatal_missing_right(const Session& session) {
   for (const ErrorCause& cause : session.console.causes())
-    if (auto right = kube::missing_right(cause)) return right;
+    if (auto right = kube::missing_permission(cause)) return right;
   return std::nullopt;
 }
 

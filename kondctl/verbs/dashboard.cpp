@@ -57,7 +57,7 @@ class Dashboard {
           "dashboard");
   }
 
-  kube::ProbeAnswer answer(const kube::ProbeRequest& request) {
+  kube::ProbeResponse answer(const kube::ProbeRequest& request) {
     SiteAnswer given = site_answer({request.host, request.path, request.query}, secret_, feed_,
                                    {graph_, survey_.stale(), session_.client->server_now()});
     return {given.status, std::move(given.body), std::move(given.content_type), site_headers};

@@ -20,14 +20,14 @@ namespace {
 using nlohmann::json;
 
 bool keeps_unknown(const json& schema) {
-  return schema.empty() || kube::member(schema, "x-kubernetes-preserve-unknown-fields") != nullptr;
+  return schema.empty() || kube::find_field(schema, "x-kubernetes-preserve-unknown-fields") != nullptr;
 }
 
 const json* member_schema(const json& schema, std::string_view name) {
   static const json anything = json::object();
-  const json* properties = kube::member(schema, "properties");
-  if (const json* known = properties == nullptr ? nullptr : kube::member(*properties, name)) return known;
-  if (const json* values = kube::member(schema, "additionalProperties")) return values;
+  const json* properties = kube::find_field(schema, "properties");
+  if (const json* known = properties == nullptr ? nullptr : kube::find_field(*properties, name)) return known;
+  if (const json* values = kube::find_field(schema, "additionalProperties")) return values;
   return keeps_unknown(schema) ? &anything : nullptr;
 }
 
@@ -40,7 +40,7 @@ std::size_t name_length(std::string_view path) {
 
 // `inside` is the text between two brackets: an index or a filter of a list, or a name in quotes.
 const json* bracket_schema(const json& schema, std::string_view inside) {
-  if (const json* items = kube::member(schema, "items")) return items;
+  if (const json* items = kube::find_field(schema, "items")) return items;
   if (inside.size() > 2 && inside.front() == '\'') inside = inside.substr(1, inside.size() - 2);
   return member_schema(schema, inside);
 }
@@ -55,7 +55,7 @@ bool has_type(const json& value, const std::string& type) {
 }
 
 bool is_listed(const json& schema, const char* list, const json& value) {
-  const json* values = kube::member(schema, list);
+  const json* values = kube::find_field(schema, list);
   return values != nullptr && std::find(values->begin(), values->end(), value) != values->end();
 }
 
@@ -109,7 +109,7 @@ json some_string(const json& schema, Dice& dice) {
   static constexpr std::array durations = {"1s", "5s", "1m", "1h"};
   const std::string& format = kube::text_at(schema, "format");
   if (format == "date-time") return "2026-01-01T00:00:00Z";
-  const json* rules = kube::member(schema, "x-kubernetes-validations");
+  const json* rules = kube::find_field(schema, "x-kubernetes-validations");
   if (format == "duration" || (rules != nullptr && rules->dump().find("duration(") != std::string::npos))
     return durations[dice.below(durations.size())];
   const auto length = std::clamp<std::int64_t>(kube::integer_at(schema, "minLength").value_or(1), 1, 1000);
@@ -120,7 +120,7 @@ json some_string(const json& schema, Dice& dice) {
 json some_list(const json& schema, Dice& dice, std::size_t optional_percent) {
   constexpr int tries = 100;
   json list = json::array();
-  const json* items = kube::member(schema, "items");
+  const json* items = kube::find_field(schema, "items");
   const auto count = std::min(std::max(dice.from_to(0, 3), kube::integer_at(schema, "minItems").value_or(0)),
                               kube::integer_at(schema, "maxItems").value_or(tries));
   for (int i = 0; items != nullptr && i < tries && std::cmp_less(list.size(), count); ++i) {
@@ -132,12 +132,12 @@ json some_list(const json& schema, Dice& dice, std::size_t optional_percent) {
 
 json some_object(const json& schema, Dice& dice, std::size_t optional_percent) {
   json object = json::object();
-  const json* properties = kube::member(schema, "properties");
+  const json* properties = kube::find_field(schema, "properties");
   if (properties == nullptr) return object;
   for (const auto& [name, field] : properties->items()) {
     if (is_listed(schema, "required", name) || dice.percent(optional_percent)) {
       object[name] = generate(field, dice, optional_percent);
-    } else if (const json* preset = kube::member(field, "default")) {
+    } else if (const json* preset = kube::find_field(field, "default")) {
       object[name] = *preset;
     }
   }
@@ -191,7 +191,7 @@ std::string why_unfit(const json& value, const json& schema, const std::string& 
   if (!wanted.empty())
     return fmt::format("{} is {}, but the schema wants {}", path, kube::one_line(value.dump(), 60), wanted);
   if (value.is_object()) return why_members_unfit(value, schema, path);
-  const json* items = kube::member(schema, "items");
+  const json* items = kube::find_field(schema, "items");
   for (std::size_t i = 0; items != nullptr && value.is_array() && i < value.size(); ++i) {
     if (auto why = why_unfit(value[i], *items, fmt::format("{}[{}]", path, i)); !why.empty()) return why;
   }
@@ -199,13 +199,13 @@ std::string why_unfit(const json& value, const json& schema, const std::string& 
 }
 
 json generate(const json& schema, Dice& dice, std::size_t optional_percent) {
-  const json* values = kube::member(schema, "enum");
+  const json* values = kube::find_field(schema, "enum");
   if (values != nullptr && values->is_array() && !values->empty()) return (*values)[dice.below(values->size())];
   const std::string& type = kube::text_at(schema, "type");
   if (type == "boolean") return dice.percent(50);
   if (type == "string") return some_string(schema, dice);
   if (type == "array") return some_list(schema, dice, optional_percent);
-  if (type == "integer" || type == "number" || kube::member(schema, "x-kubernetes-int-or-string") != nullptr)
+  if (type == "integer" || type == "number" || kube::find_field(schema, "x-kubernetes-int-or-string") != nullptr)
     return some_integer(schema, dice);
   return some_object(schema, dice, optional_percent);
 }

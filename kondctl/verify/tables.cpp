@@ -42,7 +42,7 @@ std::string schema_type(ValueType type) {
 
 std::string why_not_flag(const core::FlagDeclaration& flag, const Resource& resource) {
   const json* field = schema_of(resource.schema, flag.path);
-  const json* values = field == nullptr ? nullptr : kube::member(*field, "enum");
+  const json* values = field == nullptr ? nullptr : kube::find_field(*field, "enum");
   if (flag.type != ValueType::boolean || values == nullptr || kube::text_at(*field, "type") != "string")
     return resource.why_not(flag.path, schema_type(flag.type));
   const auto is_its_name = [&flag](const json& value) {

@@ -125,7 +125,7 @@ class EvaluationMachine::Impl {
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const { return namespaces_.unchecked(); }
   [[nodiscard]] bool seeks_types() const { return view_.seeks_types(); }
   [[nodiscard]] const json& status() const { return primitive_.object()["status"]; }
-  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingRight>& missing_rights() const {
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_rights() const {
     return missing_rights_;
   }
 
@@ -155,7 +155,7 @@ class EvaluationMachine::Impl {
   std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
   std::string refusal_;                // why the API server last refused a watch
   ErrorCause refusal_cause_;
-  std::map<core::WatchTarget, kube::MissingRight> missing_rights_;
+  std::map<core::WatchTarget, kube::MissingPermission> missing_rights_;
   bool polls_ = false;            // the user was told that a watch is forbidden
   std::set<std::string> warned_;  // the reasons of the decision's warnings that the user has seen
   Outage outage_;                 // lasts from a failure of any watch, or of discovery, to the next good event
@@ -198,7 +198,7 @@ void EvaluationMachine::Impl::on(const ObjectObserved& event) {
   } else {
     refusal_ = event.event.message;
     refusal_cause_ = event.event.cause;
-    if (auto right = kube::missing_right(event.event.cause)) missing_rights_[event.target] = std::move(*right);
+    if (auto right = kube::missing_permission(event.event.cause)) missing_rights_[event.target] = std::move(*right);
   }
   changed_ = !view_.on_event(event.target, event.event).empty() || changed_;
 }
@@ -355,7 +355,7 @@ const json& EvaluationMachine::status() const {
   return impl_->status();
 }
 
-const std::map<core::WatchTarget, kube::MissingRight>& EvaluationMachine::missing_rights() const {
+const std::map<core::WatchTarget, kube::MissingPermission>& EvaluationMachine::missing_rights() const {
   return impl_->missing_rights();
 }
 

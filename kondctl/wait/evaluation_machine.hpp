@@ -60,7 +60,7 @@ class EvaluationMachine {
   /// Returns the status that the operator would write.
   [[nodiscard]] const nlohmann::json& status() const;
   /// Returns the rights that the API server missed, for each watch that it refuses now.
-  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingRight>& missing_rights() const;
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_rights() const;
 
  private:
   class Impl;

@@ -56,7 +56,7 @@ WaitStep RemoteJoinMachine::resume(const DialogueEvent& event, Now now) {
 void RemoteJoinMachine::on_answer(const Answered& event) {
   const auto asked = slot_.take(event.id);
   if (!asked) return;
-  const Result<json> answer = kube::read_answer(event.answer, doing(asked->ask, *wish_.join));
+  const Result<json> answer = kube::parse_response(event.answer, doing(asked->ask, *wish_.join));
   problem_ = answer ? std::string{} : answer.error().detail;
   if (answer) state_.delay.reset();
   if (asked->ask == Ask::refresh) return on_look(answer);

@@ -143,7 +143,7 @@ void WaitMachine::Impl::on_answer(const Answered& event) {
   const auto asked = slot_.take(event.id);
   if (!asked) return;
   const std::string what = asked->ask == Ask::look_up ? watch_.doing(wish_) : doing(asked->ask, *wish_.join);
-  const Result<json> answer = kube::read_answer(event.answer, what);
+  const Result<json> answer = kube::parse_response(event.answer, what);
   if (answer) {
     state_.delay.reset();
     outage_.end();

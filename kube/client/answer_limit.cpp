@@ -18,11 +18,11 @@ int objects_asked_for(std::string_view target) {
 
 }  // namespace
 
-std::size_t answer_limit(const Request& request, std::size_t most) {
+std::size_t max_response_bytes(const Request& request, std::size_t most) {
   return objects_asked_for(request.target) > 1 ? std::min(most, most_page_bytes) : most;
 }
 
-Error answer_too_large(std::string_view origin, std::size_t limit) {
+Error response_too_large(std::string_view origin, std::size_t limit) {
   return {Errc::protocol_violation,
           std::string(origin) + ": the answer is larger than the limit of " + std::to_string(limit) + " bytes",
           0,

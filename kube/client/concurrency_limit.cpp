@@ -22,7 +22,7 @@ bool is_overload(const Response& answer) {
                               [&answer](const char* words) { return answer.body.find(words) != std::string::npos; });
 }
 
-void ConcurrencyLimit::on_answer(const Response& answer, std::size_t others, MonoTime now) {
+void ConcurrencyLimit::on_response(const Response& answer, std::size_t others, MonoTime now) {
   if (!is_overload(answer)) return;
   lowest_ = std::max<std::size_t>(std::min(at(now), others + 1) / 2, 1);
   grows_from_ = now + requested_pause(answer.retry_after_s);

@@ -18,7 +18,7 @@ class ConcurrencyLimit {
   explicit ConcurrencyLimit(std::size_t most) : most_(most), lowest_(most) {}
 
   /// `others` is the number of requests that are still in flight.
-  void on_answer(const Response& answer, std::size_t others, MonoTime now);
+  void on_response(const Response& answer, std::size_t others, MonoTime now);
   [[nodiscard]] std::size_t at(MonoTime now) const;
 
  private:

@@ -40,7 +40,7 @@ Elector::Action Elector::on(const Started&, Now now) {
   return read(State::reading, now);
 }
 
-Elector::Action Elector::on(const Answered& event, Now now) {
+Elector::Action Elector::on(const ResponseReceived& event, Now now) {
   const Result<nlohmann::json> record = take_answer(event.answer, now.mono);
   const bool is_halted = restore() != Restore::none && !is_shutting_down(state_);
   if (is_halted && (record || state_ == State::acquiring)) return on_restore(now);

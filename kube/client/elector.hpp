@@ -54,14 +54,14 @@ class Elector {
   using Action = std::variant<Send, Wait, Done>;
 
   struct Started {};
-  struct Answered {
+  struct ResponseReceived {
     Result<Response> answer;
   };
   struct WaitOver {};
   /// Ends the election. It may come instead of any other event, and abandons a wait or a request. From then on this
   /// process does not lead.
   struct Shutdown {};
-  using Event = std::variant<Started, Answered, WaitOver, Shutdown>;
+  using Event = std::variant<Started, ResponseReceived, WaitOver, Shutdown>;
 
   enum class State {
     start,
@@ -95,7 +95,7 @@ class Elector {
 
  private:
   Action on(const Started& event, Now now);
-  Action on(const Answered& event, Now now);
+  Action on(const ResponseReceived& event, Now now);
   Action on(const WaitOver& event, Now now);
   Action on(const Shutdown& event, Now now);
 

@@ -29,7 +29,7 @@ int PagedList::next_size() const {
   return wanted == 0 || fitting_ == 0 ? std::max(wanted, fitting_) : std::min(wanted, fitting_);
 }
 
-void PagedList::ask_for_next(ListOptions& options) const {
+void PagedList::set_next_page(ListOptions& options) const {
   options.limit = next_size();
   options.continue_token = continue_token_;
 }
@@ -39,7 +39,7 @@ bool PagedList::take(const nlohmann::json& page, std::size_t bytes) {
   if (!next.empty() && next == continue_token_) return false;
   if (version_.empty()) version_ = text_at(page, "metadata.resourceVersion");
   continue_token_ = next;
-  const nlohmann::json* items = member(page, "items");
+  const nlohmann::json* items = find_field(page, "items");
   if (fitting_ > 0 && bytes > 0 && items != nullptr) fitting_ = grown(fitting_, items->size(), bytes);
   return true;
 }

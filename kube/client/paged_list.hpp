@@ -14,8 +14,8 @@ namespace konductor::kube {
 /// server no longer has that state, it answers with Errc::expired, and the list has to begin again.
 ///
 /// The server limits a page by its number of objects, not by bytes. So the sender gives up a page that is larger than
-/// answer_limit(), and the list asks for fewer objects. Such a list must not name resourceVersion 0: the server's watch
-/// cache then ignores the limit.
+/// max_response_bytes(), and the list asks for fewer objects. Such a list must not name resourceVersion 0: the server's
+/// watch cache then ignores the limit.
 class PagedList {
  public:
   /// Each page has up to `page_size` objects, or up to `size_after_restart` once the list has begun again. 0: all
@@ -24,7 +24,7 @@ class PagedList {
       : page_size_(page_size), size_after_restart_(size_after_restart) {}
 
   /// Sets the size and the continue token of the page that is requested next.
-  void ask_for_next(ListOptions& options) const;
+  void set_next_page(ListOptions& options) const;
   /// Takes a page. Returns false if its continue token is the one that was sent to get it, which would never end.
   /// `bytes` is the size of the answer, by which reduced pages grow again. 0: it is not known.
   [[nodiscard]] bool take(const nlohmann::json& page, std::size_t bytes = 0);

@@ -50,7 +50,7 @@ void LeaseVersions::observe(std::string_view version, bool is_annotated) {
 
 void ListVersions::observe(const Result<Response>& list) {
   if (restore_ == Restore::proven) return;
-  const Result<nlohmann::json> read = read_answer(list, "");
+  const Result<nlohmann::json> read = parse_response(list, "");
   if (!read) {
     const bool is_away = read.error().code == Errc::unavailable || read.error().code == Errc::timeout;
     if (is_away && !highest_.empty()) restore_ = Restore::suspected;

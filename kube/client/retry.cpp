@@ -14,13 +14,12 @@ Duration doubled(Duration first, int times, int most_times) {
 
 void Retry::fail(const Error& error, const Pauses& pauses, MonoTime now) {
   // The server refuses the request itself (400, 422), so sending it again will not help soon.
-  const auto pause =
-      is_retryable(error.code) ? std::min(doubled(pauses.first, failures, 10), pauses.most) : pauses.most;
+  const auto pause = is_retryable(error.code) ? std::min(doubled(pauses.first, failures, 10), pauses.max) : pauses.max;
   ++failures;
   not_before = now + std::max(pause, requested_pause(error.retry_after_s));
 }
 
-void Retry::ask_again(Duration first, MonoTime now) {
+void Retry::poll_later(Duration first, MonoTime now) {
   not_before = now + doubled(first, ++failures, 7);
 }
 

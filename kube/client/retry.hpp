@@ -7,17 +7,17 @@ namespace konductor::kube {
 
 /// The back-off of one object after requests that failed.
 struct Retry {
-  /// The pause between two requests doubles from `first` to `most`. It is `most` at once if the server refuses the
+  /// The pause between two requests doubles from `first` to `max`. It is `max` at once if the server refuses the
   /// request itself.
   struct Pauses {
     Duration first;
-    Duration most;
+    Duration max;
   };
 
   /// Call this when a request has failed. The next one waits, for at least as long as the server asked.
   void fail(const Error& error, const Pauses& pauses, MonoTime now);
   /// Call this when an answer did not say enough yet. The next request waits, although no request failed.
-  void ask_again(Duration first, MonoTime now);
+  void poll_later(Duration first, MonoTime now);
 
   MonoTime not_before{};
   int failures = 0;
@@ -33,7 +33,7 @@ inline constexpr int many_failures = 6;
 /// Exponential back-off. It has no random source of its own: the caller passes `jitter`.
 class Backoff {
  public:
-  Backoff(Duration first, Duration most) : first_(first), most_(most), next_(first) {}
+  Backoff(Duration first, Duration max) : first_(first), most_(max), next_(first) {}
 
   /// Returns how long to wait before the next attempt, and doubles the step up to its limit. The wait is between half
   /// of the step and all of it, by `jitter` in [0, 1). It is at least `at_least`, which a server asked for.

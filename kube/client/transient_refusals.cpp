@@ -32,7 +32,8 @@ std::string name_in_selector(std::string_view query) {
 
 /// Returns whether a 403 comes from authorization, or from a proxy in front of the server, and not from admission.
 bool is_about_rights(const Error& error, const Response& response) {
-  return is_missing_right(error) || text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") != "Status";
+  return is_missing_permission(error) ||
+         text_at(nlohmann::json::parse(response.body, nullptr, false), "kind") != "Status";
 }
 
 Error retryable(Error error) {
@@ -59,8 +60,8 @@ TransientRefusals::Access TransientRefusals::access_of(const Request& request) {
   return access;
 }
 
-std::optional<TransientRefusals::Refusal> TransientRefusals::on_answer(const Request& request, const Response& response,
-                                                                       MonoTime now) {
+std::optional<TransientRefusals::Refusal> TransientRefusals::on_response(const Request& request,
+                                                                         const Response& response, MonoTime now) {
   const int status = response.status;
   // The server limits the load before it looks at rights, and a 5xx may come from a proxy.
   if (status == 429 || status >= 500) {

@@ -27,7 +27,7 @@ class TransientRefusals {
   };
 
   /// Takes each answer of the server. Returns nothing if the answer stands as it is.
-  [[nodiscard]] std::optional<Refusal> on_answer(const Request& request, const Response& response, MonoTime now);
+  [[nodiscard]] std::optional<Refusal> on_response(const Request& request, const Response& response, MonoTime now);
   /// Call this when a request got no answer, or an open watch has ended: the next server may be one that starts.
   void on_disconnect(MonoTime now) { disturbed_at_ = now; }
 

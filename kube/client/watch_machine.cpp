@@ -62,7 +62,7 @@ Error violation(std::string why) {
 
 WatchMachine::WatchMachine(WatchSettings settings)
     : settings_(std::move(settings)),
-      backoff_(settings_.retry_first, settings_.retry_most),
+      backoff_(settings_.retry_first, settings_.retry_max),
       // Like client-go, a list that begins again comes in one page, unless it may be too long for that.
       list_(settings_.page, settings_.by_page ? settings_.page * larger_pages : 0) {}
 
@@ -80,7 +80,7 @@ WatchMachine::Step WatchMachine::on(const Started&, const Moment& moment) {
   return state_ == State::start ? send_list() : out_of_turn("a start", moment);
 }
 
-WatchMachine::Step WatchMachine::on(const ListAnswered& event, const Moment& moment) {
+WatchMachine::Step WatchMachine::on(const ListReceived& event, const Moment& moment) {
   if (state_ != State::listing) return out_of_turn("the answer to a list", moment);
   if (!event.answer) {
     if (list_.reduce_after(event.answer.error())) return next_page();
@@ -238,7 +238,7 @@ WatchMachine::Step WatchMachine::next_page() {
   ListOptions options;
   options.field_selector = settings_.field_selector;
   options.label_selector = settings_.label_selector;
-  list_.ask_for_next(options);
+  list_.set_next_page(options);
   options.metadata_only = settings_.metadata_only;
   return {SendList{kube::list(settings_.resource, settings_.ns, options)}, {}};
 }

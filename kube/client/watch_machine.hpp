@@ -30,7 +30,7 @@ struct WatchSettings {
   int timeout_s = 290;                               // the server ends a stream then
   Duration idle_timeout = std::chrono::seconds{90};  // a silent stream is dead then: bookmarks come about every minute
   Duration retry_first = std::chrono::milliseconds{100};
-  Duration retry_most = std::chrono::seconds{30};
+  Duration retry_max = std::chrono::seconds{30};
   bool whole_metadata = false;  // with metadata_only: objects have all of their metadata
   /// If the server forbids the watch, lists again after this time, for ever. 0: a forbidden watch is a failure.
   Duration poll_every{0};
@@ -45,7 +45,7 @@ struct WatchSettings {
 /// connections and servers. It does no I/O: a driver carries out one action at a time, and resumes it with the result.
 class WatchMachine {
  public:
-  /// Send the request, read the whole answer, and resume with ListAnswered.
+  /// Send the request, read the whole answer, and resume with ListReceived.
   struct SendList {
     Request request;
   };
@@ -64,7 +64,7 @@ class WatchMachine {
   using Action = std::variant<SendList, OpenWatch, KeepReading, Wait>;
 
   struct Started {};
-  struct ListAnswered {
+  struct ListReceived {
     Result<Response> answer;
   };
   struct StreamOpened {};
@@ -80,7 +80,7 @@ class WatchMachine {
   struct IdleTimeout {};
   struct WaitOver {};
   using Event =
-      std::variant<Started, ListAnswered, StreamOpened, StreamRefused, Line, StreamEnded, IdleTimeout, WaitOver>;
+      std::variant<Started, ListReceived, StreamOpened, StreamRefused, Line, StreamEnded, IdleTimeout, WaitOver>;
 
   struct Step {
     Action action;
@@ -118,7 +118,7 @@ class WatchMachine {
   enum class Access { watch, list, get };
 
   Step on(const Started& event, const Moment& moment);
-  Step on(const ListAnswered& event, const Moment& moment);
+  Step on(const ListReceived& event, const Moment& moment);
   Step on(const StreamOpened& event, const Moment& moment);
   Step on(const StreamRefused& event, const Moment& moment);
   Step on(const Line& event, const Moment& moment);

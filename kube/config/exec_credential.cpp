@@ -97,7 +97,7 @@ std::string exec_info(const ExecPlugin& plugin, const ExecCluster& cluster, bool
   return text_of({{"kind", "ExecCredential"}, {"apiVersion", plugin.api_version}, {"spec", std::move(spec)}});
 }
 
-Result<ExecCredential> judge(const ExecRun& run, const ExecPlugin& plugin) {
+Result<ExecCredential> parse_exec_result(const ExecRun& run, const ExecPlugin& plugin) {
   if (run.out_too_long) return not_such_a_program(plugin, "printed too much output for an ExecCredential");
   if (run.signal == 0 && run.exit_code == 0) return parse(run.out, plugin);
   const std::string said = one_line(run.err, words_of_stderr);

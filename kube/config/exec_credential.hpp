@@ -63,7 +63,7 @@ std::string exec_info(const ExecPlugin& plugin, const ExecCluster& cluster, bool
 
 /// Returns the credential that a run printed. An error names the command, what went wrong, its stderr and its install
 /// hint. It is Errc::unauthorized if the program failed, and Errc::bad_config if it printed something else.
-Result<ExecCredential> judge(const ExecRun& run, const ExecPlugin& plugin);
+Result<ExecCredential> parse_exec_result(const ExecRun& run, const ExecPlugin& plugin);
 
 /// Returns the error for a program that cannot be run. `why` is "was not found on PATH" or similar.
 Error cannot_run(const ExecPlugin& plugin, const std::string& why);

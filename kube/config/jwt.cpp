@@ -32,7 +32,7 @@ std::optional<BoundToken> bound_token_claims(std::string_view jwt) {
   const std::optional<std::string> payload = decode_base64url(payload_of(jwt));
   if (!payload) return std::nullopt;
   const nlohmann::json claims = nlohmann::json::parse(*payload, nullptr, false);
-  const nlohmann::json* bound = member(claims, "kubernetes.io");
+  const nlohmann::json* bound = find_field(claims, "kubernetes.io");
   if (bound == nullptr) return std::nullopt;
 
   BoundToken token;

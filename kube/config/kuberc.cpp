@@ -48,8 +48,8 @@ Result<Allowlist> parse_kuberc(std::string_view text) {
     const auto json_text = yaml_to_json_text(document);
     if (!json_text) return Error{Errc::bad_config, "the file is not valid YAML"};
     const auto preferences = nlohmann::json::parse(*json_text, nullptr, false);
-    const nlohmann::json* const policy = member(preferences, "credentialPluginPolicy");
-    const nlohmann::json* const entries = member(preferences, "credentialPluginAllowlist");
+    const nlohmann::json* const policy = find_field(preferences, "credentialPluginPolicy");
+    const nlohmann::json* const entries = find_field(preferences, "credentialPluginAllowlist");
     if (policy != nullptr || entries != nullptr) return allowlist_of(policy, entries);
   }
   return Allowlist();

@@ -116,7 +116,7 @@ void ConnectionPool::prepare() {
 }
 
 void ConnectionPool::adapt_to(const Response& answer) {
-  limit_.on_answer(answer, lent_count_, mono_now());
+  limit_.on_response(answer, lent_count_, mono_now());
 }
 
 void ConnectionPool::use(std::shared_ptr<const Server> server) {

@@ -26,7 +26,7 @@ Result<std::unique_ptr<Credentials>> Credentials::load(const asio::any_io_execut
   std::unique_ptr<Credentials> credentials(new Credentials(std::move(*server), std::move(token)));
   if (access.exec) {
     credentials->plugin_ = access.exec;
-    credentials->exec_ = std::make_unique<ExecSource>(executor, *access.exec, told, environment.audience);
+    credentials->exec_ = std::make_unique<ExecSource>(executor, *access.exec, told, environment.terminal_access);
   }
   return credentials;
 }

@@ -63,7 +63,7 @@ asio::awaitable<Elector::Action> ElectorDriver::send(const Elector::Send& what) 
                                         asio::bind_cancellation_slot(cancel_.slot(), asio::use_awaitable));
   if (!answer && answer.error().code == Errc::cancelled) stop_asked_ = true;
   if (take_shutdown()) co_return resume(Elector::Shutdown());
-  Elector::Answered event{std::move(answer)};
+  Elector::ResponseReceived event{std::move(answer)};
   co_return resume(event);
 }
 

@@ -49,16 +49,16 @@ struct ExecSource::Run {
 };
 
 ExecSource::ExecSource(asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
-                       const Audience& audience)
+                       const TerminalAccess& terminal_access)
     : executor_(std::move(executor)), plugin_(std::move(plugin)) {
-  const bool asks = audience.answers && plugin_.interaction != Interaction::never;
-  no_terminal_ = !audience.answers && plugin_.interaction == Interaction::always;
+  const bool asks = terminal_access.can_prompt && plugin_.interaction != Interaction::never;
+  no_terminal_ = !terminal_access.can_prompt && plugin_.interaction == Interaction::always;
   command_.words = plugin_.args;
   command_.words.insert(command_.words.begin(), plugin_.command);
   command_.environment = plugin_.env;
   command_.environment.push_back("KUBERNETES_EXEC_INFO=" + exec_info(plugin_, cluster, asks));
   command_.terminal = asks;
-  command_.shows_errors = asks || audience.reads;
+  command_.shows_errors = asks || terminal_access.shows_stderr;
 }
 
 ExecSource::~ExecSource() {
@@ -103,7 +103,7 @@ Result<std::shared_ptr<ExecSource::Run>> ExecSource::start() {
       ChildProcess::start(executor_, command_, [plugin = plugin_, weak = std::weak_ptr(run)](const ExecRun& ended) {
         const auto awaited = weak.lock();
         if (!awaited) return;
-        auto credential = judge(ended, plugin);
+        auto credential = parse_exec_result(ended, plugin);
         if (!credential) return awaited->finish(credential.error());
         awaited->finish(std::make_shared<const ExecCredential>(std::move(*credential)));
       });

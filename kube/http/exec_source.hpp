@@ -24,7 +24,7 @@ class ExecSource {
   using Credential = std::shared_ptr<const ExecCredential>;
 
   ExecSource(boost::asio::any_io_executor executor, ExecPlugin plugin, const ExecCluster& cluster,
-             const Audience& audience);
+             const TerminalAccess& terminal_access);
   /// Calls close().
   ~ExecSource();
   ExecSource(const ExecSource&) = delete;

@@ -177,7 +177,7 @@ Result<std::string> to_text(const Request& request, std::string_view authorizati
 
 /// The error for an answer that is cut, too large or not HTTP.
 Error bad_answer(const std::string& origin, const error_code& code, const AnswerParser& parser) {
-  if (code == http::error::body_limit) return answer_too_large(origin, parser.max_body());
+  if (code == http::error::body_limit) return response_too_large(origin, parser.max_body());
   if (code == http::error::partial_message || code == http::error::end_of_stream) {
     return Error{Errc::unavailable,
                  origin + (parser.started() ? ": the connection was cut in the middle of the answer"
@@ -210,7 +210,7 @@ class HttpTransport::Impl {
   class Stoppable;
   asio::awaitable<Result<void>> exchange(ConnectionPool::Loan& loan, const std::string& text, AnswerParser& parser,
                                          Duration idle);
-  asio::awaitable<Result<void>> read_answer(Connection& connection, AnswerParser& parser, Duration idle);
+  asio::awaitable<Result<void>> parse_response(Connection& connection, AnswerParser& parser, Duration idle);
 
   [[nodiscard]] const std::string& origin() const { return pool_->server().origin; }
 
@@ -238,8 +238,8 @@ class HttpTransport::Impl::Stoppable {
 };
 
 /// If `idle` is 0, the connection keeps its own time limit.
-asio::awaitable<Result<void>> HttpTransport::Impl::read_answer(Connection& connection, AnswerParser& parser,
-                                                               Duration idle) {
+asio::awaitable<Result<void>> HttpTransport::Impl::parse_response(Connection& connection, AnswerParser& parser,
+                                                                  Duration idle) {
   std::array<char, read_size> buffer;
   while (!parser.is_done()) {
     // If an operation was over before the cancellation came, its result does not show it.
@@ -261,7 +261,7 @@ asio::awaitable<Result<void>> HttpTransport::Impl::exchange(ConnectionPool::Loan
                                                             AnswerParser& parser, Duration idle) {
   auto written = co_await loan.connection().write(text);
   if (!written) co_return written;
-  co_return co_await read_answer(loan.connection(), parser, idle);
+  co_return co_await parse_response(loan.connection(), parser, idle);
 }
 
 asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl> self, const Request& request,
@@ -278,7 +278,7 @@ asio::awaitable<Result<Response>> HttpTransport::Impl::send(std::shared_ptr<Impl
   }
   for (;;) {
     loan->connection().expire_at(until);
-    AnswerParser parser(request, *self->settings_.proxy_outage, answer_limit(request, self->settings_.max_body),
+    AnswerParser parser(request, *self->settings_.proxy_outage, max_response_bytes(request, self->settings_.max_body),
                         nullptr);
     auto done = co_await self->exchange(*loan, *text, parser, Duration::zero());
     if (done) {

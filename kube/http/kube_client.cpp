@@ -65,7 +65,7 @@ void KubeClient::learn(const Response& response, MonoTime sent) {
 }
 
 std::optional<Error> KubeClient::transient_error(const Request& request, const Response& response) {
-  const auto refusal = refusals_ ? refusals_->on_answer(request, response, mono_now()) : std::nullopt;
+  const auto refusal = refusals_ ? refusals_->on_response(request, response, mono_now()) : std::nullopt;
   if (!refusal) return std::nullopt;
   if (hear_warning_ && !refusal->warning.empty()) hear_warning_(refusal->warning);
   return refusal->error;

@@ -22,7 +22,7 @@ struct HeadParser final : http::request_parser<http::empty_body> {
   std::vector<std::string> hosts;
 };
 
-ProbeReply reply_of(ProbeAnswer answer, bool with_body) {
+ProbeReply reply_of(ProbeResponse answer, bool with_body) {
   std::string head = "HTTP/1.1 " + std::to_string(answer.status) + " ";
   head.append(http::obsolete_reason(static_cast<http::status>(answer.status)));
   head.append("\r\nContent-Type: ").append(answer.content_type);

@@ -6,7 +6,7 @@
 
 namespace konductor::kube {
 
-struct ProbeAnswer {
+struct ProbeResponse {
   int status = 200;
   std::string body;
   std::string content_type = "text/plain; charset=utf-8";
@@ -19,7 +19,7 @@ struct ProbeRequest {
   std::string_view host;   // empty unless the request has exactly one such header
 };
 
-using RequestAnswerer = std::function<ProbeAnswer(const ProbeRequest& request)>;
+using RequestAnswerer = std::function<ProbeResponse(const ProbeRequest& request)>;
 
 /// The body stays apart, because metrics can have several megabytes, and grants wait while they are copied.
 struct ProbeReply {

@@ -18,7 +18,7 @@ namespace konductor::kube {
 class ProbeServer {
  public:
   /// Answers GET and HEAD. `path` has no query.
-  using Answerer = std::function<ProbeAnswer(std::string_view path)>;
+  using Answerer = std::function<ProbeResponse(std::string_view path)>;
 
   /// Serves until it is destroyed. `address` is "IP:PORT", "[IPv6]:PORT" or ":PORT" (all addresses); port 0 takes a
   /// free one. An error names `flag`, which the address is from.

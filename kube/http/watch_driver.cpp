@@ -83,7 +83,7 @@ asio::awaitable<Machine::Action> WatchDriver::list(const Request& request) {
   if (!answer && answer.error().code == Errc::cancelled) stopped_ = true;
   if (stopped_) co_return Machine::KeepReading();
   if (answer) listed_bytes_ += answer->body.size();
-  Machine::Action next = resume(Machine::ListAnswered{std::move(answer)});
+  Machine::Action next = resume(Machine::ListReceived{std::move(answer)});
   const bool is_over = !std::holds_alternative<Machine::SendList>(next);
   if (is_over && std::exchange(listed_bytes_, 0) >= long_list_bytes) trim_heap();
   co_return next;

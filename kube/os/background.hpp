@@ -11,13 +11,13 @@ namespace konductor::kube {
 
 /// Lets the exception that a coroutine ended with, if any, end the event loop: main() prints it, and the process ends.
 /// With asio::detached, a watch could end unnoticed while /readyz still says ok.
-inline void end_loop_by(const std::exception_ptr& exception) {
+inline void rethrow_if_failed(const std::exception_ptr& exception) {
   if (exception) std::rethrow_exception(exception);
 }
 
 /// Starts a coroutine that nobody waits for. An exception that leaves it ends the event loop.
 inline void run_in_background(const boost::asio::any_io_executor& executor, boost::asio::awaitable<void> work) {
-  boost::asio::co_spawn(executor, std::move(work), end_loop_by);
+  boost::asio::co_spawn(executor, std::move(work), rethrow_if_failed);
 }
 
 }  // namespace konductor::kube

@@ -10,9 +10,9 @@
 namespace konductor::kube {
 
 /// Says whether a person can answer an exec plugin that asks for a login. By default there is nobody.
-struct Audience {
-  bool answers = false;  // the plugin may ask at standard input, which is a terminal
-  bool reads = false;    // our stderr is a terminal, and shows the plugin's stderr at once, such as a login code
+struct TerminalAccess {
+  bool can_prompt = false;    // the plugin may ask at standard input, which is a terminal
+  bool shows_stderr = false;  // our stderr is a terminal, and shows the plugin's stderr at once, such as a login code
 };
 
 /// Environment variables and files. Tests replace them.
@@ -20,7 +20,7 @@ struct Environment {
   std::function<std::optional<std::string>(const std::string& name)> variable;
   /// Errc::not_found if there is no such file; any other failure is Errc::bad_config. Reads at most 1 MiB.
   std::function<Result<std::string>(const std::string& path)> read_file;
-  Audience audience;
+  TerminalAccess terminal_access;
 };
 
 /// Files with tokens, certificates and keys are read again after this time.

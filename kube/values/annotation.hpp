@@ -12,7 +12,7 @@ namespace konductor::kube {
 inline const std::string& entry_at(const nlohmann::json& object, std::string_view path, std::string_view key) noexcept {
   static const std::string none;
   const nlohmann::json* entries = find_path(object, path);
-  const nlohmann::json* value = entries == nullptr ? nullptr : member(*entries, key);
+  const nlohmann::json* value = entries == nullptr ? nullptr : find_field(*entries, key);
   return value == nullptr ? none : text_at(*value, "");
 }
 

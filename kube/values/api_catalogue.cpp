@@ -24,7 +24,7 @@ int rank_of(std::string_view group, std::string_view own_group) {
 
 const json& list_at(const json& object, std::string_view key) {
   static const json none = json::array();
-  const json* list = member(object, key);
+  const json* list = find_field(object, key);
   return list != nullptr && list->is_array() ? *list : none;
 }
 

@@ -105,10 +105,10 @@ ErrorCause cause_of_message(Errc code, std::string_view message) {
   return cause(ErrorReason::none);
 }
 
-std::optional<MissingRight> missing_right(const ErrorCause& cause) {
+std::optional<MissingPermission> missing_permission(const ErrorCause& cause) {
   if (cause.reason != ErrorReason::missing_permission) return std::nullopt;
   Sentence sentence(cause.api_message);
-  MissingRight right;
+  MissingPermission right;
   sentence.find(" is forbidden: User \"");
   right.user = sentence.rest_of_quoted();
   sentence.expect(" cannot ");

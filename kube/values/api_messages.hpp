@@ -13,7 +13,7 @@ namespace konductor::kube {
 ErrorCause cause_of_message(Errc code, std::string_view message);
 
 /// A permission that RBAC has refused.
-struct MissingRight {
+struct MissingPermission {
   std::string user;
   std::string verb;
   std::string resource;  // with its subresource: "widgets/status"
@@ -24,7 +24,7 @@ struct MissingRight {
 /// Returns nothing for other causes, and for names that no RBAC rule can have. The result is safe to put into YAML and
 /// commands. forbiddenMessage() in k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go builds the
 /// message.
-std::optional<MissingRight> missing_right(const ErrorCause& cause);
+std::optional<MissingPermission> missing_permission(const ErrorCause& cause);
 /// Returns the end of an error's sentence that says which role to ask for. It is empty unless RBAC has refused.
 std::string role_advice(std::string_view message);
 

@@ -134,7 +134,7 @@ json parse_without_managed_fields(std::string_view text) {
   return document;
 }
 
-const json* member(const json& object, std::string_view key) noexcept {
+const json* find_field(const json& object, std::string_view key) noexcept {
   const json* value = find_member(object, key);
   return value == nullptr || value->is_null() ? nullptr : value;
 }

@@ -18,7 +18,7 @@ nlohmann::json parse_without_managed_fields(std::string_view text);
 
 /// Returns the member with exactly this name, which may contain dots. Returns null if the member is missing or JSON
 /// null, or if `object` is not an object.
-const nlohmann::json* member(const nlohmann::json& object, std::string_view key) noexcept;
+const nlohmann::json* find_field(const nlohmann::json& object, std::string_view key) noexcept;
 
 /// Returns the value at a path, even if it is JSON null. Returns null if a step is missing. In the path, "a\.b" is a
 /// name with a dot, and "[0]" an element.

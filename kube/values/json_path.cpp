@@ -101,7 +101,7 @@ JsonPath::Matches JsonPath::find_all(const json& object) const {
   const Values values = follow(steps_, object);
   std::string text = "[";
   std::size_t taken = 0;
-  for (; taken < std::min(values.size(), most_matches) && text.size() < most_bytes; ++taken) {
+  for (; taken < std::min(values.size(), max_matches) && text.size() < most_bytes; ++taken) {
     if (taken > 0) text += ',';
     text += values[taken]->dump(-1, ' ', false, json::error_handler_t::replace);
   }

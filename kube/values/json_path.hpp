@@ -51,7 +51,7 @@ class JsonPath {
  public:
   static constexpr std::size_t longest = 1024;  // bytes
   // find_all() adds no value to a list that has reached one of these limits.
-  static constexpr std::size_t most_matches = 1000;
+  static constexpr std::size_t max_matches = 1000;
   static constexpr std::size_t most_bytes = std::size_t{1} << 20U;
 
   /// An error is Errc::invalid. Its detail names the position and what is wrong there.

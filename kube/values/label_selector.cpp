@@ -41,7 +41,7 @@ std::optional<Requirement> parse_expression(const json& expression) {
   Requirement requirement{.key = text_at(expression, "key"), .values = {}};
   if (requirement.key.empty() || op == operators.end()) return std::nullopt;
   requirement.op = op->second;
-  const json* values = member(expression, "values");
+  const json* values = find_field(expression, "values");
   if (values != nullptr && !values->is_array()) return std::nullopt;
   for (std::size_t i = 0; values != nullptr && i < values->size(); ++i) {
     if (!(*values)[i].is_string()) return std::nullopt;
@@ -65,14 +65,14 @@ bool LabelSelector::matches(const Labels& labels) const {
 Result<LabelSelector> parse_label_selector(const json& selector) {
   if (!selector.is_object()) return malformed("value");
   LabelSelector parsed;
-  if (const json* labels = member(selector, "matchLabels")) {
+  if (const json* labels = find_field(selector, "matchLabels")) {
     if (!labels->is_object()) return malformed("matchLabels");
     for (const auto& [key, value] : labels->items()) {
       if (!value.is_string()) return malformed("matchLabels");
       parsed.requirements.push_back({key, Operator::in, {value.get<std::string>()}});
     }
   }
-  if (const json* expressions = member(selector, "matchExpressions")) {
+  if (const json* expressions = find_field(selector, "matchExpressions")) {
     if (!expressions->is_array()) return malformed("matchExpressions");
     for (const auto& expression : *expressions) {
       auto requirement = parse_expression(expression);

@@ -20,21 +20,21 @@ class FieldReader {
   FieldReader(const nlohmann::json& object, std::string path) : object_(object), path_(std::move(path)) {}
 
   void read(std::string_view key, std::string& value) {
-    const nlohmann::json* found = member(object_, key);
+    const nlohmann::json* found = find_field(object_, key);
     if (found == nullptr) return;
     if (!found->is_string()) return refuse(key, "a string");
     value = found->get_ref<const std::string&>();
   }
 
   void read(std::string_view key, std::int64_t& value) {
-    if (member(object_, key) == nullptr) return;
+    if (find_field(object_, key) == nullptr) return;
     const std::optional<std::int64_t> found = integer_at(object_, key);
     if (!found) return refuse(key, "an integer");
     value = *found;
   }
 
   void read(std::string_view key, bool& value) {
-    const nlohmann::json* found = member(object_, key);
+    const nlohmann::json* found = find_field(object_, key);
     if (found == nullptr) return;
     if (!found->is_boolean()) return refuse(key, "a boolean");
     value = found->get<bool>();
@@ -62,7 +62,7 @@ class FieldReader {
 };
 
 void read_labels(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta& meta) {
-  const nlohmann::json* labels = member(metadata, "labels");
+  const nlohmann::json* labels = find_field(metadata, "labels");
   if (labels == nullptr) return;
   if (!labels->is_object()) return reader.refuse("labels", "an object");
   for (const auto& [key, value] : labels->items()) {
@@ -72,7 +72,7 @@ void read_labels(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta
 }
 
 void read_owners(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta& meta) {
-  const nlohmann::json* owners = member(metadata, "ownerReferences");
+  const nlohmann::json* owners = find_field(metadata, "ownerReferences");
   if (owners == nullptr) return;
   if (!owners->is_array()) return reader.refuse("ownerReferences", "an array");
   for (const nlohmann::json& element : *owners) {
@@ -91,7 +91,7 @@ void read_owners(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta
 }  // namespace
 
 Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
-  const nlohmann::json* metadata = member(object, "metadata");
+  const nlohmann::json* metadata = find_field(object, "metadata");
   if (metadata == nullptr || !metadata->is_object()) {
     return Error{Errc::protocol_violation, "the server sent an object without metadata"};
   }
@@ -103,7 +103,7 @@ Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   reader.read("resourceVersion", meta.resource_version);
   reader.read("generation", meta.generation);
   reader.read("creationTimestamp", meta.creation);
-  meta.deleting = member(*metadata, "deletionTimestamp") != nullptr;
+  meta.deleting = find_field(*metadata, "deletionTimestamp") != nullptr;
   read_labels(*metadata, reader, meta);
   read_owners(*metadata, reader, meta);
   if (meta.name.empty()) reader.refuse("name", "there");

@@ -94,7 +94,7 @@ Error error_of_page(const Response& response, std::string_view doing) {
 
 }  // namespace
 
-bool is_missing_right(const Error& error) {
+bool is_missing_permission(const Error& error) {
   return error.code == Errc::forbidden && error.cause.reason == ErrorReason::missing_permission;
 }
 
@@ -127,7 +127,7 @@ Result<nlohmann::json> classify(const Response& response, std::string_view doing
   return error_of(body, response.status, clamp_retry_after(response.retry_after_s), doing);
 }
 
-Result<nlohmann::json> read_answer(const Result<Response>& answer, std::string_view doing) {
+Result<nlohmann::json> parse_response(const Result<Response>& answer, std::string_view doing) {
   if (!answer) return answer.error();
   return classify(*answer, doing);
 }

@@ -28,10 +28,10 @@ Errc errc_of(int http_status, std::string_view reason) noexcept;
 /// deployments.apps team-a/web". If an admission policy refused, its own sentence comes first.
 Result<nlohmann::json> classify(const Response& response, std::string_view doing);
 /// Like classify(). If no answer came, returns the error that says why.
-Result<nlohmann::json> read_answer(const Result<Response>& answer, std::string_view doing);
+Result<nlohmann::json> parse_response(const Result<Response>& answer, std::string_view doing);
 
 /// Returns whether a 403 says that a role lacks a right. Other 403s refuse only this one object.
-bool is_missing_right(const Error& error);
+bool is_missing_permission(const Error& error);
 
 /// Returns the Error that a metav1.Status stands for, like classify(). A watch sends such a Status in an ERROR event,
 /// inside a 200. `http_status` is used if the Status has no code. `doing` may be empty.

@@ -143,7 +143,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
-bool is_same_word(std::string_view one, std::string_view other) {
+bool is_same_name(std::string_view one, std::string_view other) {
   const auto letters_of = [](std::string_view word) {
     std::string letters = in_lower_case(word);
     std::erase_if(letters, [](char c) { return c == '-' || c == '_'; });

@@ -42,6 +42,6 @@ constexpr bool is_visible_ascii(char c) noexcept {
 std::string in_lower_case(std::string_view text);
 
 /// Returns whether two words differ only in letter case, '-' and '_': "keep-newest" and "KeepNewest".
-bool is_same_word(std::string_view one, std::string_view other);
+bool is_same_name(std::string_view one, std::string_view other);
 
 }  // namespace konductor::kube

@@ -231,7 +231,7 @@ Result<Duration> parse_duration(std::string_view text) {
   return duration_in(text, false);
 }
 
-Result<Duration> parse_typed_duration(std::string_view text) {
+Result<Duration> parse_duration_with_days(std::string_view text) {
   return duration_in(text, true);
 }
 

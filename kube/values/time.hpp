@@ -29,7 +29,7 @@ std::optional<WallTime> parse_http_date(std::string_view text);
 Result<Duration> parse_duration(std::string_view text);
 /// Like parse_duration(), for flags and annotations: "7d" and "1d12h" count too. Kubernetes knows no days, so store
 /// to_string() of the result.
-Result<Duration> parse_typed_duration(std::string_view text);
+Result<Duration> parse_duration_with_days(std::string_view text);
 /// Writes a duration in its shortest form: "1h30m", "10m", "1.5s".
 std::string to_string(Duration duration);
 

@@ -33,7 +33,7 @@ std::optional<WatchEventType> type_of(std::string_view name) noexcept {
 Result<WatchEvent> parse_watch_line(std::string_view line) {
   nlohmann::json event = parse_without_managed_fields(line);
   if (event.is_discarded()) return garbage("is not JSON", line);
-  const nlohmann::json* object = member(event, "object");
+  const nlohmann::json* object = find_field(event, "object");
   if (object == nullptr || !object->is_object()) return garbage("has no object", line);
   const std::string_view type_name = text_at(event, "type");
   if (type_name == "ERROR") return error_of_status(*object, 500, {});

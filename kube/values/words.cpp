@@ -39,7 +39,7 @@ bool is_dns_label(std::string_view text) noexcept {
          std::ranges::all_of(text, fits);
 }
 
-bool is_resource_word(std::string_view text) noexcept {
+bool is_resource_name(std::string_view text) noexcept {
   return is_dns_label(text) && is_lower(text.front());
 }
 
@@ -47,25 +47,25 @@ bool is_dns_name(std::string_view text) noexcept {
   return text.size() <= 253 && all_pieces(text, '.', is_dns_label);
 }
 
-bool is_kind_word(std::string_view text) noexcept {
+bool is_kind_name(std::string_view text) noexcept {
   return !text.empty() && text.size() <= 63 && is_upper(text.front()) && std::ranges::all_of(text, is_alnum);
 }
 
-bool is_reason_word(std::string_view text) noexcept {
+bool is_reason_name(std::string_view text) noexcept {
   const auto fits = [](char c) { return is_alnum(c) || c == '_'; };
   return !text.empty() && is_alpha(text.front()) && text.back() != '_' && std::ranges::all_of(text, fits);
 }
 
-bool is_member_name(std::string_view text) noexcept {
+bool is_field_name(std::string_view text) noexcept {
   return !text.empty() && text.size() <= 63 && is_lower(text.front()) && std::ranges::all_of(text, is_alnum);
 }
 
 bool is_dotted_path(std::string_view text) noexcept {
-  return text.size() <= 253 && all_pieces(text, '.', is_member_name);
+  return text.size() <= 253 && all_pieces(text, '.', is_field_name);
 }
 
-bool is_command_word(std::string_view text) noexcept {
-  return is_resource_word(text);
+bool is_command_name(std::string_view text) noexcept {
+  return is_resource_name(text);
 }
 
 bool is_semantic_version(std::string_view text) noexcept {

@@ -143,7 +143,7 @@ bool AccessKeeper::confirm_primitive(Entry& entry, core::KnownClaim& known, kube
 std::shared_ptr<const json> AccessKeeper::on_answer(Entry& entry, const Result<kube::Response>& answer, kube::Now now) {
   auto& check = checks_[entry];
   const auto sent_at = std::exchange(check.asked_at, std::nullopt);
-  const auto object = kube::read_answer(answer, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));
+  const auto object = kube::parse_response(answer, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));
   if (object || object.error().code == Errc::not_found) {
     check.known_at = sent_at;
     check.retry = {};

@@ -346,8 +346,8 @@ bool KindMachine::has_objects() const {
 KindMachine::Counters KindMachine::counters() const {
   return impl_->counters();
 }
-std::string KindMachine::missing_right() const {
-  return impl_->missing_right();
+std::string KindMachine::missing_permission() const {
+  return impl_->missing_permission();
 }
 const Statistics& KindMachine::statistics() const {
   return impl_->statistics();

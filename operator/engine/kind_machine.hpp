@@ -82,7 +82,7 @@ class KindMachine {
   using Counters = KindCounters;
   [[nodiscard]] Counters counters() const;
   /// Returns the server's refusal if this process leads and lacks the right to write a status. Empty if it does not.
-  [[nodiscard]] std::string missing_right() const;
+  [[nodiscard]] std::string missing_permission() const;
   /// Returns the primitives about which this leader cannot write: a role, a webhook or a policy keeps it from that.
   [[nodiscard]] std::set<kube::NamespacedName> unwritable(kube::MonoTime now) const;
   /// Returns the metrics of single objects.

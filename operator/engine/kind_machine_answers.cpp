@@ -34,7 +34,7 @@ std::string namespace_of(const std::string& claim_key) {
 
 /// Returns whether the server refused only this object, so that other objects may still be written.
 bool is_about_object(const Error& error) {
-  return !is_retryable(error.code) && error.code != Errc::unauthorized && !kube::is_missing_right(error);
+  return !is_retryable(error.code) && error.code != Errc::unauthorized && !kube::is_missing_permission(error);
 }
 
 }  // namespace
@@ -75,11 +75,11 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
   auto& of = primitives_.entry(about.primitive);
   of.ask_for_turn();
   const std::string verb = about.removes ? "delete " : "patch ";
-  const auto object = kube::read_answer(answer, verb + kind_.claim.plural + " " + about.claim_key);
+  const auto object = kube::parse_response(answer, verb + kind_.claim.plural + " " + about.claim_key);
   const auto outcome = outcome_of(object);
   if (about.removes && (outcome == WriteOutcome::stored || outcome == WriteOutcome::gone))
     return note(claims.tombstone(about.claim_key, about.claim_uid), now);
-  const auto again = now.mono + settings_.retry_most;
+  const auto again = now.mono + settings_.retry_max;
   if (!about.removes) {
     const auto error = object.error();
     const bool allowed = object || is_about_object(error);
@@ -113,12 +113,12 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
 
 /// Returns why the operator may not write the status of this primitive, or of its claims. Empty if it may.
 std::string KindMachine::Impl::missing_right_for(const Entry& entry) const {
-  if (entry.primitive && !status_.missing_right(entry).empty()) return status_.missing_right(entry);
+  if (entry.primitive && !status_.missing_permission(entry).empty()) return status_.missing_permission(entry);
   std::string refusal = outbox_.writes_refused().words(entry.name.ns);
   return refusal.empty() || claims_.of(entry.name).empty() ? std::string{} : std::move(refusal);
 }
 
-std::string KindMachine::Impl::missing_right() const {
+std::string KindMachine::Impl::missing_permission() const {
   if (!leading_) return {};
   for (const auto& [name, known] : primitives_.entries())
     if (auto why = missing_right_for(known); !why.empty()) return why;

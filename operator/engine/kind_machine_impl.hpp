@@ -34,7 +34,7 @@ class KindMachine::Impl {
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
   [[nodiscard]] bool synced() const;
   [[nodiscard]] Counters counters() const;
-  [[nodiscard]] std::string missing_right() const;
+  [[nodiscard]] std::string missing_permission() const;
   [[nodiscard]] std::set<kube::NamespacedName> unwritable(kube::MonoTime now) const;
   [[nodiscard]] const Statistics& statistics() const { return statistics_; }
   [[nodiscard]] const core::KindDeclaration& kind() const { return kind_; }
@@ -85,7 +85,7 @@ class KindMachine::Impl {
 
   // Requests
   Outbox outbox_{settings_.parallel, kind_.mode};
-  BackOff back_off_{{settings_.retry_first, settings_.retry_most}, journal_};
+  BackOff back_off_{{settings_.retry_first, settings_.retry_max}, journal_};
   Announcer announcer_{settings_.component, outbox_};
   FreshReader reader_{{kind_, claims_, primitives_, fields_, outbox_, back_off_}};
   ClaimWriter writer_{{kind_, pods_, outbox_, journal_}};

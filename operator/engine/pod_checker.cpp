@@ -58,7 +58,7 @@ void PodChecker::on_pod_answer(const SentPodQuestion& about, const Result<kube::
   pods.end_question(about.pod_uid);
   if (!pods.is_named(about.pod_uid)) return;
   auto& retry = pods.retry(about.pod_uid);
-  const auto pod = kube::read_answer(answer, "get pods " + about.pod);
+  const auto pod = kube::parse_response(answer, "get pods " + about.pod);
   if (!pod && pod.error().code != Errc::not_found) return use_.back_off.after(retry, pod.error(), now);
   const auto state = pod ? state_of_pod(*pod, about.pod_uid) : core::PodState::gone;
   if (state == core::PodState::gone) {
@@ -70,7 +70,7 @@ void PodChecker::on_pod_answer(const SentPodQuestion& about, const Result<kube::
   const auto rv = kube::text_at(*pod, "metadata.resourceVersion");
   pods.learn(about.pod_uid, state, kube::parse_resource_version(rv).value_or(0));
   if (state == core::PodState::alive) {
-    retry.ask_again(use_.back_off.first(), now.mono);  // the watch does not show this Pod yet
+    retry.poll_later(use_.back_off.first(), now.mono);  // the watch does not show this Pod yet
   } else {
     retry = {};
   }
@@ -117,7 +117,7 @@ void PodChecker::on_holder_answer(Entry& entry, core::KnownClaim& known, const S
   auto& reach = known.notes.reach;
   reach.asking = reach.node_is_next = false;
   const auto interval = holder_interval(entry, known.claim);
-  const auto object = kube::read_answer(answer, "get " + about.name);
+  const auto object = kube::parse_response(answer, "get " + about.name);
   const bool gone = !object && object.error().code == Errc::not_found;
   const bool forbidden = !object && object.error().code == Errc::forbidden;
   std::string trouble = object || gone ? std::string{} : reach.trouble;

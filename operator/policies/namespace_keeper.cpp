@@ -141,13 +141,13 @@ void NamespaceKeeper::on_answer(Entry& entry, const SentNamespaceQuestion& about
   if (found == checks.end() || !found->second.sent_with || found->second.question != about.number) return;
   auto& check = found->second;
   const auto held = *std::exchange(check.sent_with, std::nullopt);
-  const auto object = kube::read_answer(answer, (check.asks_pods ? "list pods in " : "get namespaces ") + about.ns);
+  const auto object = kube::parse_response(answer, (check.asks_pods ? "list pods in " : "get namespaces ") + about.ns);
   if (!object && object.error().code != Errc::not_found) {
     const auto& error = object.error();
     use_.back_off.after(check.retry, error, now);
     if (!is_retryable(error.code) || check.retry.failures >= kube::many_failures)
       check.trouble =
-          error.detail + (kube::is_missing_right(error) ? std::string(". Run ") + core::apply_manifests : "");
+          error.detail + (kube::is_missing_permission(error) ? std::string(". Run ") + core::apply_manifests : "");
     return;
   }
   check.trouble.clear();

@@ -60,7 +60,7 @@ void FreshReader::on_answer(const SentReread& about, const Result<kube::Response
   auto& entry = use_.primitives.entry(about.primitive);
   auto& state = states_[entry];
   const auto object =
-      kube::read_answer(answer, "get " + use_.kind.names.plural + " " + kube::to_string(about.primitive));
+      kube::parse_response(answer, "get " + use_.kind.names.plural + " " + kube::to_string(about.primitive));
   state.asking = false;
   entry.ask_for_turn();
   if (object) {
@@ -90,7 +90,7 @@ void FreshReader::ask_for_page(const Entry& entry, SentPage page) {
   }
   kube::ListOptions options;
   options.field_selector = "spec." + use_.kind.primitive_field + "=" + entry.name.name;
-  page.list.ask_for_next(options);
+  page.list.set_next_page(options);
   const auto ns = page.everywhere ? std::string{} : entry.name.ns;
   use_.outbox.send(std::move(page), kube::list(use_.kind.claim_resource(), ns, options));
 }
@@ -105,7 +105,8 @@ void FreshReader::on_answer(SentPage page, const Result<kube::Response>& answer,
     state.unlisted = error.detail;
     back_off(entry, error, now);
   };
-  const auto list = kube::read_answer(answer, "list " + use_.kind.claim.plural + " of " + kube::to_string(entry.name));
+  const auto list =
+      kube::parse_response(answer, "list " + use_.kind.claim.plural + " of " + kube::to_string(entry.name));
   if (!list) {
     const bool goes_on = page.list.reduce_after(list.error()) || page.list.restart_after(list.error());
     return goes_on ? ask_for_page(entry, page) : unlisted(list.error());

@@ -60,7 +60,7 @@ class BackOff {
     journal_.log(Journal::Level::warning, error.detail);
   }
   [[nodiscard]] kube::Duration first() const noexcept { return pauses_.first; }
-  [[nodiscard]] kube::Duration longest() const noexcept { return pauses_.most; }
+  [[nodiscard]] kube::Duration longest() const noexcept { return pauses_.max; }
 
  private:
   kube::Retry::Pauses pauses_;

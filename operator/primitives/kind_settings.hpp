@@ -34,7 +34,7 @@ struct KindSettings {
   kube::Duration keep_terminal = std::chrono::minutes{10};          // an ended claim is deleted after this time
   kube::Duration status_interval = std::chrono::milliseconds{300};  // pause between status writes that are not urgent
   kube::Duration retry_first = std::chrono::milliseconds{50};       // first pause after a failed request
-  kube::Duration retry_most = std::chrono::seconds{5};
+  kube::Duration retry_max = std::chrono::seconds{5};
   kube::Duration withhold_grants{
       0};  // no grants for so long after a start; for an etcd that was restored from a backup
 };

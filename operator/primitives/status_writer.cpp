@@ -207,7 +207,7 @@ std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const SentReco
                                                     const Result<kube::Response>& answer, kube::Now now) {
   const auto name = kube::to_string(entry.name);
   const auto doing = "record on " + use_.kind.names.plural + " " + name;
-  const auto object = kube::read_answer(answer, doing);
+  const auto object = kube::parse_response(answer, doing);
   states_[entry].writing = false;
   entry.ask_for_turn();
   if (!object) {
@@ -215,7 +215,7 @@ std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const SentReco
     return nullptr;
   }
   auto& status = states_[entry];
-  const auto again = now.mono + use_.settings.retry_most;
+  const auto again = now.mono + use_.settings.retry_max;
   use_.reader.on_stored(entry);
   entry.stall.stop();
   if (std::exchange(status.uid, about.primitive_uid) != about.primitive_uid) {
@@ -264,7 +264,7 @@ void StatusWriter::on_failure(const Entry& entry, const SentRecord& about, const
   auto& counters = use_.journal.counters;
   use_.reader.on_write_failed(entry);
   if (outcome != WriteOutcome::failed)
-    states_[entry].forbidden = kube::is_missing_right(error) ? error.detail : std::string{};
+    states_[entry].forbidden = kube::is_missing_permission(error) ? error.detail : std::string{};
   if (outcome == WriteOutcome::conflict) {
     ++counters.conflicts;
   } else if (about.with_fields && may_be_about_fields(error)) {

@@ -77,7 +77,7 @@ class StatusWriter {
   }
   [[nodiscard]] kube::MonoTime store_again(const Entry& entry) const { return states_[entry].store_again; }
   /// Returns the server's refusal while the operator lacks the right to write the status, or an empty text.
-  [[nodiscard]] const std::string& missing_right(const Entry& entry) const { return states_[entry].forbidden; }
+  [[nodiscard]] const std::string& missing_permission(const Entry& entry) const { return states_[entry].forbidden; }
 
  private:
   struct State {

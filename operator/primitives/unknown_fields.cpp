@@ -20,7 +20,7 @@ const core::SpecSchemas& UnknownFields::schemas_for(const Id& id) const {
 }
 
 void UnknownFields::check(const Id& id, const nlohmann::json& object, Suspect sighting) {
-  if (const auto* spec = kube::member(object, "spec")) {
+  if (const auto* spec = kube::find_field(object, "spec")) {
     sighting.field = core::first_unknown(*spec, schemas_for(id), core::CrdRead::before_object);
     if (!sighting.field.empty()) sighting.spec = std::make_shared<const nlohmann::json>(*spec);
   }

@@ -140,8 +140,8 @@ class App final : public core::ControllerProcess {
     installation_->stop();
   }
 
-  void nudge() override {
-    for (auto& runner : runners_) runner->nudge();
+  void on_leadership_change() override {
+    for (auto& runner : runners_) runner->on_leadership_change();
   }
 
   void start_kinds() {
@@ -183,7 +183,7 @@ class App final : public core::ControllerProcess {
   }
 
   /// Starts a watch whose events all kinds get.
-  std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchTrouble& trouble,
+  std::unique_ptr<kube::WatchDriver> watch_for_all(const kube::WatchSettings& settings, core::WatchHealth& trouble,
                                                    void (KindRunner::*sink)(const kube::ViewEvent&)) {
     const auto feed = [this, &trouble, sink](const kube::ViewEvent& event) {
       trouble.see(event);
@@ -247,11 +247,11 @@ class App final : public core::ControllerProcess {
   std::unique_ptr<kube::WatchDriver> pods_;
   std::unique_ptr<MissingPluginRunner> missing_plugins_;
   std::unique_ptr<InstallationCheck> installation_;
-  core::WatchTrouble pods_trouble_;
+  core::WatchHealth pods_trouble_;
   std::unique_ptr<kube::WatchDriver> namespaces_;
-  core::WatchTrouble namespaces_trouble_;
+  core::WatchHealth namespaces_trouble_;
   std::unique_ptr<kube::WatchDriver> crds_;
-  core::WatchTrouble crds_trouble_;
+  core::WatchHealth crds_trouble_;
 };
 
 Result<void> run_controller(const Options& options, core::PluginRegistry& registry,
@@ -287,7 +287,7 @@ int run(const Options& options) {
   std::signal(SIGPIPE, SIG_IGN);
   auto environment = kube::system_environment();
   // A login plugin may print a code that somebody has to type in. The operator shows it if its stderr is a terminal.
-  environment.audience.reads = isatty(STDERR_FILENO) == 1;
+  environment.terminal_access.shows_stderr = isatty(STDERR_FILENO) == 1;
   auto types = jobs::read_workload_types(options.workloads, options.workload_files);
   if (!types) return complain(types.error());
   auto registry = load(options, environment);

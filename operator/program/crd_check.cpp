@@ -45,7 +45,7 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
     const auto name = core::crd_name(place == core::Place::primitive ? kind_.names : kind_.claim, kind_.group);
     const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
     const auto answer = co_await client_.send(request, crd_deadline);
-    const auto crd = kube::read_answer(answer, "get the CRD " + name);
+    const auto crd = kube::parse_response(answer, "get the CRD " + name);
     if (!crd) {
       problem = crd.error().detail;
       if (crd.error().code == Errc::not_found) problem += std::string(": run ") + core::apply_manifests;

@@ -95,10 +95,10 @@ asio::awaitable<void> InstallationCheck::report(const jobs::Installation& instal
 }
 
 asio::awaitable<Result<nlohmann::json>> InstallationCheck::send(const kube::Request& request, const char* doing) {
-  if (!stopped_) co_await core::wait_for_turn(pacer_);
+  if (!stopped_) co_await core::wait_for_pacer(pacer_);
   if (stopped_) co_return Error{Errc::unavailable, "not sent: the operator is shutting down", 0};
   const auto answer = co_await client_.send(request, check_deadline);
-  co_return kube::read_answer(answer, doing);
+  co_return kube::parse_response(answer, doing);
 }
 
 }  // namespace konductor::engine

@@ -83,7 +83,7 @@ std::string KindRunner::problem() const {
   if (!crds_.problem().empty()) return crds_.problem();
   if (!primitives_.trouble.why().empty()) return primitives_.trouble.why();
   if (!claims_.trouble.why().empty()) return claims_.trouble.why();
-  return machine_.missing_right();
+  return machine_.missing_permission();
 }
 
 asio::awaitable<void> KindRunner::run() {
@@ -204,7 +204,7 @@ void KindRunner::set_timer() {
 }
 
 asio::awaitable<void> KindRunner::send(Outgoing outgoing) {
-  const bool has_waited = co_await core::wait_for_turn(pacer_);
+  const bool has_waited = co_await core::wait_for_pacer(pacer_);
   // If this replica lost the lock while the request waited, the request must not be sent.
   if (has_waited && (stopped_ || !may_lead_())) {
     machine_.on_answer(outgoing.id, Error{Errc::unavailable, "not sent: this replica no longer leads", 0},

@@ -37,7 +37,7 @@ class KindRunner {
   void on_namespace(const kube::ViewEvent& event);
   void on_crd(const kube::ViewEvent& event);
   /// Call this when may_lead() may have changed its answer.
-  void nudge() { schedule(); }
+  void on_leadership_change() { schedule(); }
   void stop();
 
   [[nodiscard]] const KindMachine& machine() const { return machine_; }
@@ -48,7 +48,7 @@ class KindRunner {
  private:
   using Sink = void (KindMachine::*)(const kube::ViewEvent&, kube::Now);
   struct Watched {
-    core::WatchTrouble trouble;
+    core::WatchHealth trouble;
     kube::WatchDriver watch;
     bool is_listing = false;
 
@@ -76,7 +76,7 @@ class KindRunner {
   Watched claims_;
   kube::BootTimer timer_;
   core::ObservedWatches observed_;
-  std::map<core::WatchTarget, core::WatchTrouble> observed_trouble_;
+  std::map<core::WatchTarget, core::WatchHealth> observed_trouble_;
   bool leading_ = false;
   bool scheduled_ = false;
   bool stopped_ = false;

@@ -80,7 +80,7 @@ KindMetrics metrics_of(const KindMachine& machine, std::string label, kube::Now 
 std::string render(const Metrics& metrics) {
   std::string out;
   for (const auto& line : series) {
-    core::append_head(out, line.name, line.type, line.help);
+    core::append_metric_header(out, line.name, line.type, line.help);
     for (const auto& kind : metrics.kinds) {
       out.append(line.name).append("{kind=\"").append(core::escaped(kind.kind)).append("\"} ");
       out.append(std::to_string(line.value(kind.counters))).append("\n");
@@ -90,23 +90,25 @@ std::string render(const Metrics& metrics) {
   for (const auto& kind : metrics.kinds) throttled[kind.kind] = kind.counters.throttled;
   core::append_throttled(out, metrics.throttled, throttled);
   append_object_metrics(out, metrics.kinds);
-  core::append_head(out, "konductor_plugin_info", "gauge", "Plugins that are loaded");
+  core::append_metric_header(out, "konductor_plugin_info", "gauge", "Plugins that are loaded");
   for (const auto& kind : metrics.kinds) {
     out.append("konductor_plugin_info{plugin=\"").append(core::escaped(kind.plugin)).append("\",version=\"");
     out.append(core::escaped(kind.version)).append("\",kind=\"").append(core::escaped(kind.kind)).append("\"} 1\n");
   }
-  core::append_head(out, "konductor_kind_info", "gauge",
-                    "Kinds that are served. Their claims are granted or counted, or they have none and only observe");
+  core::append_metric_header(
+      out, "konductor_kind_info", "gauge",
+      "Kinds that are served. Their claims are granted or counted, or they have none and only observe");
   for (const auto& kind : metrics.kinds) {
     out.append("konductor_kind_info{kind=\"").append(core::escaped(kind.kind)).append("\",mode=\"");
     out.append(label_of(kind.mode)).append("\"} 1\n");
   }
-  core::append_head(out, "konductor_plugin_refused", "gauge", "Plugin files that were refused; the log says why");
+  core::append_metric_header(out, "konductor_plugin_refused", "gauge",
+                             "Plugin files that were refused; the log says why");
   for (const auto& file : metrics.refused_plugins)
     out.append("konductor_plugin_refused{file=\"").append(core::escaped(file)).append("\"} 1\n");
-  core::append_head(out, "konductor_leading", "gauge", "1 if this replica is the leader");
+  core::append_metric_header(out, "konductor_leading", "gauge", "1 if this replica is the leader");
   out.append("konductor_leading ").append(metrics.leading ? "1" : "0").append("\n");
-  core::append_head(out, "konductor_synced", "gauge", "1 if /readyz returns ok");
+  core::append_metric_header(out, "konductor_synced", "gauge", "1 if /readyz returns ok");
   out.append("konductor_synced ").append(metrics.synced ? "1" : "0").append("\n");
   return out;
 }

@@ -23,7 +23,7 @@ constexpr std::int64_t not_observed = -1;  // the CRD's default value
 
 const json& list_in(const json& object, const char* key) {
   static const json none = json::array();
-  const json* list = kube::member(object, key);
+  const json* list = kube::find_field(object, key);
   return list != nullptr && list->is_array() ? *list : none;
 }
 

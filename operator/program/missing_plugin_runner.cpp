@@ -134,7 +134,7 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
   kube::PagedList pages(page_size);
   while (true) {
     kube::ListOptions options;
-    pages.ask_for_next(options);
+    pages.set_next_page(options);
     const auto request = kube::list(resource, "", options);
     const auto page = co_await send(request, doing);
     if (!page && pages.reduce_after(page.error())) continue;
@@ -150,10 +150,10 @@ asio::awaitable<Result<std::vector<core::Primitive>>> MissingPluginRunner::list(
 
 asio::awaitable<Result<nlohmann::json>> MissingPluginRunner::send(const kube::Request& request,
                                                                   const std::string& doing) {
-  co_await core::wait_for_turn(pacer_);
+  co_await core::wait_for_pacer(pacer_);
   if (stopped_ || !may_lead_()) co_return Error{Errc::unavailable, "not sent: this replica no longer leads", 0};
   const auto answer = co_await client_.send(request, write_deadline);
-  co_return kube::read_answer(answer, doing);
+  co_return kube::parse_response(answer, doing);
 }
 
 }  // namespace konductor::engine

@@ -130,7 +130,7 @@ void append_histogram(std::string& out, const HistogramMetric& metric, const Row
 /// Claims also wait for objects that do not exist. An alert about their wait must not resolve when the object goes.
 void append_waits(std::string& out, std::span<const Row> rows, std::span<const KindMetrics> kinds) {
   const auto append = [&](std::string_view name, std::string_view help, const auto& value) {
-    core::append_head(out, name, "gauge", help);
+    core::append_metric_header(out, name, "gauge", help);
     for (const auto& row : rows) append_series(out, name, row.labels, value(*row.numbers));
     for (const auto& kind : kinds)
       for (const auto& one : kind.blocked)
@@ -144,7 +144,7 @@ void append_waits(std::string& out, std::span<const Row> rows, std::span<const K
 
 void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
   constexpr std::string_view name = "konductor_object_blocked";
-  core::append_head(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
+  core::append_metric_header(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
   for (const auto& kind : kinds) {
     for (const auto& one : kind.blocked) {
       const auto labels = fmt::format(R"({},cause="{}",reason="{}")", labels_of(kind, one.name), one.blockage.cause,
@@ -176,18 +176,19 @@ void append_object_metrics(std::string& out, std::span<const KindMetrics> kinds)
   const auto rows = rows_of(kinds);
   out.reserve(out.size() + size_of(rows));
   for (const auto& metric : integers) {
-    core::append_head(out, metric.name, metric.type, metric.help);
+    core::append_metric_header(out, metric.name, metric.type, metric.help);
     for (const auto& row : rows)
       if (has_series(metric, row)) append_series(out, metric.name, row.labels, metric.value(*row.numbers));
   }
   constexpr std::string_view utilization = "konductor_object_utilization";
-  core::append_head(out, utilization, "gauge", "The used part of the capacity; without a capacity 1 while it is held");
+  core::append_metric_header(out, utilization, "gauge",
+                             "The used part of the capacity; without a capacity 1 while it is held");
   for (const auto& row : rows)
     if (row.numbers->name != nullptr) append_series(out, utilization, row.labels, utilization_of(*row.numbers));
   append_waits(out, rows, kinds);
   append_blocked(out, kinds);
   for (const auto& metric : histograms) {
-    core::append_head(out, metric.name, "histogram", metric.help);
+    core::append_metric_header(out, metric.name, "histogram", metric.help);
     for (const auto& row : rows) {
       const bool is_never_held = metric.value == &ClaimTotals::held && !row.kind->is_held;
       if (!is_never_held || row.numbers->totals->held.sum.count() > 0) append_histogram(out, metric, row);

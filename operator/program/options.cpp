@@ -44,7 +44,7 @@ struct DurationFlags {
 };
 
 Result<void> read(const char* flag, const std::string& text, Duration& into) {
-  const auto parsed = kube::parse_typed_duration(text);
+  const auto parsed = kube::parse_duration_with_days(text);
   if (!parsed) return wrong(std::string(flag) + ": " + parsed.error().detail);
   into = *parsed;
   return {};

@@ -33,7 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string why = core::why_not_valid(kind);
   expect(why.size() < 2000, "what is wrong is said in a bounded sentence");
   if (!why.empty()) return 0;
-  expect(kube::is_kind_word(kind.names.kind) && kube::is_resource_word(kind.names.plural), "names are words");
+  expect(kube::is_kind_name(kind.names.kind) && kube::is_resource_name(kind.names.plural), "names are words");
   const auto primitive = core::primitive_crd(kind);
   const auto claim = core::claim_crd(kind);
   // As a server serves it, and as one that has lost a part.

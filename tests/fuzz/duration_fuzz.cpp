@@ -51,7 +51,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     fuzz::expect_sentence(duration.error());
     expect(duration.error().code == Errc::invalid, "what is wrong is the text");
   }
-  if (const auto typed = kube::parse_typed_duration(text)) {
+  if (const auto typed = kube::parse_duration_with_days(text)) {
     const auto stored = kube::parse_duration(kube::to_string(*typed));
     expect(stored && *stored == *typed, "days are stored in a form that Kubernetes reads");
   }

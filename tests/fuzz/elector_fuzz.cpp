@@ -18,11 +18,12 @@ using kube::Elector;
 Elector::Event event_of(std::string_view line) {
   const std::string rest(line.empty() ? line : line.substr(1));
   switch (line.empty() ? ' ' : line.front()) {
-    case 'a': return Elector::Answered{kube::Response{200, rest, 0, {}}};
-    case 'n': return Elector::Answered{kube::Response{404, R"({"kind":"Status","details":{"name":"l"}})", 0, {}}};
-    case 'x': return Elector::Answered{kube::Response{409, rest, 0, {}}};
-    case 'u': return Elector::Answered{kube::Response{503, rest, 5, {}}};
-    case 'f': return Elector::Answered{Error{Errc::timeout, "no answer"}};
+    case 'a': return Elector::ResponseReceived{kube::Response{200, rest, 0, {}}};
+    case 'n':
+      return Elector::ResponseReceived{kube::Response{404, R"({"kind":"Status","details":{"name":"l"}})", 0, {}}};
+    case 'x': return Elector::ResponseReceived{kube::Response{409, rest, 0, {}}};
+    case 'u': return Elector::ResponseReceived{kube::Response{503, rest, 5, {}}};
+    case 'f': return Elector::ResponseReceived{Error{Errc::timeout, "no answer"}};
     case 's': return Elector::Shutdown{};
     default: return Elector::WaitOver{};
   }

@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::vector<std::byte> file(first, first + size);
   const auto note = core::read_note(file);
   if (note) {
-    expect(kube::is_resource_word(note->name), "a plugin's name is a word");
+    expect(kube::is_resource_name(note->name), "a plugin's name is a word");
     expect(kube::is_semantic_version(note->version), "a plugin's version is one");
     // What is cut off shows: a copy that was interrupted is not taken for the plugin.
     expect(size > 64, "a note needs a file around it");

@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   kube::ExecRun run;
   run.out = text;
-  const auto credential = kube::judge(run, plugin);
+  const auto credential = kube::parse_exec_result(run, plugin);
   if (credential) {
     expect(!credential->token.empty() || !credential->key.empty(), "a credential has something in it");
     expect(credential->certificate.empty() == credential->key.empty(), "a certificate comes with its key");
@@ -39,7 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   run.exit_code = 1;
   run.err = text;
-  const auto failed = kube::judge(run, plugin);
+  const auto failed = kube::parse_exec_result(run, plugin);
   expect(!failed && failed.error().code == Errc::unauthorized, "a program that fails gives nothing");
   if (!failed) fuzz::expect_sentence(failed.error());
 

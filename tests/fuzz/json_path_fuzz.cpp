@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (object.is_discarded()) return 0;
   if (path) {
     const auto found = json::parse(path->find_all(object).json);
-    expect(found.is_array() && found.size() <= kube::JsonPath::most_matches, "matches are a bounded list");
+    expect(found.is_array() && found.size() <= kube::JsonPath::max_matches, "matches are a bounded list");
   }
   if (!is_plain(text) || text.size() > 1000) return 0;
   const auto same = kube::JsonPath::parse("{." + text + "}");

@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     expect(target == request.path || target == std::string(request.path) + "?" + std::string(request.query),
            "path and query are the target");
     expect(request.host.find_first_of("\r\n") == std::string_view::npos, "a host is one line");
-    return kube::ProbeAnswer{.status = 200, .body = "ok"};
+    return kube::ProbeResponse{.status = 200, .body = "ok"};
   });
   if (is_served) {
     expect(head.find("\r\n\r\n") != std::string_view::npos, "only a complete head is served");

@@ -73,7 +73,7 @@ void check_plan(const core::Plan& plan, const core::Observation& observation) {
   std::size_t grants = 0;
   for (const auto& verdict : plan.verdicts) {
     expect(verdict.claim < observation.claims.size() && judged.insert(verdict.claim).second, "one verdict on a claim");
-    expect(verdict.reason.empty() || kube::is_reason_word(verdict.reason), "a reason is a word");
+    expect(verdict.reason.empty() || kube::is_reason_name(verdict.reason), "a reason is a word");
     expect(verdict.grace >= 0, "a grace is not negative");
     check_words(verdict.message, 1024);
     const bool grant = verdict.kind == core::VerdictKind::grant || verdict.kind == core::VerdictKind::grant_consume;
@@ -86,7 +86,7 @@ void check_plan(const core::Plan& plan, const core::Observation& observation) {
   }
   std::set<std::string> types;
   for (const auto& condition : plan.conditions) {
-    expect(kube::is_reason_word(condition.type) && types.insert(condition.type).second, "one condition of a type");
+    expect(kube::is_reason_name(condition.type) && types.insert(condition.type).second, "one condition of a type");
     check_words(condition.message, 1024);
   }
   expect(plan.conditions.size() <= 64 && plan.needs.size() <= 128 && plan.events.size() <= 64, "lists are bounded");

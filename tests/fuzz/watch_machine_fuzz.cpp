@@ -20,10 +20,10 @@ using Machine = kube::WatchMachine;
 Machine::Event event_of(std::string_view line) {
   const std::string rest(line.empty() ? line : line.substr(1));
   switch (line.empty() ? ' ' : line.front()) {
-    case 'a': return Machine::ListAnswered{kube::Response{200, rest, 0, {}}};
-    case 'g': return Machine::ListAnswered{kube::Response{410, rest, 0, {}}};
-    case 't': return Machine::ListAnswered{kube::Response{429, rest, 3, {}}};
-    case 'f': return Machine::ListAnswered{Error{Errc::unavailable, "connection refused"}};
+    case 'a': return Machine::ListReceived{kube::Response{200, rest, 0, {}}};
+    case 'g': return Machine::ListReceived{kube::Response{410, rest, 0, {}}};
+    case 't': return Machine::ListReceived{kube::Response{429, rest, 3, {}}};
+    case 'f': return Machine::ListReceived{Error{Errc::unavailable, "connection refused"}};
     case 'o': return Machine::StreamOpened{};
     case 'r': return Machine::StreamRefused{kube::Response{403, rest, 0, {}}};
     case 'e': return Machine::StreamEnded{};

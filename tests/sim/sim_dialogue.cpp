@@ -74,7 +74,7 @@ Result<kube::Response> SimDialogue::judged(const kube::Request& request, Result<
   outage_.correct(request, *answer, answer->body != World::proxy_page);
   if (const Target target = parse_target(request.target).value(); answer->status < 300 && target.resource == claims_)
     allowed_.insert(target.is_watch() ? "get" : verb_of(request.method, target));
-  if (auto refusal = refusals_.on_answer(request, *answer, clock_.mono())) return std::move(refusal->error);
+  if (auto refusal = refusals_.on_response(request, *answer, clock_.mono())) return std::move(refusal->error);
   return answer;
 }
 
@@ -98,7 +98,7 @@ void SimDialogue::watch(const DialogueStep::Watching& watching) {
 
 void SimDialogue::open_watch(const kube::Request& request) {
   const kube::Response opened{.status = 200, .body = "{}", .retry_after_s = 0, .date = {}};
-  const auto answer = kube::read_answer(judged(request, world_.refusal_of(request).value_or(opened)), "watch");
+  const auto answer = kube::parse_response(judged(request, world_.refusal_of(request).value_or(opened)), "watch");
   if (!answer) return end_watch(milliseconds{5}, answer.error());
   const std::uint64_t from = version_in(request.target);
   watch_.open = true;

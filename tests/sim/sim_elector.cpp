@@ -53,7 +53,7 @@ void SimElector::tell(const Elector::Event& event) {
                 [this, alive = std::weak_ptr(life_), ticket, now](const Result<kube::Response>& answer) {
                   if (alive.expired()) return;
                   process_.run([clock = process_.clock, answer, now] { clock->learn(answer, now); });
-                  tell_in_turn(ticket, Elector::Answered{answer});
+                  tell_in_turn(ticket, Elector::ResponseReceived{answer});
                 });
   } else if (const auto* wait = std::get_if<Elector::Wait>(&action)) {
     world_.after(wait->until - now, [this, alive = std::weak_ptr(life_), ticket] {

@@ -32,7 +32,7 @@ void SimOperator::watch(kube::Resource resource, const std::string& selector,
   settings.page = world_.rng().chance(500) ? 3 : 500;
   settings.timeout_s = 20;
   settings.idle_timeout = seconds{25};
-  settings.retry_most = seconds{5};
+  settings.retry_max = seconds{5};
   auto feed = [this, sink, claims, listing = false](const kube::ViewEvent& event) mutable {
     using Kind = kube::ViewEvent::Kind;
     listing = event.kind == Kind::begin || (listing && event.kind == Kind::apply);

@@ -69,7 +69,7 @@ void SimWatch::send_list(const kube::Request& request) {
               [this, alive = std::weak_ptr(life_), ticket = ticket_, sent](const Result<kube::Response>& answer) {
                 if (alive.expired() || ticket != ticket_) return;
                 process_.run([clock = process_.clock, answer, sent] { clock->learn(answer, sent); });
-                tell_later(Duration{0}, Machine::ListAnswered{answer});
+                tell_later(Duration{0}, Machine::ListReceived{answer});
               });
 }
 

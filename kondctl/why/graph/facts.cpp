@@ -67,7 +67,7 @@ void read_running_job(const json& job, WorkloadFacts& facts) {
 /// Each type of workloads has its Pod templates at another path.
 std::string priority_class_in(const json& workload) {
   std::vector<const json*> parts;
-  if (const json* spec = kube::member(workload, "spec")) parts.push_back(spec);
+  if (const json* spec = kube::find_field(workload, "spec")) parts.push_back(spec);
   while (!parts.empty()) {
     const json& part = *parts.back();
     parts.pop_back();

@@ -183,7 +183,7 @@ std::optional<Error> Inventory::why_blind() const {
     if (!listing.refusal) return std::nullopt;
     if (!first) first = listing.refusal;
   }
-  const auto right = first && first->code == Errc::forbidden ? kube::missing_right(first->cause) : std::nullopt;
+  const auto right = first && first->code == Errc::forbidden ? kube::missing_permission(first->cause) : std::nullopt;
   const std::string command = right ? binding_command(*right, "--clusterrole", "view") : std::string{};
   if (command.empty()) return first;
   return Error{Errc::forbidden, fmt::format("forbidden: {}; to allow this: {}", gaps().back(), command)};

@@ -89,7 +89,7 @@ TEST(KindGroups, completion_follows_full_names) {
 }
 
 TEST(KindGroups, missing_role_is_for_the_group_that_refused) {
-  const kube::MissingRight right{
+  const kube::MissingPermission right{
       .user = "ann", .verb = "create", .resource = "tickets", .group = "example.com", .ns = "team"};
   const std::string role = missing_role(right, core::Action::acquire, kinds());
   EXPECT_THAT(role, HasSubstr("konductor-widgets.example.com-user"));

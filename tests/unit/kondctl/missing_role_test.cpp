@@ -19,8 +19,8 @@ using testing::Not;
 const std::array<core::KindDeclaration, 2> role_kinds{party_kind(), widget_kind()};
 constexpr const char* our_group = "sync.konductor.io";
 
-kube::MissingRight missing(const std::string& verb, const std::string& resource, const std::string& ns = "team",
-                           const std::string& user = "system:serviceaccount:ci:worker") {
+kube::MissingPermission missing(const std::string& verb, const std::string& resource, const std::string& ns = "team",
+                                const std::string& user = "system:serviceaccount:ci:worker") {
   return {.user = user, .verb = verb, .resource = resource, .group = our_group, .ns = ns};
 }
 
@@ -125,7 +125,7 @@ TEST(MissingRole, is_one_of_the_cluster_where_no_namespace_is_named) {
 
 TEST(MissingRole, is_not_for_what_should_not_be_given_or_is_not_needed) {
   EXPECT_EQ(missing_role(missing("get", "secrets"), Action::run, role_kinds), "");
-  kube::MissingRight other = missing("get", "widgets");
+  kube::MissingPermission other = missing("get", "widgets");
   other.group = "example.com";
   EXPECT_EQ(missing_role(other, Action::run, role_kinds), "");
   EXPECT_EQ(missing_role(missing("get", "widgets", "team", "system:anonymous"), Action::run, role_kinds), "");
@@ -136,7 +136,7 @@ TEST(MissingRole, is_not_for_what_should_not_be_given_or_is_not_needed) {
 TEST(AllowingCommand, binds_an_installed_role_that_has_the_right) {
   const std::string command = "kubectl create rolebinding -n team konductor-user";
   struct Case {
-    kube::MissingRight right;
+    kube::MissingPermission right;
     Action action;
     std::string command;
   };

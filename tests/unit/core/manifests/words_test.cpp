@@ -21,18 +21,18 @@ TEST(Words, dns_labels) {
        {std::string(), std::string("-a"), std::string("a-"), std::string("A"), std::string("a.b"), longest + "a"}) {
     EXPECT_FALSE(kube::is_dns_label(bad)) << bad;
   }
-  EXPECT_FALSE(kube::is_resource_word("9a"));
+  EXPECT_FALSE(kube::is_resource_name("9a"));
   EXPECT_TRUE(kube::is_dns_name("batch.example.io"));
   EXPECT_FALSE(kube::is_dns_name("batch..io"));
   EXPECT_FALSE(kube::is_dns_name(""));
 }
 
 TEST(Words, of_declarations) {
-  EXPECT_TRUE(kube::is_kind_word("LampShade2"));
-  EXPECT_FALSE(kube::is_kind_word("lampShade"));
-  EXPECT_TRUE(kube::is_reason_word("TooMany_3"));
-  EXPECT_FALSE(kube::is_reason_word("Too many"));
-  EXPECT_FALSE(kube::is_reason_word("Too_"));
+  EXPECT_TRUE(kube::is_kind_name("LampShade2"));
+  EXPECT_FALSE(kube::is_kind_name("lampShade"));
+  EXPECT_TRUE(kube::is_reason_name("TooMany_3"));
+  EXPECT_FALSE(kube::is_reason_name("Too many"));
+  EXPECT_FALSE(kube::is_reason_name("Too_"));
   EXPECT_TRUE(kube::is_dotted_path("spec.pod.uid"));
   for (const char* bad : {"", ".", "spec.", ".spec", "spec..a", "spec.a-b", "spec.A"})
     EXPECT_FALSE(kube::is_dotted_path(bad)) << bad;

@@ -31,7 +31,7 @@ TEST(ConcurrencyLimit, falls_only_if_the_server_is_overloaded) {
       {{429, "The apiserver is shutting down, please try again later.\n", 5, {}}, false}};
   for (const auto& [answer, falls] : cases) {
     ConcurrencyLimit limit(32);
-    limit.on_answer(answer, 7, refused_at);
+    limit.on_response(answer, 7, refused_at);
     EXPECT_EQ(limit.at(refused_at), falls ? 4U : 32U) << answer.body;
   }
 }
@@ -39,14 +39,14 @@ TEST(ConcurrencyLimit, falls_only_if_the_server_is_overloaded) {
 TEST(ConcurrencyLimit, halves_what_was_in_flight_down_to_one) {
   ConcurrencyLimit limit(256);
   for (const unsigned expected : {8U, 4U, 2U, 1U, 1U}) {
-    limit.on_answer(no_seat(1), 15, refused_at);
+    limit.on_response(no_seat(1), 15, refused_at);
     EXPECT_EQ(limit.at(refused_at), expected);
   }
 }
 
 TEST(ConcurrencyLimit, grows_by_one_a_second_after_the_pause) {
   ConcurrencyLimit limit(32);
-  limit.on_answer(no_seat(4), 3, refused_at);
+  limit.on_response(no_seat(4), 3, refused_at);
   EXPECT_EQ(limit.at(refused_at + 4999ms), 2U);
   EXPECT_EQ(limit.at(refused_at + 7s), 5U);
   EXPECT_EQ(limit.at(refused_at + 1h), 32U);

@@ -42,11 +42,11 @@ class ElectorTest : public testing::Test {
   std::string answered(Duration later = 0ms) {
     const kube::Response response = server.execute(request);
     now += later;
-    return resume(Elector::Answered{response});
+    return resume(Elector::ResponseReceived{response});
   }
-  std::string lost(Errc code = Errc::unavailable) { return resume(Elector::Answered{Error{code, "lost"}}); }
+  std::string lost(Errc code = Errc::unavailable) { return resume(Elector::ResponseReceived{Error{code, "lost"}}); }
   std::string refused(int status) {
-    return resume(Elector::Answered{kube::Response{.status = status, .body = "{}", .date = {}}});
+    return resume(Elector::ResponseReceived{kube::Response{.status = status, .body = "{}", .date = {}}});
   }
   std::string waited() {
     now = until;

@@ -35,19 +35,19 @@ class Contender {
       lost_ = !answer_;
       request_.reset();
     } else if (answer_ && random() % 4 == 0) {
-      feed(Elector::Answered{*std::exchange(answer_, std::nullopt)}, now);
+      feed(Elector::ResponseReceived{*std::exchange(answer_, std::nullopt)}, now);
     } else if (now + offset_ >= until_) {
       request_.reset();
       answer_.reset();
       const bool sent = std::exchange(sending_, false);
       if (sent) {
-        feed(Elector::Answered{Error{Errc::timeout, "no answer"}}, now);
+        feed(Elector::ResponseReceived{Error{Errc::timeout, "no answer"}}, now);
       } else {
         feed(Elector::WaitOver{}, now);
       }
     } else if (lost_ && random() % 50 == 0) {
       lost_ = false;
-      feed(Elector::Answered{Error{Errc::unavailable, "cut"}}, now);
+      feed(Elector::ResponseReceived{Error{Errc::unavailable, "cut"}}, now);
     }
   }
 

@@ -79,7 +79,7 @@ TEST_F(ElectorAfterRestore, leads_again_after_any_number_of_reads_from_a_lagging
   until += 60s;
   for (int reads = 0; reads < 100; ++reads) {
     ASSERT_EQ(waited(), "GET");
-    ASSERT_EQ(resume(Elector::Answered{backup.execute(request)}), "PATCH");
+    ASSERT_EQ(resume(Elector::ResponseReceived{backup.execute(request)}), "PATCH");
     ASSERT_EQ(answered(), "wait 2000");
     ASSERT_EQ(elector.restore(), Restore::suspected);
   }

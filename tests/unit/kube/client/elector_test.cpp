@@ -48,7 +48,7 @@ TEST_F(ElectorTest, says_that_the_namespace_is_missing_until_it_is_there) {
   resume(Elector::Started{});
   answered();
   EXPECT_EQ(elector.problem(), "") << "that there is no record yet is no trouble";
-  EXPECT_EQ(resume(Elector::Answered{server.not_found("namespaces", "sys")}), "wait 2000");
+  EXPECT_EQ(resume(Elector::ResponseReceived{server.not_found("namespaces", "sys")}), "wait 2000");
   EXPECT_THAT(elector.problem(), told);
   EXPECT_EQ(waited(), "GET");
   EXPECT_EQ(answered(), "POST");
@@ -222,7 +222,7 @@ TEST_F(ElectorTest, tries_again_after_any_other_refusal) {
 
 TEST_F(ElectorTest, leads_on_where_a_server_that_throttles_asks_for_a_longer_pause_than_its_deadline) {
   elector = Elector(ElectorSettings{.ns = "sys", .name = "op", .identity = "a"});
-  const Elector::Answered busy{kube::Response{.status = 429, .body = "", .retry_after_s = 30, .date = {}}};
+  const Elector::ResponseReceived busy{kube::Response{.status = 429, .body = "", .retry_after_s = 30, .date = {}}};
   resume(Elector::Started{});
   EXPECT_EQ(resume(busy), "wait 2000") << "else nobody leads for half a minute";
   waited();
@@ -259,7 +259,7 @@ TEST_F(ElectorTest, signs_the_record_with_its_version_when_it_creates_it_and_whe
 
 TEST_F(ElectorTest, trusts_no_answer_without_a_version) {
   resume(Elector::Started{});
-  EXPECT_EQ(resume(Elector::Answered{kube::Response{.status = 200, .body = "{}", .date = {}}}), "wait 2000");
+  EXPECT_EQ(resume(Elector::ResponseReceived{kube::Response{.status = 200, .body = "{}", .date = {}}}), "wait 2000");
   EXPECT_THAT(elector.problem(), testing::HasSubstr("no resourceVersion"));
 }
 

@@ -25,7 +25,7 @@ json page(const std::string& version, const std::string& next) {
 /// Returns the size and the continue token of the next request.
 std::string next_of(const PagedList& list) {
   kube::ListOptions options;
-  list.ask_for_next(options);
+  list.set_next_page(options);
   return std::to_string(options.limit) + " " + options.continue_token;
 }
 
@@ -58,7 +58,7 @@ TEST(PagedList, takes_no_page_that_leads_to_itself) {
   EXPECT_FALSE(list.take(page("7", "c1")));
 }
 
-const Error too_large = answer_too_large("https://server", most_page_bytes);
+const Error too_large = response_too_large("https://server", most_page_bytes);
 constexpr std::size_t most_answer_bytes = std::size_t{64} << 20U;
 
 struct Reading {
@@ -73,13 +73,13 @@ Reading read_all(PagedList& list, const std::vector<std::size_t>& sizes, bool ig
   Reading reading;
   while (true) {
     kube::ListOptions options;
-    list.ask_for_next(options);
+    list.set_next_page(options);
     ++reading.requests;
     const std::size_t from = options.continue_token.empty() ? 0 : std::stoul(options.continue_token);
     const std::size_t count =
         std::min(ignores_limit ? sizes.size() : static_cast<std::size_t>(options.limit), sizes.size() - from);
     const std::size_t bytes = std::accumulate(sizes.data() + from, sizes.data() + from + count, std::size_t{0});
-    if (bytes > answer_limit(kube::list({"", "v1", "pods"}, "", options), most_answer_bytes)) {
+    if (bytes > max_response_bytes(kube::list({"", "v1", "pods"}, "", options), most_answer_bytes)) {
       ++reading.given_up;
       if (list.reduce_after(too_large)) continue;
       return reading;

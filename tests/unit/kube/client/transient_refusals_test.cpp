@@ -18,7 +18,7 @@ kube::Response status_answer(int code, const std::string& reason, const std::str
 class TransientRefusal : public testing::Test {
  protected:
   bool passes(const kube::Request& request, const kube::Response& response) {
-    const auto refusal = refusals.on_answer(request, response, now);
+    const auto refusal = refusals.on_response(request, response, now);
     return refusal && is_retryable(refusal->error.code);
   }
   void allow(const kube::Request& request) { EXPECT_FALSE(passes(request, {200, "{}", 0, {}})); }
@@ -46,7 +46,8 @@ TEST_F(TransientRefusal, is_final_at_the_start) {
 TEST_F(TransientRefusal, passes_for_five_minutes_after_a_success_and_is_said) {
   allow(get);
   now += std::chrono::hours{24};
-  EXPECT_THAT(refusals.on_answer(get, no_right, now).value().warning, testing::HasSubstr("trying again for up to 5m"));
+  EXPECT_THAT(refusals.on_response(get, no_right, now).value().warning,
+              testing::HasSubstr("trying again for up to 5m"));
   now += std::chrono::seconds{299};
   EXPECT_TRUE(passes(get, unknown_user));
   now += std::chrono::seconds{1};

@@ -85,7 +85,7 @@ class WatchMachineTest : public testing::Test {
     return "watch " + query(watch.request);
   }
 
-  std::string list(kube::Response response) { return resume(WatchMachine::ListAnswered{std::move(response)}); }
+  std::string list(kube::Response response) { return resume(WatchMachine::ListReceived{std::move(response)}); }
   std::string read(const std::string& text) { return resume(WatchMachine::Line{text}); }
   std::string cut() { return resume(WatchMachine::StreamEnded{Error{Errc::unavailable, "connection reset"}}); }
   std::string end() { return resume(WatchMachine::StreamEnded{}); }

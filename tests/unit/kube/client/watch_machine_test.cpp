@@ -317,7 +317,7 @@ TEST_F(WatchMachineTest, leaves_a_version_behind_that_the_server_does_not_take) 
 
 TEST_F(WatchMachineTest, backs_off_when_a_list_is_not_answered) {
   resume(WatchMachine::Started{});
-  EXPECT_EQ(resume(WatchMachine::ListAnswered{Error{Errc::timeout, "no answer"}}), "wait 50");
+  EXPECT_EQ(resume(WatchMachine::ListReceived{Error{Errc::timeout, "no answer"}}), "wait 50");
   EXPECT_THAT(deltas, ElementsAre("failed list widgets.example.com in namespace team-a: no answer"));
 }
 
@@ -353,7 +353,7 @@ TEST_F(WatchMachineTest, lists_after_a_wait_when_its_consumer_asked) {
 
 TEST_F(WatchMachineTest, recovers_from_a_failure_at_each_step) {
   const std::vector<WatchMachine::Event> script = {
-      WatchMachine::ListAnswered{page("5", {"x"}, "c1")}, WatchMachine::ListAnswered{page("5", {"y"})},
+      WatchMachine::ListReceived{page("5", {"x"}, "c1")}, WatchMachine::ListReceived{page("5", {"y"})},
       WatchMachine::StreamOpened{}, WatchMachine::Line{line("MODIFIED", "x", "7")},
       WatchMachine::Line{line("BOOKMARK", "", "8")}};
   for (std::size_t good = 0; good <= script.size(); ++good) {
@@ -363,13 +363,13 @@ TEST_F(WatchMachineTest, recovers_from_a_failure_at_each_step) {
     const Error lost{Errc::unavailable, "lost"};
     const bool listing = machine.state() == State::listing;
     const std::string before = machine.resource_version();
-    EXPECT_EQ(listing ? resume(WatchMachine::ListAnswered{lost}) : resume(WatchMachine::StreamEnded{lost}), "wait 50");
+    EXPECT_EQ(listing ? resume(WatchMachine::ListReceived{lost}) : resume(WatchMachine::StreamEnded{lost}), "wait 50");
     EXPECT_EQ(resume(WatchMachine::WaitOver{}), listing ? first_list : watch_from(before)) << good;
   }
 }
 
 TEST_F(WatchMachineTest, backs_off_and_lists_after_an_event_out_of_turn) {
-  const std::vector<WatchMachine::Event> events = {WatchMachine::ListAnswered{page("5", {})},
+  const std::vector<WatchMachine::Event> events = {WatchMachine::ListReceived{page("5", {})},
                                                    WatchMachine::StreamOpened{},
                                                    WatchMachine::StreamRefused{},
                                                    WatchMachine::Line{},

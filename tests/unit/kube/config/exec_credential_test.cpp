@@ -32,7 +32,7 @@ std::string answer(const std::string& status, const std::string& version = v1) {
 Result<ExecCredential> judged(const std::string& out, const ExecPlugin& of = plugin()) {
   ExecRun run;
   run.out = out;
-  return judge(run, of);
+  return parse_exec_result(run, of);
 }
 
 TEST(ExecCredential, is_a_token_or_a_certificate_with_its_key) {
@@ -68,7 +68,7 @@ TEST(ExecCredential, does_not_claim_silence_of_a_program_whose_words_were_shown)
   ExecRun run;
   run.exit_code = 3;
   run.err_shown = true;
-  EXPECT_EQ(judge(run, plugin()).error().detail,
+  EXPECT_EQ(parse_exec_result(run, plugin()).error().detail,
             "user \"u\": the exec plugin login failed with exit code 3; get it from the shelf");
 }
 
@@ -115,18 +115,19 @@ TEST(ExecCredential, says_how_a_program_failed_and_what_it_said) {
   ExecRun run;
   run.exit_code = 3;
   run.err = "no session\x1b[31m\nlog in first\n";
-  auto error = judge(run, plugin()).error();
+  auto error = parse_exec_result(run, plugin()).error();
   EXPECT_EQ(error.code, Errc::unauthorized);
   EXPECT_EQ(error.detail,
             "user \"u\": the exec plugin login failed with exit code 3: no session\\x1b[31m log in first; get it from "
             "the shelf");
   run.err = std::string(5000, 'x');
-  EXPECT_LT(judge(run, plugin()).error().detail.size(), 600U);
+  EXPECT_LT(parse_exec_result(run, plugin()).error().detail.size(), 600U);
   run = {};
   run.signal = 9;
-  EXPECT_THAT(judge(run, plugin()).error().detail, HasSubstr("failed with signal 9, and said nothing on stderr"));
+  EXPECT_THAT(parse_exec_result(run, plugin()).error().detail,
+              HasSubstr("failed with signal 9, and said nothing on stderr"));
   run.out_too_long = true;
-  EXPECT_THAT(judge(run, plugin()).error().detail, HasSubstr("printed too much output"));
+  EXPECT_THAT(parse_exec_result(run, plugin()).error().detail, HasSubstr("printed too much output"));
 }
 
 TEST(ExecInfo, tells_the_cluster_only_where_it_was_asked_for) {

@@ -55,7 +55,7 @@ class Exec : public testing::Test {
   }
   ExecSource& use(const kube::ExecPlugin& plugin) {
     source_ = std::make_unique<ExecSource>(context_.get_executor(), plugin,
-                                           kube::ExecCluster{"https://h", "", false, "", "", ""}, Audience{});
+                                           kube::ExecCluster{"https://h", "", false, "", "", ""}, TerminalAccess{});
     return *source_;
   }
   Given get(kube::Duration patience = 5s, kube::WallTime now = today) {

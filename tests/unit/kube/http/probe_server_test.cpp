@@ -20,7 +20,7 @@ using testing::EndsWith;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-ProbeAnswer probe_answer(std::string_view path) {
+ProbeResponse probe_answer(std::string_view path) {
   if (path == "/healthz") return {.body = "ok\n"};
   if (path == "/readyz") return {.status = 503, .body = "not synced\n"};
   return {.status = 404, .body = "no such page\n"};
@@ -93,7 +93,7 @@ TEST_F(Probe, answers_400_to_an_endless_head) {
 
 TEST_F(Probe, gives_the_host_only_if_a_browser_names_exactly_one) {
   const auto echo = [](const ProbeRequest& request) {
-    return ProbeAnswer{.body = "[" + std::string(request.host) + "]" + std::string(request.query)};
+    return ProbeResponse{.body = "[" + std::string(request.host) + "]" + std::string(request.query)};
   };
   server_ = ProbeServer::listen_for_browsers(context_.get_executor(), 0, echo).value();
   EXPECT_THAT(ask("GET /?a=b?c HTTP/1.1\r\nhOST:  x:80 \r\n\r\n"), EndsWith("[x:80]a=b?c"));

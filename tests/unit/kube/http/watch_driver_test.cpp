@@ -42,7 +42,7 @@ class Watch : public testing::Test {
     kube::WatchSettings settings;
     settings.resource = {"", "v1", "things"};
     settings.retry_first = std::chrono::milliseconds{1};
-    settings.retry_most = std::chrono::milliseconds{1};
+    settings.retry_max = std::chrono::milliseconds{1};
     driver_.emplace(context_.get_executor(), *client_, settings, [this, last](const kube::ViewEvent& view) {
       heard_.push_back(words_of(view));
       if (heard_.back() == relist_at_) driver_->relist();

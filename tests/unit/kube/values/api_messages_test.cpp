@@ -16,15 +16,15 @@ Response forbidden(const std::string& message) {
   return {.status = 403, .body = status.dump(), .retry_after_s = 0, .date = {}};
 }
 
-std::optional<MissingRight> missing_right(const Response& response) {
-  return kube::missing_right(classify(response, "get x").error().cause);
+std::optional<MissingPermission> missing_permission(const Response& response) {
+  return kube::missing_permission(classify(response, "get x").error().cause);
 }
 
 const std::string sentence = R"(permits.sync.konductor.io "q-1" is forbidden: User "system:serviceaccount:ci:worker" )"
                              R"(cannot patch resource "permits/status" in API group "sync.konductor.io" )";
 
-TEST(MissingRight, is_taken_out_of_the_servers_sentence) {
-  const auto right = missing_right(forbidden(sentence + R"(in the namespace "team": RBAC: role "x" not found)"));
+TEST(MissingPermission, is_taken_out_of_the_servers_sentence) {
+  const auto right = missing_permission(forbidden(sentence + R"(in the namespace "team": RBAC: role "x" not found)"));
   ASSERT_TRUE(right);
   EXPECT_EQ(right->user, "system:serviceaccount:ci:worker");
   EXPECT_EQ(right->verb, "patch");
@@ -33,14 +33,14 @@ TEST(MissingRight, is_taken_out_of_the_servers_sentence) {
   EXPECT_EQ(right->ns, "team");
 }
 
-TEST(MissingRight, may_be_of_the_whole_cluster) {
-  const auto right = missing_right(forbidden(sentence + "at the cluster scope"));
+TEST(MissingPermission, may_be_of_the_whole_cluster) {
+  const auto right = missing_permission(forbidden(sentence + "at the cluster scope"));
   ASSERT_TRUE(right);
   EXPECT_EQ(right->ns, "");
 }
 
 // Whoever can choose a user's name, or answer in the server's place, must not choose what others are asked to allow.
-TEST(MissingRight, is_in_no_other_words) {
+TEST(MissingPermission, is_in_no_other_words) {
   const std::string of_group = R"( in API group "g" in the namespace "n")";
   for (const std::string& message : {
            std::string("exceeded quota: q"),
@@ -57,16 +57,17 @@ TEST(MissingRight, is_in_no_other_words) {
            R"(User "u" cannot get resource "permits")" + of_group,
            std::string{},
        }) {
-    EXPECT_FALSE(missing_right(forbidden(message))) << message;
+    EXPECT_FALSE(missing_permission(forbidden(message))) << message;
   }
 }
 
-TEST(MissingRight, is_for_the_api_server_to_say) {
+TEST(MissingPermission, is_for_the_api_server_to_say) {
   const std::string message = sentence + "at the cluster scope";
-  ASSERT_TRUE(missing_right(forbidden(message)));
-  EXPECT_FALSE(missing_right({.status = 403, .body = message, .retry_after_s = 0, .date = {}})) << "a proxy's page";
-  EXPECT_FALSE(missing_right({.status = 503, .body = forbidden(message).body, .retry_after_s = 0, .date = {}}));
-  EXPECT_FALSE(missing_right({.status = 403, .body = "[]", .retry_after_s = 0, .date = {}}));
+  ASSERT_TRUE(missing_permission(forbidden(message)));
+  EXPECT_FALSE(missing_permission({.status = 403, .body = message, .retry_after_s = 0, .date = {}}))
+      << "a proxy's page";
+  EXPECT_FALSE(missing_permission({.status = 503, .body = forbidden(message).body, .retry_after_s = 0, .date = {}}));
+  EXPECT_FALSE(missing_permission({.status = 403, .body = "[]", .retry_after_s = 0, .date = {}}));
 }
 
 TEST(ApiMessages, give_each_refusal_its_cause) {

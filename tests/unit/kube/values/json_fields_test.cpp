@@ -50,11 +50,11 @@ TEST(JsonFields, a_path_finds_what_is_there_and_nothing_else) {
 
 TEST(JsonFields, a_member_is_found_by_its_whole_name_unless_it_is_null) {
   const json object = {{"kubernetes.io", {{"pod", "x"}}}, {"none", nullptr}};
-  ASSERT_NE(member(object, "kubernetes.io"), nullptr);
-  EXPECT_EQ(text_at(*member(object, "kubernetes.io"), "pod"), "x");
-  EXPECT_EQ(member(object, "kubernetes.io.pod"), nullptr);
-  EXPECT_EQ(member(object, "none"), nullptr);
-  EXPECT_EQ(member(json::array({1}), "none"), nullptr);
+  ASSERT_NE(find_field(object, "kubernetes.io"), nullptr);
+  EXPECT_EQ(text_at(*find_field(object, "kubernetes.io"), "pod"), "x");
+  EXPECT_EQ(find_field(object, "kubernetes.io.pod"), nullptr);
+  EXPECT_EQ(find_field(object, "none"), nullptr);
+  EXPECT_EQ(find_field(json::array({1}), "none"), nullptr);
 }
 
 TEST(JsonFields, gives_values_of_the_asked_type_only) {

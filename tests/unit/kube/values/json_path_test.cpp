@@ -146,7 +146,7 @@ TEST(JsonPath, is_bounded_in_length_and_matches) {
   EXPECT_THAT(longer.error().detail, HasSubstr("at most 1024 bytes"));
   const json many = {{"a", json(std::vector<int>(2000, 1))}};
   const auto matches = JsonPath::parse("{.a[*]}")->find_all(many);
-  EXPECT_EQ(json::parse(matches.json).size(), JsonPath::most_matches);
+  EXPECT_EQ(json::parse(matches.json).size(), JsonPath::max_matches);
   EXPECT_TRUE(matches.is_cut);
   EXPECT_FALSE(JsonPath::parse("{.a[:1000]}")->find_all(many).is_cut);
 }

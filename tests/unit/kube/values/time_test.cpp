@@ -164,11 +164,11 @@ TEST(Duration, survives_any_text) {
 }
 
 TEST(TypedDuration, takes_days_and_is_written_in_hours) {
-  EXPECT_EQ(to_string(parse_typed_duration("7d").value()), "168h");
-  EXPECT_EQ(parse_typed_duration("1d12h").value(), 36h);
-  EXPECT_EQ(parse_typed_duration("0.5d").value(), 12h);
-  for (const char* text : {"d", "-1d", "1d2", "1day", "106752d"}) EXPECT_FALSE(parse_typed_duration(text)) << text;
-  EXPECT_NE(parse_typed_duration("1w").error().detail.find("known: d, h"), std::string::npos);
+  EXPECT_EQ(to_string(parse_duration_with_days("7d").value()), "168h");
+  EXPECT_EQ(parse_duration_with_days("1d12h").value(), 36h);
+  EXPECT_EQ(parse_duration_with_days("0.5d").value(), 12h);
+  for (const char* text : {"d", "-1d", "1d2", "1day", "106752d"}) EXPECT_FALSE(parse_duration_with_days(text)) << text;
+  EXPECT_NE(parse_duration_with_days("1w").error().detail.find("known: d, h"), std::string::npos);
 }
 
 }  // namespace
