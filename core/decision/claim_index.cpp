@@ -16,8 +16,8 @@ std::int64_t units_of(const Claim& claim) noexcept {
 }
 
 bool has_place_of(const Claim& left, const Claim& right) noexcept {
-  return std::tie(left.status.is_reserved, left.spec.priority, left.spec.asked_at) ==
-         std::tie(right.status.is_reserved, right.spec.priority, right.spec.asked_at);
+  return std::tie(left.status.is_reserved, left.spec.priority, left.spec.requested_at) ==
+         std::tie(right.status.is_reserved, right.spec.priority, right.spec.requested_at);
 }
 
 void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {
@@ -155,7 +155,7 @@ void ClaimIndex::enter(KnownClaim& known) {
   held_units_ += units_of(claim);
   add_elsewhere(claim, units_of(claim));
   if (claim.status.held_units > 0) holders_.insert(&known);
-  if (claim.status.phase == Phase::revoking || !known.notes.reach.trouble.empty()) open(known);
+  if (claim.status.phase == Phase::revoking || !known.notes.liveness.problem.empty()) open(known);
 }
 
 void ClaimIndex::add_elsewhere(const Claim& claim, std::int64_t units) {

@@ -16,12 +16,14 @@ namespace konductor::core {
 /// The result of the last write of a claim, or of the last question about its participant.
 struct LastWrite {
   bool refused = false;     // the server will refuse this write each time
-  std::string trouble;      // why it failed; empty: it did not fail, or it met a conflict
+  std::string error;        // why it failed; empty: it did not fail, or it met a conflict
   std::string conflict_rv;  // resourceVersion of a conflict; the next write waits for a newer version, but not for ever
   kube::Retry retry;
 
-  /// Returns whether the write will fail until somebody fixes what `trouble` says.
-  [[nodiscard]] bool in_vain() const { return !trouble.empty() && (refused || retry.failures >= kube::many_failures); }
+  /// Returns whether the write will fail until somebody fixes what `error` says.
+  [[nodiscard]] bool fails_persistently() const {
+    return !error.empty() && (refused || retry.failures >= kube::many_failures);
+  }
 };
 
 /// How far ParticipantFinder has come in its search for the participant of a claim.
@@ -49,10 +51,10 @@ struct ClaimNotes {
   bool ending = false;                         // the write in flight ends the claim
   LastWrite last_write;
   ParticipantSearch participant;
-  bool discarded = false;  // the claim's primitive no longer needs it
-  HolderReach reach;       // only for a holder that no time ends
+  bool discarded = false;   // the claim's primitive no longer needs it
+  HolderLiveness liveness;  // only for a holder that no time ends
   std::optional<kube::MonoTime>
-      shut_out_since;  // since when no primitive of another namespace serves the waiting claim
+      unserved_since;  // since when no primitive of another namespace serves the waiting claim
 };
 
 struct Partition;

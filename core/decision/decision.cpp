@@ -132,7 +132,7 @@ class Builder {
       decision_.claims.push_back(nullptr);
       ++decision_.holding;
     }
-    for (const auto& [key, units] : input_.kept) {
+    for (const auto& [key, units] : input_.held_without_claim) {
       ClaimFacts facts;
       facts.state = ClaimState::granted;
       facts.uid = facts.key = key;
@@ -228,13 +228,13 @@ std::string_view reason_of(const Verdict* verdict) noexcept {
   return verdict == nullptr || verdict->reason.empty() ? queued : std::string_view(verdict->reason);
 }
 
-Ending waiting_of(const Verdict* verdict) {
-  Ending waits{Phase::pending, std::string(reason_of(verdict)), default_wait_message};
+PhaseChange waiting_of(const Verdict* verdict) {
+  PhaseChange waits{Phase::pending, std::string(reason_of(verdict)), default_wait_message};
   if (verdict != nullptr && !verdict->message.empty()) waits.message = verdict->message;
   return waits;
 }
 
-Ending denial_of(const Verdict* verdict) {
+PhaseChange denial_of(const Verdict* verdict) {
   const bool never = verdict != nullptr && verdict->reason == exceeds_limit;
   constexpr std::int64_t second = 1'000'000;
   const std::int64_t delay = verdict == nullptr ? 0 : verdict->retry_after;
@@ -311,7 +311,7 @@ ClaimFacts stored_facts(const Claim& claim) {
           .units = holds(claim.status.phase) && claim.spec.outcome != grant_unused ? claim.status.held_units
                                                                                    : claim.spec.units,
           .priority = claim.status.is_reserved ? highest_priority : claim.spec.priority,
-          .created = claim.spec.asked_at,
+          .created = claim.spec.requested_at,
           .token = claim.status.token,
           .no_wait = !claim.spec.wait,
           .pod = claim.spec.pod_uid.empty() ? PodState::none : PodState::unknown,

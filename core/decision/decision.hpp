@@ -30,7 +30,8 @@ struct DecisionInput {
   std::uint32_t first_claims = 0;  // decide_on_first() shows so many waiting claims at first
   kube::WallTime now;
   std::span<const ObservedObject> observed;
-  std::map<std::string, std::int64_t> kept = {};            // units that are held without a claim, by "namespace/what"
+  std::map<std::string, std::int64_t> held_without_claim =
+      {};                                                   // units that are held without a claim, by "namespace/what"
   std::function<bool(const KnownClaim&)> may_be_served;     // not ending, and meant for this very primitive
   std::function<std::int64_t(const KnownClaim&)> deadline;  // microseconds by the server's clock; 0: none
 };
@@ -62,8 +63,8 @@ struct Decision {
 /// Returns the reason for which a claim waits, in one word.
 [[nodiscard]] std::string_view reason_of(const Verdict* verdict) noexcept;
 /// waiting_of() returns the condition of a waiting claim, and denial_of() the end of a denied one.
-[[nodiscard]] Ending waiting_of(const Verdict* verdict);
-[[nodiscard]] Ending denial_of(const Verdict* verdict);
+[[nodiscard]] PhaseChange waiting_of(const Verdict* verdict);
+[[nodiscard]] PhaseChange denial_of(const Verdict* verdict);
 
 /// Shows all claims of the primitive to the plugin.
 Result<Decision> decide(const DecisionInput& input);

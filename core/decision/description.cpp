@@ -19,7 +19,7 @@ using nlohmann::json;
 /// Finds the column that reads "3/10".
 Usage progress_in_columns(const KindDeclaration& kind, const json& object) {
   for (const ColumnDeclaration& column : kind.columns) {
-    const json* value = column.place == Place::primitive ? kube::find_column(object, column.json_path) : nullptr;
+    const json* value = column.place == ResourceRole::primitive ? kube::find_column(object, column.json_path) : nullptr;
     if (value == nullptr) continue;
     const std::string& text = kube::text_at(*value, "");
     const char* end = text.data() + text.size();
@@ -43,14 +43,14 @@ Usage usage_in_status(const KindDeclaration& kind, const json& object) {
 }
 
 /// Returns what the primitive would look at if it were new. That includes what is met by now.
-std::vector<Dependency> dependencies_in_needs(const KindDeclaration& kind, const Primitive& primitive) {
+std::vector<DependencyStatus> dependencies_in_needs(const KindDeclaration& kind, const Primitive& primitive) {
   Observation as_new = observation_of(primitive, {});
   as_new.generation = 1;
   as_new.state = "{}";
   as_new.now = as_new.created = 0;
-  std::vector<Dependency> all;
+  std::vector<DependencyStatus> all;
   if (const auto plan = kind.decide(as_new)) {
-    for (const Need& need : plan->needs)
+    for (const Dependency& need : plan->dependencies)
       all.push_back(
           {{}, need.group, need.plural + need.kind, need.ns, need.object_name, need.label_selector, need.owner});
   }
@@ -58,14 +58,15 @@ std::vector<Dependency> dependencies_in_needs(const KindDeclaration& kind, const
 }
 
 /// The `condition` of a result begins with TYPE/NAME or TYPE/NAMESPACE/NAME. If that fits one need, it has the object.
-Dependency dependency_in_result(const json& result, const std::vector<Dependency>& needed) {
+DependencyStatus dependency_in_result(const json& result, const std::vector<DependencyStatus>& needed) {
   const std::string& condition = kube::text_at(result, "condition");
-  const auto is_meant = [path = condition.substr(0, condition.find_first_of("=:@ "))](const Dependency& one) {
+  const auto is_meant = [path = condition.substr(0, condition.find_first_of("=:@ "))](const DependencyStatus& one) {
     return !one.name.empty() && path.ends_with("/" + one.name);
   };
-  Dependency found =
-      std::ranges::count_if(needed, is_meant) == 1 ? *std::ranges::find_if(needed, is_meant) : Dependency{};
-  found.progress = kube::boolean_at(result, "met") == true ? Dependency::Progress::met : Dependency::Progress::unmet;
+  DependencyStatus found =
+      std::ranges::count_if(needed, is_meant) == 1 ? *std::ranges::find_if(needed, is_meant) : DependencyStatus{};
+  found.progress =
+      kube::boolean_at(result, "met") == true ? DependencyStatus::Progress::met : DependencyStatus::Progress::unmet;
   found.title = kube::one_line(condition);
   found.message = kube::one_line(kube::text_at(result, "message"));
   return found;
@@ -84,7 +85,7 @@ std::vector<Blockers> blockers_by_identity(const KindDeclaration& kind, AllClaim
     if (holds(claim.status.phase)) {
       same.is_cut = same.behind.size() == most;
       if (!same.is_cut) same.behind.push_back(i);
-    } else if (!same.behind.empty() && !waits_for_its_turn(claim)) {
+    } else if (!same.behind.empty() && !is_only_queued(claim)) {
       blocked.emplace_back(same).claim = i;
     }
   }
@@ -119,7 +120,7 @@ Result<Facts> describe(const KindDeclaration& kind, const Primitive& primitive, 
   for (const Claim* claim : claims.value_or(AllClaims{})) shown.push_back(stored_facts(*claim));
   const json* stored = kube::find_field(*primitive.object, "status");
   const std::string status = stored == nullptr ? "{}" : stored->dump(-1, ' ', false, json::error_handler_t::replace);
-  FactsQuestion question{observation_of(primitive, now), claims.has_value(), status};
+  FactsInput question{observation_of(primitive, now), claims.has_value(), status};
   question.primitive.claims = shown;
   return kind.facts.describe(question);
 }
@@ -130,7 +131,8 @@ Result<Facts> describe(const KindDeclaration& kind, std::shared_ptr<const json> 
   return primitive ? describe(kind, *primitive, now, claims) : primitive.error();
 }
 
-std::vector<Dependency> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns, std::string spec) {
+std::vector<DependencyStatus> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns,
+                                                   std::string spec) {
   Primitive unstored;
   unstored.name.ns = ns;
   unstored.spec = std::move(spec);
@@ -138,7 +140,7 @@ std::vector<Dependency> dependencies_in_spec(const KindDeclaration& kind, const 
   unstored.object = std::make_shared<const json>();
   auto facts = describe(kind, unstored, {});
   if (!facts) return {};
-  for (Dependency& one : facts->dependencies)
+  for (DependencyStatus& one : facts->dependencies)
     if (one.ns.empty()) one.ns = ns;
   return std::move(facts->dependencies);
 }

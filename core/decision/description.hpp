@@ -24,7 +24,7 @@ using AllClaims = std::span<const Claim* const>;
                                      kube::WallTime now, std::optional<AllClaims> claims = std::nullopt);
 
 /// Returns what a primitive with this spec would wait for in the namespace `ns`.
-[[nodiscard]] std::vector<Dependency> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns,
-                                                           std::string spec);
+[[nodiscard]] std::vector<DependencyStatus> dependencies_in_spec(const KindDeclaration& kind, const std::string& ns,
+                                                                 std::string spec);
 
 }  // namespace konductor::core

@@ -18,7 +18,7 @@ bool has_expired_by_default(const Claim& claim, const KindDeclaration& kind, Cla
 bool is_acquired_again(const Claim& expired, const Claim& held, const KindDeclaration& kind) {
   if (!holds(held.status.phase) || identity_of(held, kind) != identity_of(expired, kind)) return false;
   const auto granted = kube::parse_rfc3339(expired.status.granted_at);
-  return granted && held.spec.asked_at - granted->time_since_epoch().count() >= expired.status.granted_ttl;
+  return granted && held.spec.requested_at - granted->time_since_epoch().count() >= expired.status.granted_ttl;
 }
 
 std::string about_expired_holders(const KindDeclaration& kind, const std::vector<std::string>& first, std::size_t all) {

@@ -11,7 +11,7 @@ namespace konductor::core {
 
 /// Condition of a primitive: such a Pod is running. The primitive still serves, so this is none of problem_conditions.
 inline constexpr const char* holder_expired = "HolderExpired";
-inline constexpr std::size_t most_expired_named = 5;
+inline constexpr std::size_t max_named_expired_holders = 5;
 
 /// Returns whether a Pod held this claim until its TTL ended it, although nobody chose that lifetime. Clients that
 /// renew their claim and stop the work in time say `lifetime: TTL`.

@@ -27,7 +27,7 @@ bool is_earlier(const Held& left, const Held& right) {
 std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIndex::Holders& holders,
                                       const Ledger& ledger, const LedgerView& view) {
   std::vector<Held> all;
-  for (auto known = holders.begin(); known != holders.end() && all.size() < most_holder_lines; ++known) {
+  for (auto known = holders.begin(); known != holders.end() && all.size() < max_holder_lines; ++known) {
     const Claim& claim = (*known)->claim;
     all.push_back({claim.status.token, claim.status.held_units, &claim, true, &claim.status.given});
   }
@@ -37,14 +37,14 @@ std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIn
     if (there && grant.units > 0 && !holds(claim->status.phase))
       all.push_back({grant.token, grant.units, claim, false, &grant.given});
   }
-  const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), most_holder_lines));
+  const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), max_holder_lines));
   std::partial_sort(all.begin(), end, all.end(), is_earlier);
   std::vector<HolderLine> lines;
   for (auto held = all.begin(); held != end; ++held) {
     const Claim& claim = *held->claim;
     lines.push_back({claim.metadata.key, claim.spec.holder, held->units,
                      held->published ? claim.status.granted_at : std::string{}, *held->given,
-                     kube::cut_text(identity_of(claim, kind), longest_identity)});
+                     kube::cut_text(identity_of(claim, kind), max_identity_bytes)});
   }
   return lines;
 }

@@ -9,7 +9,7 @@
 
 namespace konductor::core {
 
-inline constexpr std::size_t most_holder_lines = 10;
+inline constexpr std::size_t max_holder_lines = 10;
 
 /// Returns the short list of holders that people see. It has the holders with the lowest tokens, because they have held
 /// for the longest. So a later holder does not change a full list, and a holder keeps its place in the list when its

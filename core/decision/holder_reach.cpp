@@ -33,7 +33,7 @@ struct Holders {
     return count < 2 ? std::string{} : " (and " + std::to_string(count - 1) + " more)";
   }
   [[nodiscard]] std::string pod() const {
-    const std::string& node = first->notes.reach.node;
+    const std::string& node = first->notes.liveness.node;
     return "pod " + first->claim.spec.pod_name + (node.empty() ? "" : " on node " + node);
   }
 };
@@ -50,13 +50,13 @@ std::string with_stored_node(const Primitive& primitive, const char* condition, 
 }
 
 std::string about_lost(const KindDeclaration& kind, const Holders& lost) {
-  const HolderReach& reach = lost.first->notes.reach;
+  const HolderLiveness& liveness = lost.first->notes.liveness;
   const std::string what = lost.pod() + " holds " + kind.claim.singular + " " + lost.first->claim.metadata.key +
-                           " and " + reach.trouble + lost.others() +
+                           " and " + liveness.problem + lost.others() +
                            ". Its containers may still run, so the claim does not expire. ";
-  if (reach.node.empty()) return what + "If they have stopped, delete the Pod with --force";
-  return what + "If the node is permanently lost, delete it (`kubectl delete node " + reach.node +
-         "`), or set the taint: `kubectl taint nodes " + reach.node + " " + out_of_service + "`";
+  if (liveness.node.empty()) return what + "If they have stopped, delete the Pod with --force";
+  return what + "If the node is permanently lost, delete it (`kubectl delete node " + liveness.node +
+         "`), or set the taint: `kubectl taint nodes " + liveness.node + " " + out_of_service + "`";
 }
 
 std::string about_asked_back(const KindDeclaration& kind, const Holders& asked) {
@@ -69,7 +69,7 @@ void show_silence(const KindDeclaration& kind, const Primitive& primitive, const
     const Claim& claim = silent.first->claim;
     const std::string message =
         kind.claim.singular + " " + claim.metadata.key + " of " + claim.spec.holder + silent.others() + " " +
-        silent.first->notes.reach.trouble + " for " + kube::to_string(controller_silence) +
+        silent.first->notes.liveness.problem + " for " + kube::to_string(controller_silence) +
         ". The claim is held until it is deleted. Start the controller again, for example konductor jobs";
     shown.conditions.push_back({controller_silent, ConditionStatus::true_, "NotRenewed", message});
     shown.events.push_back({true, controller_silent, message});
@@ -80,9 +80,9 @@ void show_silence(const KindDeclaration& kind, const Primitive& primitive, const
 
 }  // namespace
 
-void HolderReach::forget_result() {
+void HolderLiveness::forget_result() {
   known = node_is_next = false;
-  trouble.clear();
+  problem.clear();
 }
 
 std::string why_overdue(const json& pod, kube::Duration ttl, kube::WallTime now) {
@@ -112,11 +112,11 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
     const Claim& claim = known->claim;
     if (!holds(claim.status.phase)) continue;
     const auto lifetime = lifetime_of(claim, primitive.lifetime);
-    if (lifetime == ClaimLifetime::until_released && !known->notes.reach.trouble.empty()) silent.add(*known);
+    if (lifetime == ClaimLifetime::until_released && !known->notes.liveness.problem.empty()) silent.add(*known);
     if (lifetime != ClaimLifetime::pod) continue;
-    if (!known->notes.reach.trouble.empty()) lost.add(*known);
+    if (!known->notes.liveness.problem.empty()) lost.add(*known);
     if (claim.status.phase == Phase::revoking) asked.add(*known);
-    all_known = all_known && known->notes.reach.known;
+    all_known = all_known && known->notes.liveness.known;
   }
   show_silence(kind, primitive, silent, shown);
   const bool is_stored = says_true(primitive, holder_unreachable);

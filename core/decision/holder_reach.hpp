@@ -20,18 +20,18 @@ struct Primitive;
 struct ShownStatus;
 
 /// The operator's memory of the holder of a claim without a TTL. It is part of ClaimNotes.
-struct HolderReach {
+struct HolderLiveness {
   /// Call this when this process becomes the leader. The findings are from the last time it led.
   void forget_result();
 
-  std::optional<kube::MonoTime> look_at;  // when to read the holder's Pod or node again
-  bool asking = false;                    // a GET of the Pod or its node is in flight
+  std::optional<kube::MonoTime> next_poll;  // when to read the holder's Pod or node again
+  bool in_flight = false;                   // a GET of the Pod or its node is in flight
   bool known = false;         // this leader has granted the claim, or has finished its first look at the holder
   bool node_is_next = false;  // the Pod was read and is not overdue, so its node is read next
   std::string node;           // name of the Pod's node; empty: not known yet
   // Why the Pod may be lost, or that the claim's controller no longer renews it. A clause for messages, which follows
   // the holder's name. Empty: neither is known.
-  std::string trouble;
+  std::string problem;
 };
 
 /// Returns why the Pod may be lost: it should have been gone for at least one `ttl`. Otherwise returns an empty text.

@@ -40,7 +40,7 @@ std::string_view write_all(int file, std::string_view bytes) {
 std::string notice_of_drop(std::uint64_t lines) {
   const auto now = std::chrono::floor<kube::Duration>(spdlog::details::os::now());
   std::string members;
-  append_members(members, {.at = now, .lines = static_cast<std::int64_t>(lines)});
+  append_fields(members, {.at = now, .lines = static_cast<std::int64_t>(lines)});
   return history_text(HistoryEvent::dropped, members, now);
 }
 

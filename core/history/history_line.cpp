@@ -106,10 +106,10 @@ Result<kube::WallTime> parse_exported_time(std::string_view value) {
 }
 
 template <class Number>
-MemberRead read_exported_number(std::string_view value, Number& number) {
+FieldRead read_exported_number(std::string_view value, Number& number) {
   if (value.ends_with(".0")) value.remove_suffix(2);  // some tools have only floating-point numbers
   const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  return error == std::errc{} && rest == value.data() + value.size() ? MemberRead::taken : MemberRead::malformed;
+  return error == std::errc{} && rest == value.data() + value.size() ? FieldRead::taken : FieldRead::malformed;
 }
 
 std::int64_t units_asked_by(const Claim& claim, const KindDeclaration& kind) {
@@ -153,7 +153,7 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
 
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind) {
   line.units = claim.status.held_units > 0 ? claim.status.held_units : units_asked_by(claim, kind);
-  line.requested_at = kube::WallTime{kube::Duration{claim.spec.asked_at}};
+  line.requested_at = kube::WallTime{kube::Duration{claim.spec.requested_at}};
   if (claim.status.granted_at.empty()) return;
   line.item = claim.status.given;
   line.token = claim.status.token;
@@ -164,7 +164,7 @@ void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kin
   }
 }
 
-void append_members(std::string& members, const HistoryLine& part) {
+void append_fields(std::string& members, const HistoryLine& part) {
   for (const auto& [name, value] : text_members) {
     if ((part.*value).empty()) continue;
     append_name(members, name);
@@ -201,12 +201,12 @@ std::string history_text(HistoryEvent event, std::string_view members, kube::Wal
                      history_marker, words.name, members);
 }
 
-MemberRead read_member(HistoryLine& line, std::string_view name, std::string_view value) {
+FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value) {
   for (const auto& member : text_members) {
     if (member.name != name) continue;
-    if (value.size() > 4 * longest_value) return MemberRead::malformed;
+    if (value.size() > 4 * longest_value) return FieldRead::malformed;
     line.*member.value = value;
-    return MemberRead::taken;
+    return FieldRead::taken;
   }
   if (name == token_string_member) return read_exported_number(value, line.token);
   // A log store may have rounded the number, also to the form 6.4e+18. The string counts, whichever comes first.
@@ -218,17 +218,17 @@ MemberRead read_member(HistoryLine& line, std::string_view name, std::string_vie
     if (member.name != name) continue;
     const auto time = parse_exported_time(value);
     if (time) line.*member.value = *time;
-    return time ? MemberRead::taken : MemberRead::malformed;
+    return time ? FieldRead::taken : FieldRead::malformed;
   }
   if (name == repeated_member) {
     line.repeated = value == "true";
-    return MemberRead::taken;
+    return FieldRead::taken;
   }
-  if (name != history_marker) return MemberRead::foreign;
+  if (name != history_marker) return FieldRead::foreign;
   // An event of a later release stays `unknown`. Its line still counts in its recording.
   const auto* found = std::ranges::find(event_words, value, &EventWords::name);
   if (found != event_words.end()) line.event = static_cast<HistoryEvent>(found - event_words.begin());
-  return MemberRead::taken;
+  return FieldRead::taken;
 }
 
 std::string without_marker(std::string text) {

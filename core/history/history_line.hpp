@@ -67,15 +67,16 @@ struct HistoryLine {
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind);
 
 /// Appends the members of `part` but its event, each as `,"name":value`. So a line can be put together from parts.
-void append_members(std::string& members, const HistoryLine& part);
-/// Appends waitedSeconds, and heldSeconds if `has_ended`. They follow from the times, so read_member() ignores them.
+void append_fields(std::string& members, const HistoryLine& part);
+/// Appends waitedSeconds, and heldSeconds if `has_ended`. They follow from the times, so read_history_field() ignores
+/// them.
 void append_durations(std::string& members, const HistoryLine& times, kube::WallTime at, bool has_ended);
 /// Returns one JSON object and a line break. It begins with the members that each line of the JSON log has.
 [[nodiscard]] std::string history_text(HistoryEvent event, std::string_view members, kube::WallTime now);
 
-enum class MemberRead { foreign, taken, malformed };
+enum class FieldRead { foreign, taken, malformed };
 /// Sets the member of this name. `value` is its text without quotes and escapes; log stores turn numbers into texts.
-MemberRead read_member(HistoryLine& line, std::string_view name, std::string_view value);
+FieldRead read_history_field(HistoryLine& line, std::string_view name, std::string_view value);
 
 /// Spoils history_marker in a text that goes into any other line of the log.
 [[nodiscard]] std::string without_marker(std::string text);

@@ -166,7 +166,7 @@ class CInput {
       const auto& object = observation.observed[i];
       observed_[i] = {.struct_size = sizeof(konductor_observed),
                       .state = c_observed(object.state, since_minor_1_),
-                      .need_id = borrow(object.need_id),
+                      .need_id = borrow(object.dependency_id),
                       .object_name = borrow(object.name),
                       .object_uid = borrow(object.uid),
                       .json = borrow(object.json),
@@ -254,10 +254,10 @@ std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, cons
   return [decider](const Observation& observation) { return decider->run(observation); };
 }
 
-std::function<Result<Facts>(const FactsQuestion&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
-                                                                  std::string who) {
+std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
+                                                               std::string who) {
   return [describe = std::move(call), subject = std::move(who),
-          buffers = std::make_shared<CInput>(kind)](const FactsQuestion& asked) -> Result<Facts> {
+          buffers = std::make_shared<CInput>(kind)](const FactsInput& asked) -> Result<Facts> {
     const auto input = buffers->fill(asked.primitive);
     auto facts = describe(
         {sizeof(konductor_question), asked.has_claims ? 1 : 0, &input, borrow(asked.status), borrow(asked.value)});

@@ -52,8 +52,8 @@ std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, cons
 using DescribeCall = std::function<Result<Facts>(const konductor_question&)>;
 
 /// The C++ face of a plugin's `describe`. `who` starts the text of every Error.
-std::function<Result<Facts>(const FactsQuestion&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
-                                                                  std::string who);
+std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
+                                                               std::string who);
 
 /// Returns the subject of a reason: "plugin widgets: kind Widget: a decision on team/one".
 std::string decision_name(const std::string& who, const konductor_input& input);

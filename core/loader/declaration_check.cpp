@@ -87,7 +87,7 @@ std::string why_not_rules(const KindDeclaration& kind) {
     if (rule.message.empty() || rule.message.find('\n') != std::string::npos) {
       return item("rules", i, "message") + "must be one line that says which values are valid";
     }
-    if (rule.place == Place::claim && kind.mode == Mode::observed) {
+    if (rule.role == ResourceRole::claim && kind.mode == Mode::observed) {
       return item("rules", i, "place") + "a kind without claims has no rules for them";
     }
   }
@@ -96,11 +96,11 @@ std::string why_not_rules(const KindDeclaration& kind) {
 
 std::string why_not_columns(const KindDeclaration& kind) {
   static constexpr std::array types = {"integer", "number", "string", "boolean", "date"};
-  std::set<std::pair<Place, std::string>> seen;
+  std::set<std::pair<ResourceRole, std::string>> seen;
   for (std::size_t i = 0; i < kind.columns.size(); ++i) {
     const auto& column = kind.columns[i];
     if (column.name.empty()) return item("columns", i, "name") + "is empty";
-    if (!seen.emplace(column.place, column.name).second)
+    if (!seen.emplace(column.role, column.name).second)
       return item("columns", i, "name") + column.name + " is declared twice";
     if (std::ranges::find(types, column.type) == types.end()) {
       return item("columns", i, "type") + "\"" + column.type + "\" is none of integer, number, string, boolean, date";
@@ -109,7 +109,7 @@ std::string why_not_columns(const KindDeclaration& kind) {
       return item("columns", i, "json_path") + "\"" + column.json_path + "\" does not begin with a dot";
     }
     if (column.priority < 0) return item("columns", i, "priority") + "is negative";
-    if (column.place == Place::claim && kind.mode == Mode::observed) {
+    if (column.role == ResourceRole::claim && kind.mode == Mode::observed) {
       return item("columns", i, "place") + "a kind without claims has no columns for them";
     }
   }
@@ -226,7 +226,7 @@ std::string why_not_for_job(const KindDeclaration& kind) {
   if (kind.mode != Mode::observed || kind.wait.open_phase.empty())
     return "for_job: is for kinds without claims (KONDUCTOR_MODE_OBSERVED) that declare `wait`";
   if (!kube::is_command_name(word)) return "for_job.word: \"" + word + "\" is not a lower-case word";
-  if (is_reserved_word(word)) return "for_job.word: \"" + word + "\" is reserved by the host";
+  if (is_reserved_key(word)) return "for_job.word: \"" + word + "\" is reserved by the host";
   if (list_field.empty() || item_field.empty() || job_field.empty())
     return "for_job: list_field, item_field or job_field is missing";
   return {};
@@ -250,7 +250,7 @@ std::string why_not_grants(const KindDeclaration& kind) {
   if (kind.use_within != 0 && (kind.use_within < 2 * second || kind.use_within > 3600 * second))
     return "use_within: must be from 2 s to an hour, in microseconds";
   if (kind.consumes() && kind.has_outcomes()) return "traits: consumed grants have no holder that could report";
-  if (kind.hears_unused && kind.sees_first)
+  if (kind.reports_unused_grants && kind.sees_first)
     return "traits: KONDUCTOR_HEARS_UNUSED needs KONDUCTOR_SEES_ALL, because the report is on a holder";
   if (kind.orders_work && (kind.identity_field.empty() || kind.consumes()))
     return "traits: KONDUCTOR_ORDERS_WORK needs an identity_field, and grants that are held";
@@ -259,7 +259,7 @@ std::string why_not_grants(const KindDeclaration& kind) {
   if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))
     return "given_word: \"" + word + "\" is not a word of lower-case letters";
   const bool is_variable = word == "claim" || word == "primitive" || word == "namespace";
-  return is_variable || is_reserved_word(word) ? "given_word: \"" + word + "\" is reserved by the host" : "";
+  return is_variable || is_reserved_key(word) ? "given_word: \"" + word + "\" is reserved by the host" : "";
 }
 
 std::vector<const Names*> resources(const KindDeclaration& kind) {

@@ -81,11 +81,11 @@ class Reader {
     }
   }
 
-  Place place(konductor_place from, const std::string& member) {
+  ResourceRole place(konductor_place from, const std::string& member) {
     if (from != KONDUCTOR_OF_PRIMITIVE && from != KONDUCTOR_OF_CLAIM) {
       fail(member + ": " + std::to_string(from) + " is no known place");
     }
-    return from == KONDUCTOR_OF_CLAIM ? Place::claim : Place::primitive;
+    return from == KONDUCTOR_OF_CLAIM ? ResourceRole::claim : ResourceRole::primitive;
   }
 
  private:
@@ -110,10 +110,10 @@ Mode mode_of(konductor_mode from, Reader& reader) {
   }
 }
 
-Lifetime lifetime_of(const konductor_kind& from, Reader& reader) {
+ClaimOwner lifetime_of(const konductor_kind& from, Reader& reader) {
   switch (from.claim_lifetime) {
-    case KONDUCTOR_WITH_POD: return Lifetime::with_pod;
-    case KONDUCTOR_WITH_PRIMITIVE: return Lifetime::with_primitive;
+    case KONDUCTOR_WITH_POD: return ClaimOwner::pod;
+    case KONDUCTOR_WITH_PRIMITIVE: return ClaimOwner::primitive;
     default:
       if (from.mode == KONDUCTOR_MODE_OBSERVED) return {};
       reader.fail(from.claim_lifetime == 0
@@ -216,7 +216,7 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
 
 void read_words(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
   kind.mode = mode_of(from.mode, reader);
-  kind.claim_lifetime = lifetime_of(from, reader);
+  kind.claim_owner = lifetime_of(from, reader);
   read_sight(from, kind, reader);
   kind.description = reader.text(from.description, "description");
   kind.claim_description = reader.text(from.claim_description, "claim_description");
@@ -241,7 +241,7 @@ void read_grants(const konductor_kind& from, KindDeclaration& kind, Reader& read
   kind.use_within = from.use_within;
   kind.holders_report = (from.traits & KONDUCTOR_HOLDERS_REPORT) != 0;
   kind.always_waits = (from.traits & KONDUCTOR_ALWAYS_WAITS) != 0;
-  kind.hears_unused = (from.traits & KONDUCTOR_HEARS_UNUSED) != 0;
+  kind.reports_unused_grants = (from.traits & KONDUCTOR_HEARS_UNUSED) != 0;
   kind.orders_work = (from.traits & KONDUCTOR_ORDERS_WORK) != 0;
   kind.limits_starts = (from.traits & KONDUCTOR_LIMITS_STARTS) != 0;
   if (from.traits > (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED |

@@ -12,7 +12,7 @@ namespace konductor::core {
 namespace {
 
 static_assert(static_cast<int>(Availability::Answer::no_answer) == KONDUCTOR_NO_ANSWER);
-static_assert(static_cast<int>(Dependency::Progress::failed) == KONDUCTOR_FAILED);
+static_assert(static_cast<int>(DependencyStatus::Progress::failed) == KONDUCTOR_FAILED);
 static_assert(Usage::no_limit == KONDUCTOR_NO_LIMIT);
 
 /// Collects the facts of one question, and notes the first rule that they break.
@@ -50,7 +50,7 @@ class FactsSink {
     const auto one = copy_growing(given);
     if (one.progress < KONDUCTOR_NOT_JUDGED || one.progress > KONDUCTOR_FAILED)
       return fail(fmt::format("a dependency with the unknown progress {}", one.progress));
-    facts_.dependencies.push_back({static_cast<Dependency::Progress>(one.progress), take_text(one.group),
+    facts_.dependencies.push_back({static_cast<DependencyStatus::Progress>(one.progress), take_text(one.group),
                                    take_text(one.type), take_text(one.namespace_name), take_text(one.object_name),
                                    take_text(one.label_selector), take_text(one.owner), take_text(one.title),
                                    take_text(one.message), one.needs_no_run != 0});

@@ -8,7 +8,7 @@
 namespace konductor::core {
 namespace {
 
-std::string why_no_type(const Need& need) {
+std::string why_no_type(const Dependency& need) {
   if (need.plural.empty() == need.kind.empty()) return "it must name a type of objects either by kind or by plural";
   const bool any_version = !need.kind.empty() && need.version.empty();
   if (need.kind.empty() && !kube::is_dns_label(need.plural))
@@ -20,7 +20,7 @@ std::string why_no_type(const Need& need) {
   return {};
 }
 
-std::string why_no_object(const Need& need) {
+std::string why_no_object(const Dependency& need) {
   if (!need.ns.empty() && !kube::is_dns_label(need.ns))
     return kube::quoted(need.ns) + " cannot be the name of a namespace";
   if (!need.owner.empty()) {
@@ -51,7 +51,7 @@ std::string why_no_field(const std::string& path) {
 
 }  // namespace
 
-std::string why_malformed(const Need& need) {
+std::string why_malformed(const Dependency& need) {
   if (auto why = why_no_type(need); !why.empty()) return why;
   if (auto why = why_no_object(need); !why.empty()) return why;
   for (const auto& path : need.fields)

@@ -300,13 +300,13 @@ std::string Sink::take_need_text(konductor_str from, std::string_view what, std:
 
 void Sink::need(const konductor_need* given) {
   if (given == nullptr) return fail("gives a need that is a null pointer");
-  if (plan_.needs.size() >= max_needs) return fail("gives more than " + std::to_string(max_needs) + " needs");
+  if (plan_.dependencies.size() >= max_needs) return fail("gives more than " + std::to_string(max_needs) + " needs");
   const auto copy = copy_growing(given);
-  Need need;
+  Dependency need;
   need.id = take_words(copy.id, max_message, "the id of a need");
   if (need.id.empty()) return fail("gives a need without an id");
   const auto same = [&](const auto& other) { return other.id == need.id; };
-  if (std::ranges::any_of(plan_.needs, same)) return fail("gives the need \"" + need.id + "\" twice");
+  if (std::ranges::any_of(plan_.dependencies, same)) return fail("gives the need \"" + need.id + "\" twice");
 
   std::string malformed;
   need.group = take_need_text(copy.group, "the API group", malformed);
@@ -326,7 +326,7 @@ void Sink::need(const konductor_need* given) {
       need.fields.push_back(take_need_text(copy.fields[i], "the path of a field", malformed));
   }
   need.malformed = malformed.empty() ? why_malformed(need) : malformed;
-  plan_.needs.push_back(std::move(need));
+  plan_.dependencies.push_back(std::move(need));
 }
 
 void Sink::look_again_at(std::int64_t time) {

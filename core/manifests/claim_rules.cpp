@@ -108,8 +108,8 @@ void add_rules_of_traits(std::vector<PlacedRule>& rules, const KindDeclaration& 
   if (!kind.given_word.empty()) add_rules_of_kept(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;
-  rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", longest_identity),
-                   fmt::format("{} must have from 1 to {} bytes", path, longest_identity)});
+  rules.push_back({path, fmt::format("size(self) > 0 && size(bytes(self)) <= {}", max_identity_bytes),
+                   fmt::format("{} must have from 1 to {} bytes", path, max_identity_bytes)});
   // Such a value would look like another one. kondctl and `konductor jobs` remove these blanks.
   rules.push_back({path, "self.trim() == self", path + " must not begin or end with a blank or a line break"});
 }

@@ -30,10 +30,10 @@ json part(const std::string& description, json properties, const std::string& fr
   return schema;
 }
 
-json plugin_rules(const KindDeclaration& kind, Place place) {
+json plugin_rules(const KindDeclaration& kind, ResourceRole place) {
   json rules = json::array();
   for (const auto& rule : kind.rules) {
-    if (rule.place != place) continue;
+    if (rule.role != place) continue;
     rules.push_back({{"rule", rule.rule}, {"message", rule.message}});
     if (rule.rule.find("oldSelf.hasValue()") != std::string::npos) rules.back()["optionalOldSelf"] = true;
   }
@@ -44,15 +44,15 @@ constexpr const char* phase_path = ".status.phase";
 
 /// Returns the column's path. The column of a primitive's phase shows `notReady` instead, if that is set.
 std::string path_of(const ColumnDeclaration& column, const KindDeclaration& kind) {
-  const bool gives_way = column.place == Place::primitive && column.json_path == phase_path;
+  const bool gives_way = column.role == ResourceRole::primitive && column.json_path == phase_path;
   if (!gives_way || kind.own_not_ready) return column.json_path;
   return std::string(".status['") + not_ready_field + "','phase']";
 }
 
-json plugin_columns(const KindDeclaration& kind, Place place) {
+json plugin_columns(const KindDeclaration& kind, ResourceRole place) {
   json columns = json::array();
   for (const auto& column : kind.columns) {
-    if (column.place != place) continue;
+    if (column.role != place) continue;
     json entry = {{"name", column.name}, {"type", column.type}, {"jsonPath", path_of(column, kind)}};
     if (column.priority > 0) entry["priority"] = column.priority;
     if (!column.description.empty()) entry["description"] = column.description;
@@ -91,10 +91,10 @@ json root(const std::string& description, json spec, json status, json rules) {
   return schema;
 }
 
-json definition(const KindDeclaration& kind, Place place, json schema, json columns, json selectable) {
-  const Names& names = place == Place::claim ? kind.claim : kind.names;
+json definition(const KindDeclaration& kind, ResourceRole place, json schema, json columns, json selectable) {
+  const Names& names = place == ResourceRole::claim ? kind.claim : kind.names;
   json origin = {{plugin_annotation, kind.plugin_name}, {plugin_version_annotation, kind.plugin_version}};
-  if (place == Place::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
+  if (place == ResourceRole::claim) origin[claims_of_annotation] = crd_name(kind.names, kind.group);
   json accepted = {{"kind", names.kind},
                    {"listKind", names.kind + "List"},
                    {"plural", names.plural},
@@ -143,7 +143,7 @@ json unanswered() {
 
 /// Returns the plugin's columns, and then the host's, unless the plugin shows the same field.
 json claim_columns(const KindDeclaration& kind) {
-  json columns = plugin_columns(kind, Place::claim);
+  json columns = plugin_columns(kind, ResourceRole::claim);
   const auto add = [&columns](json entry) {
     const auto same = [&](const json& shown) { return shown["jsonPath"] == entry["jsonPath"]; };
     if (std::none_of(columns.begin(), columns.end(), same)) columns.push_back(std::move(entry));
@@ -183,12 +183,12 @@ json primitive_crd(const KindDeclaration& kind) {
   auto status = part("status is the observed state of this " + kind.names.kind + ". The operator writes it.",
                      primitive_status_properties(kind), kind.status_schema);
   set_default(status, {{"observedGeneration", -1}});
-  auto columns = plugin_columns(kind, Place::primitive);
+  auto columns = plugin_columns(kind, ResourceRole::primitive);
   columns.push_back(age());
   json rules = primitive_rules(kind);
-  for (auto& rule : plugin_rules(kind, Place::primitive)) rules.push_back(std::move(rule));
+  for (auto& rule : plugin_rules(kind, ResourceRole::primitive)) rules.push_back(std::move(rule));
   auto schema = root(kind.description, std::move(spec), std::move(status), std::move(rules));
-  auto crd = definition(kind, Place::primitive, std::move(schema), std::move(columns), json::array());
+  auto crd = definition(kind, ResourceRole::primitive, std::move(schema), std::move(columns), json::array());
   if (kind.scales()) crd["spec"]["versions"][0]["subresources"]["scale"] = scale(kind.scale);
   return crd;
 }
@@ -200,12 +200,13 @@ json claim_crd(const KindDeclaration& kind) {
                      kind.claim_status_schema);
   if (kind.mode == Mode::granted) set_default(status, unanswered());
   const auto rules = claim_rules(kind, spec);
-  auto schema = root(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, Place::claim));
+  auto schema =
+      root(kind.claim_description, std::move(spec), std::move(status), plugin_rules(kind, ResourceRole::claim));
   lay_on(schema, rules);
   json selectable = json::array({{{"jsonPath", ".spec." + kind.primitive_field}}, {{"jsonPath", ".status.phase"}}});
   if (!kind.identity_field.empty() && kind.identity_field != kind.primitive_field && !kind.consumes())
     selectable.push_back(json::object({{"jsonPath", ".spec." + kind.identity_field}}));
-  return definition(kind, Place::claim, std::move(schema), claim_columns(kind), selectable);
+  return definition(kind, ResourceRole::claim, std::move(schema), claim_columns(kind), selectable);
 }
 
 std::vector<KindDeclaration> sorted_by_name(std::span<const KindDeclaration> given) {

@@ -252,7 +252,7 @@ std::vector<json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLev
   return of_plugin(kinds.front(), guards_of(types_of(kinds), level));
 }
 
-std::vector<json> standing_guards() {
+std::vector<json> mandatory_guards() {
   return kept_claims(our_group());
 }
 

@@ -41,7 +41,7 @@ std::vector<nlohmann::json> plugin_guards(std::span<const KindDeclaration> kinds
 
 /// Returns the admission policy that every installation has, and its binding. Claims that last until they are deleted
 /// are for controllers. It refuses in all namespaces, whatever guards they chose.
-std::vector<nlohmann::json> standing_guards();
+std::vector<nlohmann::json> mandatory_guards();
 
 /// Returns the policies on one plugin's claims that every installation has, and their bindings.
 std::vector<nlohmann::json> plugin_policies(std::span<const KindDeclaration> kinds);

@@ -68,7 +68,7 @@ json holders(const KindDeclaration& kind) {
                 {"since", date_time("since is when the claim was granted.")}};
   if (!kind.given_word.empty()) entry["given"] = given_schema(kind);
   if (!kind.identity_field.empty())
-    entry["identity"] = text("identity tells the claims of one holder apart, as a key does.", longest_identity);
+    entry["identity"] = text("identity tells the claims of one holder apart, as a key does.", max_identity_bytes);
   return atomic_list("holders lists the first ten holders, for people. Programs should read the claims.", 10,
                      object("One holder.", std::move(entry), {"name"}));
 }
@@ -142,7 +142,7 @@ json outcome(const KindDeclaration& kind) {
       "records it, and then ends the claim.",
       16);
   if (kind.holders_report) schema["enum"] = json::array({"Failed", "Succeeded"});
-  if (kind.hears_unused) schema["enum"].push_back("Unused");
+  if (kind.reports_unused_grants) schema["enum"].push_back("Unused");
   return schema;
 }
 
@@ -165,7 +165,7 @@ bool declares(const std::string& fragment, const char* member) {
 }
 
 json counted_claim_status_properties(const KindDeclaration& kind) {
-  const bool with_pod = kind.claim_lifetime == Lifetime::with_pod;
+  const bool with_pod = kind.claim_owner == ClaimOwner::pod;
   auto phase =
       text(with_pod ? "phase is absent while the claim counts. Denied: it was refused. Expired: its Pod is gone."
                     : "phase is absent while the claim counts. Denied: it was refused.",

@@ -44,16 +44,16 @@ std::string lost_member(const json& served, const json& wanted, const std::strin
   return {};
 }
 
-std::string name_of(const KindDeclaration& kind, Place place) {
-  return crd_name(place == Place::claim ? kind.claim : kind.names, kind.group);
+std::string name_of(const KindDeclaration& kind, ResourceRole place) {
+  return crd_name(place == ResourceRole::claim ? kind.claim : kind.names, kind.group);
 }
 
-json composed(const KindDeclaration& kind, Place place) {
-  return place == Place::claim ? claim_crd(kind) : primitive_crd(kind);
+json composed(const KindDeclaration& kind, ResourceRole place) {
+  return place == ResourceRole::claim ? claim_crd(kind) : primitive_crd(kind);
 }
 
 /// A kind that works in a host without amounts also works with the CRDs that such a host has printed.
-json least_crd(KindDeclaration kind, Place place) {
+json least_crd(KindDeclaration kind, ResourceRole place) {
   constexpr std::uint32_t minor_of_amounts = 5;
   if (kind.min_host_minor < minor_of_amounts) kind.own_amounts = true;
   return composed(kind, place);
@@ -61,8 +61,8 @@ json least_crd(KindDeclaration kind, Place place) {
 
 }  // namespace
 
-std::string why_not_served(const json& served, const KindDeclaration& kind, Place place) {
-  const bool claim = place == Place::claim;
+std::string why_not_served(const json& served, const KindDeclaration& kind, ResourceRole place) {
+  const bool claim = place == ResourceRole::claim;
   const auto name = name_of(kind, place);
   const std::string advice = std::string("; run ") + apply_manifests;
   const auto* schema = served_schema_of(served);
@@ -87,7 +87,7 @@ std::string why_not_served(const json& served, const KindDeclaration& kind, Plac
   return {};
 }
 
-SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, Place place) {
+SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, ResourceRole place) {
   const auto spec_of = [](const json& crd) {
     const json* schema = served_schema_of(crd);
     const json* spec = schema == nullptr ? nullptr : kube::find_path(*schema, "properties.spec");
@@ -96,7 +96,7 @@ SpecSchemas spec_schemas(const json& served, const KindDeclaration& kind, Place 
   return {spec_of(composed(kind, place)), spec_of(served), origin_of(served)};
 }
 
-std::string what_is_newer(const json& served, const KindDeclaration& kind, Place place) {
+std::string what_is_newer(const json& served, const KindDeclaration& kind, ResourceRole place) {
   const auto schemas = spec_schemas(served, kind, place);
   if (!schemas.served) return {};
   try {

@@ -83,7 +83,7 @@ FieldValue field_at(const json& object, const FieldDeclaration& declared) {
 }
 
 // requestedAt orders claims that were created in the same second. It cannot move a claim to another second.
-std::int64_t asked_at(const json& object, std::int64_t created) {
+std::int64_t requested_at(const json& object, std::int64_t created) {
   constexpr std::int64_t last_in_second = 999'999;
   const auto parsed = kube::parse_rfc3339(kube::text_at(object, "spec.requestedAt"));
   if (!parsed) return created + last_in_second;
@@ -118,7 +118,7 @@ void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.is_overtaken = !said(overtaken_annotation).empty();
   if (said(work_annotation).empty()) return;
   // Work from the future would displace all that comes later.
-  if (const auto age = parse_work_age(said(work_annotation)); age && age->created <= claim.spec.asked_at)
+  if (const auto age = parse_work_age(said(work_annotation)); age && age->created <= claim.spec.requested_at)
     claim.spec.work = *age;
 }
 
@@ -206,7 +206,7 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   claim.metadata.rv = kube::parse_resource_version(meta->resource_version).value_or(0);
   claim.metadata.deleting = meta->deleting;
   claim.metadata.created = meta->creation.time_since_epoch().count();
-  claim.spec.asked_at = asked_at(object, claim.metadata.created);
+  claim.spec.requested_at = requested_at(object, claim.metadata.created);
   const auto primitive_ns = primitive_namespace(object, kind, meta->ns);
   if (!primitive_ns) {
     const auto what = kube::to_string(kind.claim_resource()) + " " + claim.metadata.key + ": ";
@@ -232,7 +232,7 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
   return claim;
 }
 
-bool is_void(const Claim& claim, const KindDeclaration& kind, kube::WallTime server_now) noexcept {
+bool is_grant_expired(const Claim& claim, const KindDeclaration& kind, kube::WallTime server_now) noexcept {
   return kind.consumes() && holds(claim.status.phase) &&
          server_now.time_since_epoch().count() - claim.status.granted_time > kind.use_within;
 }
@@ -247,7 +247,7 @@ std::string_view identity_of(const Claim& claim, const KindDeclaration& kind) {
   return index < claim.spec.fields.size() ? claim.spec.fields[index].text : std::string_view{};
 }
 
-bool waits_for_its_turn(const Claim& claim) noexcept {
+bool is_only_queued(const Claim& claim) noexcept {
   return claim.status.reason == queued || claim.status.reason == "Waiting";
 }
 
@@ -257,8 +257,8 @@ bool is_superseded(const Claim& claim) noexcept {
 }
 
 bool served_before(const Claim& left, const Claim& right) noexcept {
-  return std::tie(right.status.is_reserved, right.spec.priority, left.spec.asked_at, left.metadata.key) <
-         std::tie(left.status.is_reserved, left.spec.priority, right.spec.asked_at, right.metadata.key);
+  return std::tie(right.status.is_reserved, right.spec.priority, left.spec.requested_at, left.metadata.key) <
+         std::tie(left.status.is_reserved, left.spec.priority, right.spec.requested_at, right.metadata.key);
 }
 
 }  // namespace konductor::core

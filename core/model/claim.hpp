@@ -48,12 +48,12 @@ struct Claim {
   struct Spec {
     kube::NamespacedName primitive;
     bool wait = true;
-    std::int64_t units = 1;                          // units that the claim asks for
-    std::int64_t priority = 0;                       // its own, or else its primitive's default
-    bool by_default = false;                         // the spec has no priority
-    std::int64_t asked_at = 0;                       // spec.requestedAt, limited to the second of `created`
-    std::int64_t ttl = 0;                            // spec.ttl; 0: not given
-    ClaimLifetime lifetime = ClaimLifetime::unsaid;  // spec.lifetime
+    std::int64_t units = 1;                               // units that the claim asks for
+    std::int64_t priority = 0;                            // its own, or else its primitive's default
+    bool by_default = false;                              // the spec has no priority
+    std::int64_t requested_at = 0;                        // spec.requestedAt, limited to the second of `created`
+    std::int64_t ttl = 0;                                 // spec.ttl; 0: not given
+    ClaimLifetime lifetime = ClaimLifetime::unspecified;  // spec.lifetime
     std::string pod_name;
     std::string pod_uid;
     std::string holder;
@@ -71,11 +71,11 @@ struct Claim {
   };
   struct Status {
     Phase phase = Phase::pending;
-    bool acknowledged = false;                               // the operator has written a phase
-    bool is_reserved = false;                                // it waits with the reason units_reserved
-    std::int64_t held_units = 0;                             // status.units while it holds, else 0
-    std::int64_t granted_ttl = 0;                            // status.ttl; 0: not given
-    ClaimLifetime granted_lifetime = ClaimLifetime::unsaid;  // status.lifetime, which was promised with the grant
+    bool acknowledged = false;                                    // the operator has written a phase
+    bool is_reserved = false;                                     // it waits with the reason units_reserved
+    std::int64_t held_units = 0;                                  // status.units while it holds, else 0
+    std::int64_t granted_ttl = 0;                                 // status.ttl; 0: not given
+    ClaimLifetime granted_lifetime = ClaimLifetime::unspecified;  // status.lifetime, which was promised with the grant
     std::optional<std::int64_t> grace;  // status.grace: how long the work may go on after a revocation
     std::int64_t token = 0;
     std::string bound_uid;  // status.primitiveUID
@@ -119,7 +119,8 @@ struct Claim {
 Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& kind);
 
 /// Returns whether the claim has a consumed grant that is too old to start work with.
-[[nodiscard]] bool is_void(const Claim& claim, const KindDeclaration& kind, kube::WallTime server_now) noexcept;
+[[nodiscard]] bool is_grant_expired(const Claim& claim, const KindDeclaration& kind,
+                                    kube::WallTime server_now) noexcept;
 
 /// Returns whether the operator has answered that somebody else has done the claim's work.
 [[nodiscard]] bool is_done_already(const Claim& claim, const KindDeclaration& kind) noexcept;
@@ -128,7 +129,7 @@ Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& k
 [[nodiscard]] bool is_superseded(const Claim& claim) noexcept;
 
 /// Returns whether the reason of a waiting claim only says that it is not its turn.
-[[nodiscard]] bool waits_for_its_turn(const Claim& claim) noexcept;
+[[nodiscard]] bool is_only_queued(const Claim& claim) noexcept;
 
 /// Returns whether `left` is served first: reserved claims, then by priority (higher first), then age, then name.
 [[nodiscard]] bool served_before(const Claim& left, const Claim& right) noexcept;

@@ -18,7 +18,7 @@ std::string_view to_string(ClaimLifetime lifetime) noexcept {
     case ClaimLifetime::ttl: return "TTL";
     case ClaimLifetime::pod: return "Pod";
     case ClaimLifetime::until_released: return "UntilReleased";
-    case ClaimLifetime::unsaid: break;
+    case ClaimLifetime::unspecified: break;
   }
   return {};
 }
@@ -26,7 +26,7 @@ std::string_view to_string(ClaimLifetime lifetime) noexcept {
 ClaimLifetime parse_claim_lifetime(std::string_view text) noexcept {
   for (const auto lifetime : {ClaimLifetime::ttl, ClaimLifetime::pod, ClaimLifetime::until_released})
     if (std::ranges::equal(text, to_string(lifetime), {}, lower, lower)) return lifetime;
-  return ClaimLifetime::unsaid;
+  return ClaimLifetime::unspecified;
 }
 
 ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexcept {
@@ -35,7 +35,7 @@ ClaimLifetime lifetime_of(const Claim& claim, ClaimLifetime of_primitive) noexce
   if (claim.spec.pod_uid.empty()) return ClaimLifetime::ttl;
   if (claim.status.granted_lifetime == ClaimLifetime::pod) return ClaimLifetime::pod;
   if (of_primitive == ClaimLifetime::ttl) return ClaimLifetime::ttl;
-  const auto asked = claim.spec.lifetime == ClaimLifetime::unsaid ? of_primitive : claim.spec.lifetime;
+  const auto asked = claim.spec.lifetime == ClaimLifetime::unspecified ? of_primitive : claim.spec.lifetime;
   return asked == ClaimLifetime::pod ? ClaimLifetime::pod : ClaimLifetime::ttl;
 }
 

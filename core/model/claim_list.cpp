@@ -57,7 +57,7 @@ std::vector<ListedClaim> parse_claim_list(std::span<const std::string> words, st
 
 const KindDeclaration* kind_named(std::span<const KindDeclaration> kinds, std::string_view word) {
   for (const KindDeclaration& kind : kinds) {
-    if (word == kind.word() || word == kind.full_name()) return &kind;
+    if (word == kind.display_name() || word == kind.full_name()) return &kind;
   }
   const std::string_view name = word.substr(0, word.find('.'));
   for (const KindDeclaration& kind : kinds) {

@@ -19,14 +19,14 @@ struct ListedOption {
     std::string name;  // in lower case
     std::optional<std::string> value;
   };
-  std::string typed;
+  std::string text;
   Spelling flag;
   Spelling field;
 };
 
 struct ListedClaim {
-  std::string typed;                      // without the options
-  const KindDeclaration* kind = nullptr;  // null: `typed` does not begin with a known KIND/
+  std::string text;                       // without the options
+  const KindDeclaration* kind = nullptr;  // null: `text` does not begin with a known KIND/
   std::string path;                       // NAME or NAMESPACE/NAME
   std::optional<std::string> units;
   std::vector<ListedOption> options;

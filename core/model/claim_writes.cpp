@@ -95,7 +95,7 @@ kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, c
                               kube::WallTime server_now) {
   const bool served = verdict.kind == WaitVerdict::Kind::served;
   auto own = condition(served_condition, served ? "True" : "False",
-                       served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.words, server_now);
+                       served ? kind.wait.open_phase : kind.wait.failed_phase, verdict.message, server_now);
   json all = conditions_with(claim, std::move(own));
   if (!verdict.warning.empty()) {
     std::erase_if(all.get_ref<json::array_t&>(),
@@ -114,7 +114,7 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
        {"conditions", conditions_of(kind, Phase::revoking, revocation.reason, revocation.message, server_now)}});
 }
 
-kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const Ending& ending,
+kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const PhaseChange& ending,
                         kube::WallTime server_now) {
   json status = {{"phase", to_string(ending.phase)},
                  {"endedAt", kube::to_rfc3339_micro(server_now)},

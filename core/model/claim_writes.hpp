@@ -47,7 +47,7 @@ kube::Request revoke(const KindDeclaration& kind, const Claim& claim, const Revo
                      kube::WallTime server_now);
 
 /// Writes a terminal phase.
-kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const Ending& ending,
+kube::Request end_claim(const KindDeclaration& kind, const Claim& claim, const PhaseChange& ending,
                         kube::WallTime server_now);
 
 /// Stores whom a claim stands for, which is final. A condition says so if a retry would not be the same participant.

@@ -39,7 +39,7 @@ struct Blockers {
 };
 
 /// Objects that a primitive waits for.
-struct Dependency {
+struct DependencyStatus {
   enum class Progress { not_judged, unmet, met, failed };  // as in the ABI
   Progress progress = Progress::not_judged;
   std::string group = {};
@@ -53,14 +53,14 @@ struct Dependency {
   bool needs_no_run = false;  // a workload can meet it without running
 
   [[nodiscard]] bool is_selection() const { return !label_selector.empty() || !owner.empty(); }
-  bool operator==(const Dependency&) const = default;
+  bool operator==(const DependencyStatus&) const = default;
 };
 
 struct Facts {
   Usage usage;
   Availability availability{Availability::Answer::not_stated};
   std::vector<Blockers> blocked;  // any other claim waits behind all holders
-  std::vector<Dependency> dependencies;
+  std::vector<DependencyStatus> dependencies;
   std::int64_t changes_at = 0;            // when time alone changes a fact; 0: never
   std::vector<std::string> remarks = {};  // for the person who has just written the spec
   bool operator==(const Facts&) const = default;

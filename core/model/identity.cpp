@@ -48,8 +48,8 @@ std::string_view unexpanded_parameter(std::string_view text) {
 
 std::string why_not_identity(std::string_view text) {
   if (text.empty()) return "is empty: check that its variable is set";
-  if (text.size() > longest_identity)
-    return fmt::format("must have at most {} bytes, not {}: use a hash of the text", longest_identity, text.size());
+  if (text.size() > max_identity_bytes)
+    return fmt::format("must have at most {} bytes, not {}: use a hash of the text", max_identity_bytes, text.size());
   if (!kube::is_text(text)) return "is not UTF-8 text";
   if (text.starts_with("\xEF\xBB\xBF")) return "begins with a byte order mark: save its file as UTF-8 without one";
   return {};
@@ -63,7 +63,7 @@ std::string why_unexpanded(std::string_view typed) {
   if (typed.starts_with(verbatim_prefix)) return {};
   const auto refusal = [typed](std::string_view found, std::string_view advice) {
     return fmt::format("contains {}: {}. If you mean this very text, write {}{}", kube::one_line(found), advice,
-                       verbatim_prefix, kube::one_line(typed, longest_identity));
+                       verbatim_prefix, kube::one_line(typed, max_identity_bytes));
   };
   constexpr std::string_view missing = "<no value>";  // what Go's templates print for a missing member
   if (typed.find(missing) != std::string_view::npos)

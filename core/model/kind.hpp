@@ -17,7 +17,7 @@ inline constexpr const char* api_group = "sync.konductor.io";
 inline constexpr const char* api_version = "v1";
 
 /// The most bytes of a claim's identity_field.
-inline constexpr std::size_t longest_identity = 253;
+inline constexpr std::size_t max_identity_bytes = 253;
 
 struct Names {
   std::string kind;
@@ -27,8 +27,8 @@ struct Names {
 };
 
 enum class Mode { granted, counted, observed };
-enum class Lifetime { with_pod, with_primitive };
-enum class Place { primitive, claim };
+enum class ClaimOwner { pod, primitive };
+enum class ResourceRole { primitive, claim };
 
 struct FieldDeclaration {
   std::string path;
@@ -43,13 +43,13 @@ struct ObservedType {
 };
 
 struct RuleDeclaration {
-  Place place = Place::primitive;
+  ResourceRole role = ResourceRole::primitive;
   std::string rule;
   std::string message;
 };
 
 struct ColumnDeclaration {
-  Place place = Place::primitive;
+  ResourceRole role = ResourceRole::primitive;
   int priority = 0;
   std::string name;
   std::string type;
@@ -84,7 +84,7 @@ struct ForJobDeclaration {
 
 struct FactsDeclaration {
   /// Pure; empty if the kind states no facts. Its errors are those of KindDeclaration::decide.
-  std::function<Result<Facts>(const FactsQuestion&)> describe;
+  std::function<Result<Facts>(const FactsInput&)> describe;
   std::string phases;      // with blanks between them
   std::string value_word;  // empty: nobody can wait for a value
   std::string limit_word = "limit";
@@ -96,7 +96,7 @@ struct KindDeclaration {
   std::string plugin_version;
   std::uint32_t min_host_minor = 0;  // minor version of the ABI that the plugin needs
   Mode mode = Mode::granted;
-  Lifetime claim_lifetime = Lifetime::with_pod;
+  ClaimOwner claim_owner = ClaimOwner::pod;
   std::string description;
   std::string claim_description;
   Names names;
@@ -125,9 +125,9 @@ struct KindDeclaration {
   std::int64_t use_within = 0;  // microseconds after which a consumed grant is void; 0: grants are held
   bool holders_report = false;  // holders report how their work has ended
   bool always_waits = false;
-  bool hears_unused = false;   // owners report a grant that they give back before any work began
-  bool orders_work = false;    // claims with an identity say how old their work is, and can be announced
-  bool limits_starts = false;  // a Pod may give its grant back when it is ready
+  bool reports_unused_grants = false;  // owners report a grant that they give back before any work began
+  bool orders_work = false;            // claims with an identity say how old their work is, and can be announced
+  bool limits_starts = false;          // a Pod may give its grant back when it is ready
   /// The host has had these fields since minor 1. Each flag is true if the plugin declares the field itself: then the
   /// host leaves it to the plugin.
   bool own_priority = false;    // spec.priority of the primitive
@@ -146,7 +146,7 @@ struct KindDeclaration {
 
   /// Returns whether the kind has the host's spec.lifetime. The host then ends its claims, and watches their Pods.
   [[nodiscard]] bool offers_lifetime() const {
-    return mode == Mode::granted && claim_lifetime == Lifetime::with_pod && !own_lifetime;
+    return mode == Mode::granted && claim_owner == ClaimOwner::pod && !own_lifetime;
   }
   /// Returns whether claims can ask primitives of other namespaces, by spec.namespace.
   [[nodiscard]] bool offers_namespaces() const { return mode != Mode::observed && !own_namespaces; }
@@ -159,11 +159,11 @@ struct KindDeclaration {
   /// Returns whether claims have the host's status.retryAfterSeconds and status.remainder.
   [[nodiscard]] bool offers_amounts() const { return consumes() && !own_amounts; }
   /// Returns whether claims have spec.outcome.
-  [[nodiscard]] bool has_outcomes() const { return holders_report || hears_unused; }
+  [[nodiscard]] bool has_outcomes() const { return holders_report || reports_unused_grants; }
   /// Returns "widget.example.com". People can always call the kind so.
   [[nodiscard]] std::string full_name() const { return names.singular + "." + group; }
   /// Returns the shortest name that means this kind, in commands and in labels of Jobs.
-  [[nodiscard]] std::string word() const { return yields_name ? full_name() : names.singular; }
+  [[nodiscard]] std::string display_name() const { return yields_name ? full_name() : names.singular; }
   [[nodiscard]] std::string group_version() const { return group + "/" + api_version; }
   [[nodiscard]] kube::Resource primitive_resource() const { return {group, api_version, names.plural}; }
   [[nodiscard]] kube::Resource claim_resource() const { return {group, api_version, claim.plural}; }

@@ -140,7 +140,7 @@ bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Led
   return own && *own == ledger;
 }
 
-std::size_t room_in(const Ledger& ledger, std::size_t batch) noexcept {
+std::size_t free_slots_in(const Ledger& ledger, std::size_t batch) noexcept {
   return batch - std::min(batch, ledger.pending.size());
 }
 

@@ -61,6 +61,6 @@ Ledger resolved(const Ledger& ledger, const LedgerView& view);
 [[nodiscard]] bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own);
 
 /// Returns how many more grants have room, if `batch` may be pending.
-[[nodiscard]] std::size_t room_in(const Ledger& ledger, std::size_t batch) noexcept;
+[[nodiscard]] std::size_t free_slots_in(const Ledger& ledger, std::size_t batch) noexcept;
 
 }  // namespace konductor::core

@@ -70,7 +70,7 @@ struct FoundType {
 
 struct ObservedObject {
   ObservedState state = ObservedState::unsynced;
-  std::string need_id;
+  std::string dependency_id;
   std::string name;
   std::string uid;
   std::string_view json;
@@ -119,7 +119,7 @@ struct Observation {
 };
 
 /// The input from which a kind states its Facts.
-struct FactsQuestion {
+struct FactsInput {
   Observation primitive;
   bool has_claims = false;
   std::string_view status = "{}";  // JSON object
@@ -149,7 +149,7 @@ struct PlanCondition {
   std::string message;
 };
 
-struct Need {
+struct Dependency {
   std::string id;
   std::string group;
   std::string version;
@@ -162,7 +162,7 @@ struct Need {
   std::string malformed = {};  // why it cannot be answered; empty: it can
   std::string owner = {};      // KIND/NAME: it selects the objects of this owner, instead of `label_selector`
   std::optional<std::string> awaited = {};  // set: it asks for the availability of this value, which may be empty
-  bool operator==(const Need&) const = default;
+  bool operator==(const Dependency&) const = default;
 };
 
 struct PlanEvent {
@@ -177,7 +177,7 @@ struct Plan {
   std::optional<std::string> state;
   std::optional<std::string> status;
   std::vector<PlanCondition> conditions;
-  std::vector<Need> needs;
+  std::vector<Dependency> dependencies;
   std::optional<std::int64_t> look_again_at;
   std::vector<PlanEvent> events;
   bool asks_for_more = false;        // the decision needs more claims than it saw, so this is no plan

@@ -24,12 +24,12 @@ struct Primitive {
   std::string resource_version;
   std::uint64_t rv = 0;
   std::int64_t generation = 0;
-  std::int64_t created = 0;                        // whole seconds, in microseconds
-  std::int64_t ttl = 0;                            // spec.ttl in microseconds; 0: not given
-  std::int64_t priority = 0;                       // spec.priority; 0: not given
-  ClaimLifetime lifetime = ClaimLifetime::unsaid;  // spec.lifetime; ignored if the kind does not offer it
-  AllowedNamespaces allowed;                       // ignored if the kind does not offer it
-  bool takes_turns = false;                        // spec.fairness: Namespace; ignored if the kind does not offer it
+  std::int64_t created = 0;                             // whole seconds, in microseconds
+  std::int64_t ttl = 0;                                 // spec.ttl in microseconds; 0: not given
+  std::int64_t priority = 0;                            // spec.priority; 0: not given
+  ClaimLifetime lifetime = ClaimLifetime::unspecified;  // spec.lifetime; ignored if the kind does not offer it
+  AllowedNamespaces allowed;                            // ignored if the kind does not offer it
+  bool takes_turns = false;  // spec.fairness: Namespace; ignored if the kind does not offer it
   bool deleting = false;
   std::string spec;             // JSON text
   std::string state;            // JSON text, "{}" at first

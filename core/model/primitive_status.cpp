@@ -144,7 +144,7 @@ void leave_out_fields(ShownStatus& shown, const RefusedStatus& refused) {
   shown.conditions.push_back({status_stored, ConditionStatus::false_, "StatusRefused",
                               fmt::format("the API server refuses the plugin's part of this status, so only conditions "
                                           "and holders are up to date; grants go on: {}",
-                                          refused.words)});
+                                          refused.message)});
 }
 
 void retract_refusal(ShownStatus& shown, const Primitive& primitive) {
@@ -170,7 +170,8 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   json desired = json::parse(wanted.fields, nullptr, false);
   if (!desired.is_object()) desired = json::object();
   const json& old_conditions = list_or_empty(current, "conditions");
-  desired["conditions"] = merged_conditions(old_conditions, wanted, primitive.generation, server_now, result.urgent);
+  desired["conditions"] =
+      merged_conditions(old_conditions, wanted, primitive.generation, server_now, result.is_important);
   result.events = ready_events(old_conditions, wanted.conditions);
   desired["observedGeneration"] = primitive.generation;
   if (!wanted.selector.empty()) desired["selector"] = wanted.selector;
@@ -179,7 +180,7 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   for (const auto& [key, value] : desired.items()) {
     const auto shown = current.find(key);
     if (value.is_null() ? shown == current.end() : shown != current.end() && !changes(*shown, value)) continue;
-    if (key == "phase" || key == not_ready_field || key == "observedGeneration") result.urgent = true;
+    if (key == "phase" || key == not_ready_field || key == "observedGeneration") result.is_important = true;
     (*result.status)[key] = value;
   }
   return result;

@@ -38,7 +38,7 @@ struct ShownStatus {
 
 /// A plugin's status that the API server refused, normally because it does not fit the schema of the CRD.
 struct RefusedStatus {
-  std::string words;           // the API server's message
+  std::string message;         // the API server's message
   kube::MonoTime try_again{};  // the fields are sent again then, in a write that records nothing
 };
 
@@ -60,7 +60,7 @@ struct StatusDifference {
   StatusDifference& operator=(StatusDifference&&) noexcept;
 
   std::unique_ptr<nlohmann::json> status;  // merge patch of .status; an empty object if nothing differs
-  bool urgent = false;                     // phase, notReady, observedGeneration or a condition changed
+  bool is_important = false;               // phase, notReady, observedGeneration or a condition changed
   std::vector<PlanEvent> events;           // say that the primitive became ready, or no longer is
   [[nodiscard]] bool empty() const;
 };

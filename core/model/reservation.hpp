@@ -13,36 +13,36 @@ namespace konductor::core {
 /// A reserved claim expires so long after its last renewal, whatever its lifetime.
 inline constexpr kube::Duration reservation_ttl = std::chrono::seconds{60};
 /// A claim that has waited so long after the operator's answer is not granted at once. A free primitive grants sooner.
-inline constexpr kube::Duration brief_wait = std::chrono::milliseconds{500};
+inline constexpr kube::Duration immediate_grant_window = std::chrono::milliseconds{500};
 
 /// How far the owner has come with one need.
-enum class Reservation {
+enum class ReservationState {
   absent,   // it has no claim
   waiting,  // its claim waits to be reserved
   reserved,
   confirmed,  // its reserved claim asks for the grant
   granted,
-  spoiled  // its grant is void, or its claim has lost the reservation after the confirmation
+  lost  // its grant is void, or its claim has lost the reservation after the confirmation
 };
 
 struct ReservationStep {
   enum class Kind {
-    rest,
+    wait,
     reserve,
     confirm,
     drop,   // delete the claim
     yield,  // the same, and count it: the owner waits too long for a later need
     start
   };
-  Kind kind = Kind::rest;
-  std::size_t need = 0;
-  std::optional<kube::Duration> rest_for = {};  // time alone changes the step then
+  Kind kind = Kind::wait;
+  std::size_t index = 0;
+  std::optional<kube::Duration> wait_for = {};  // time alone changes the step then
   bool operator==(const ReservationStep&) const = default;
 };
 
-/// `needs` are in the order of asking_rank(). `waited` is how long the first waiting one has waited since the
+/// `needs` are in the order of acquisition_rank(). `waited` is how long the first waiting one has waited since the
 /// operator's answer. `yields` counts the owner's steps `yield` so far.
-[[nodiscard]] ReservationStep next_reservation_step(std::span<const Reservation> needs, kube::Duration waited,
+[[nodiscard]] ReservationStep next_reservation_step(std::span<const ReservationState> needs, kube::Duration waited,
                                                     int yields);
 
 }  // namespace konductor::core

@@ -16,9 +16,9 @@ Phase end_phase(const Claim& claim) {
   return claim.status.phase == Phase::revoking ? Phase::revoked : Phase::expired;
 }
 
-std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
+std::optional<PhaseChange> ended_by_pod(const Claim& claim, PodState pod) {
   const auto with = [&](const char* how) {
-    return Ending{end_phase(claim), pod_ended, "its pod " + claim.spec.pod_name + how};
+    return PhaseChange{end_phase(claim), pod_ended, "its pod " + claim.spec.pod_name + how};
   };
   if (pod == PodState::succeeded) return with(" has succeeded");
   if (pod == PodState::failed) return with(" has failed");
@@ -26,7 +26,7 @@ std::optional<Ending> ended_by_pod(const Claim& claim, PodState pod) {
   return std::nullopt;
 }
 
-Ending ended_by_time(const Claim& claim, kube::Duration ttl) {
+PhaseChange ended_by_time(const Claim& claim, kube::Duration ttl) {
   const auto time = " its TTL of " + kube::to_string(ttl);
   return {end_phase(claim), ttl_expired,
           claim.status.phase == Phase::revoking ? "asked to leave, and not released within" + time
@@ -37,10 +37,10 @@ Ending ended_by_time(const Claim& claim, kube::Duration ttl) {
 
 kube::Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
   if (claim.status.granted_ttl > 0) return kube::Duration{claim.status.granted_ttl};
-  return asked_ttl(claim, primitive_ttl, default_ttl);
+  return requested_ttl(claim, primitive_ttl, default_ttl);
 }
 
-kube::Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
+kube::Duration requested_ttl(const Claim& claim, std::int64_t primitive_ttl, kube::Duration default_ttl) noexcept {
   const kube::Duration bound = primitive_ttl > 0 ? kube::Duration{primitive_ttl} : kube::Duration::max();
   const kube::Duration wanted =
       claim.spec.ttl > 0 ? kube::Duration{claim.spec.ttl} : std::min(bound, primitive_ttl > 0 ? bound : default_ttl);

@@ -14,7 +14,7 @@ inline constexpr const char* ttl_expired = "TTLExpired";
 inline constexpr const char* pod_ended = "PodEnded";
 
 /// The end of a claim, as its status will show it.
-struct Ending {
+struct PhaseChange {
   Phase phase = Phase::expired;
   std::string reason;              // reason of the condition Granted=False
   std::string message;             // for people
@@ -23,15 +23,15 @@ struct Ending {
 
 /// The work that a claim needs because of time or its Pod, whatever its primitive decides.
 struct Upkeep {
-  std::optional<Ending> end;          // write this terminal phase now
+  std::optional<PhaseChange> end;     // write this terminal phase now
   bool remove = false;                // it ended long enough ago: delete it
   std::optional<kube::MonoTime> due;  // otherwise, look again at this time
 };
 
 /// Returns the TTL that a claim asks for: its own, else its primitive's, else the default. It is never above its
 /// primitive's.
-[[nodiscard]] kube::Duration asked_ttl(const Claim& claim, std::int64_t primitive_ttl,
-                                       kube::Duration default_ttl) noexcept;
+[[nodiscard]] kube::Duration requested_ttl(const Claim& claim, std::int64_t primitive_ttl,
+                                           kube::Duration default_ttl) noexcept;
 /// Returns the TTL that a claim was granted with, or else the one that it would get.
 [[nodiscard]] kube::Duration effective_ttl(const Claim& claim, std::int64_t primitive_ttl,
                                            kube::Duration default_ttl) noexcept;

@@ -21,7 +21,7 @@ std::string words_of(const json& primitive, const std::string& condition) {
 
 WaitVerdict wait_verdict(const json& primitive, const WaitDeclaration& wait, Round round) {
   using Kind = WaitVerdict::Kind;
-  if (has_former_phase(primitive, wait)) return {Kind::waiting, "no operator has seen its last change yet"};
+  if (has_stale_phase(primitive, wait)) return {Kind::waiting, "no operator has seen its last change yet"};
   const std::string& phase = kube::text_at(primitive, "status.phase");
   const std::string open = words_of(primitive, wait.open_phase);
   if (round) {
@@ -34,7 +34,7 @@ WaitVerdict wait_verdict(const json& primitive, const WaitDeclaration& wait, Rou
   return {Kind::waiting, open};
 }
 
-bool has_former_phase(const json& primitive, const WaitDeclaration& wait) {
+bool has_stale_phase(const json& primitive, const WaitDeclaration& wait) {
   if (!wait.follows_spec || kube::text_at(primitive, "status.phase").empty()) return false;
   const auto changed = kube::integer_at(primitive, "metadata.generation");
   const auto seen = kube::integer_at(primitive, "status.observedGeneration");

@@ -20,13 +20,13 @@ struct WaitVerdict {
     served,
     failed  // this wait can never succeed
   } kind = Kind::waiting;
-  std::string words;         // message of the condition that explains the status
+  std::string message;       // message of the condition that explains the status
   std::string warning = {};  // for one claim with the reason `surplus`; only the operator knows it
 };
 [[nodiscard]] WaitVerdict wait_verdict(const nlohmann::json& primitive, const WaitDeclaration& wait, Round round);
 
 /// Returns whether the phase is that of a former spec, and so ends no wait.
-[[nodiscard]] bool has_former_phase(const nlohmann::json& primitive, const WaitDeclaration& wait);
+[[nodiscard]] bool has_stale_phase(const nlohmann::json& primitive, const WaitDeclaration& wait);
 
 /// Returns whether this primitive serves in rounds.
 [[nodiscard]] bool has_rounds(const nlohmann::json& primitive, const WaitDeclaration& wait);

@@ -11,7 +11,7 @@
 namespace konductor::core {
 namespace {
 
-std::string kept_text(const KeptObject& object, const char* field) {
+std::string kept_text(const CachedObject& object, const char* field) {
   const auto found = object.values.find(field);
   return found == object.values.end() ? "{}" : found->second;
 }
@@ -24,7 +24,7 @@ std::string why_value_is_wrong(const AwaitableKind& kind, const std::string& val
   return why.empty() ? why : "the " + kind.facts.value_word + " " + why;
 }
 
-Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& name, const KeptObject& object,
+Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& name, const CachedObject& object,
                        std::string_view value, std::int64_t now) {
   using nlohmann::json;
   const std::string status = kept_text(object, "status");
@@ -53,8 +53,8 @@ std::vector<AwaitableKind> awaitable_kinds(std::span<const KindDeclaration> kind
   return all;
 }
 
-void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns, const KeptObject& object,
-                      const std::string& value, std::int64_t now) {
+void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns,
+                      const CachedObject& object, const std::string& value, std::int64_t now) {
   using Answer = Availability::Answer;
   constexpr std::int64_t retry_after = 1'000'000;
   shown.phases = kind.facts.phases;

@@ -25,7 +25,7 @@ struct AwaitableKind {
 inline constexpr std::array availability_fields{"metadata.generation", "spec", "status"};
 
 /// Adds the answer of `kind` about `object` in the namespace `ns` to `shown`, which has the object's name.
-void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns, const KeptObject& object,
-                      const std::string& value, std::int64_t now);
+void add_availability(ObservedObject& shown, const AwaitableKind& kind, const std::string& ns,
+                      const CachedObject& object, const std::string& value, std::int64_t now);
 
 }  // namespace konductor::core

@@ -48,19 +48,19 @@ ObservedState trouble_of(const kube::ViewEvent& event, const WatchTarget& target
 
 }  // namespace
 
-std::size_t KeptObject::bytes() const {
+std::size_t CachedObject::bytes() const {
   std::size_t sum = object_overhead;
   for (const auto& value : values) sum += value_bytes(value);
   return sum;
 }
 
-void KeptObjects::add(const std::string& name, KeptObject object) {
+void CachedObjects::add(const std::string& name, CachedObject object) {
   for (const auto& value : object.values) field_bytes[value.first] += value_bytes(value);
   bytes += object.bytes();
   by_name.emplace(name, std::move(object));
 }
 
-bool KeptObjects::remove(const std::string& name) {
+bool CachedObjects::remove(const std::string& name) {
   const auto removed = by_name.extract(name);
   if (removed.empty()) return false;
   for (const auto& value : removed.mapped().values) field_bytes[value.first] -= value_bytes(value);
@@ -96,7 +96,7 @@ std::size_t ObjectWatch::bytes_of(const FieldNames& fields) const {
 
 /// Returns a field and its bytes. The empty name stands for the bare objects.
 std::pair<std::string, std::size_t> ObjectWatch::largest() {
-  const KeptObjects& objects = store_.target();
+  const CachedObjects& objects = store_.target();
   std::pair<std::string, std::size_t> found{"", objects.by_name.size() * object_overhead};
   for (const auto& field : objects.field_bytes)
     if (field.second > found.second) found = field;
@@ -110,7 +110,7 @@ void ObjectWatch::evict(const std::string& field) {
     is_given_up_ = true;
   }
   evicted_.insert(field);
-  KeptObjects& objects = store_.target();
+  CachedObjects& objects = store_.target();
   for (auto& [name, object] : objects.by_name) object.values.erase(field);
   objects.bytes -= std::exchange(objects.field_bytes[field], 0);
   bytes_ = objects.bytes;
@@ -123,15 +123,15 @@ ObservedState ObjectWatch::state() const {
   return bare_ ? ObservedState::too_many : ObservedState::present;
 }
 
-const KeptObject* ObjectWatch::find(const std::string& name) const {
+const CachedObject* ObjectWatch::find(const std::string& name) const {
   const auto found = objects().find(name);
   return found == objects().end() ? nullptr : &found->second;
 }
 
-KeptObject ObjectWatch::reduce(const json& whole) {
+CachedObject ObjectWatch::reduce(const json& whole) {
   const json secret = is_secrets(target_.resource) ? without_secret_values(whole) : json();
   const json& object = secret.is_null() ? whole : secret;
-  KeptObject kept{kube::text_at(object, "metadata.uid"), {}};
+  CachedObject kept{kube::text_at(object, "metadata.uid"), {}};
   const json* status = kube::find_field(object, "status");
   kept.has_status = status != nullptr && !status->empty();
   std::size_t bytes = 0;
@@ -158,10 +158,10 @@ KeptObject ObjectWatch::reduce(const json& whole) {
 
 /// Keeps an object, or only its name if there are too many objects. Returns whether something changed.
 bool ObjectWatch::take(const std::string& name, const json& object) {
-  KeptObjects& objects = store_.target();
+  CachedObjects& objects = store_.target();
   const auto known = objects.by_name.find(name);
   const bool is_new = known == objects.by_name.end();
-  KeptObject now = is_new && objects.by_name.size() >= most_objects ? KeptObject{} : reduce(object);
+  CachedObject now = is_new && objects.by_name.size() >= max_objects ? CachedObject{} : reduce(object);
   if (!is_new && known->second == now) return false;
   objects.remove(name);
   objects.add(name, std::move(now));
@@ -188,7 +188,7 @@ ObjectWatch::Change ObjectWatch::on_event(const kube::ViewEvent& event) {
         return store_.is_listing() ? Change{} : drop(event);
       const bool changed = take(name, *event.object);
       if (store_.is_listing() || !changed) return {};
-      const bool was_bare = std::exchange(bare_, bare_ || objects().size() > most_objects);
+      const bool was_bare = std::exchange(bare_, bare_ || objects().size() > max_objects);
       if (bare_) return {!was_bare, {}, {}};
       return {false, {name}, {}};
     }
@@ -212,7 +212,7 @@ ObjectWatch::Change ObjectWatch::finish_list() {
   Change change;
   change.all = !store_.is_synced() || trouble_ != ObservedState::present;
   const auto before = store_.finish_list();
-  const bool was_bare = std::exchange(bare_, objects().size() > most_objects);
+  const bool was_bare = std::exchange(bare_, objects().size() > max_objects);
   change.all = change.all || bare_ != was_bare;
   trouble_ = ObservedState::present;
   message_.clear();

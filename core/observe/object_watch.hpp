@@ -22,24 +22,24 @@ namespace konductor::core {
 using FieldNames = std::set<std::string>;
 
 /// An observed object, reduced to the fields that decisions read.
-struct KeptObject {
+struct CachedObject {
   std::string uid;
   std::map<std::string, std::string> values;  // JSON texts by the names of the fields; absent fields are left out
   FieldNames cut = {};                        // the JSONPaths that match more values than are kept
   bool has_status = false;                    // it has a status that is not empty
-  bool operator==(const KeptObject&) const = default;
+  bool operator==(const CachedObject&) const = default;
 
   /// Returns about how much memory it takes.
   [[nodiscard]] std::size_t bytes() const;
 };
 
 /// Kept objects, and the sums of their bytes.
-struct KeptObjects {
-  std::map<std::string, KeptObject> by_name;
+struct CachedObjects {
+  std::map<std::string, CachedObject> by_name;
   std::map<std::string, std::size_t> field_bytes;
   std::size_t bytes = 0;
 
-  void add(const std::string& name, KeptObject object);
+  void add(const std::string& name, CachedObject object);
   bool remove(const std::string& name);
 };
 
@@ -47,16 +47,16 @@ struct KeptObjects {
 /// it evicts the largest field, so that readers of the others are not affected.
 class ObjectWatch {
  public:
-  static constexpr std::size_t most_objects = 1000;  // if there are more, decisions see `too_many`
+  static constexpr std::size_t max_objects = 1000;  // if there are more, decisions see `too_many`
   static constexpr std::size_t max_bytes = std::size_t{32} << 20U;
 
   ObjectWatch(WatchTarget target, const FieldNames& fields);
 
   /// The changes that an event made for decisions.
   struct Change {
-    bool all = false;                // every object may have changed
-    std::vector<std::string> names;  // the objects that have changed
-    std::optional<KeptObject> last;  // the last state of names[0], which was deleted
+    bool all = false;                  // every object may have changed
+    std::vector<std::string> names;    // the objects that have changed
+    std::optional<CachedObject> last;  // the last state of names[0], which was deleted
   };
   Change apply(const kube::ViewEvent& event);
 
@@ -76,18 +76,18 @@ class ObjectWatch {
   [[nodiscard]] bool has(const FieldNames& fields) const;
   /// Returns true if objects were kept without fields, because there were too many, and now there are few enough. Only
   /// a new list has the missing fields.
-  [[nodiscard]] bool is_incomplete() const { return bare_ && objects().size() <= most_objects; }
+  [[nodiscard]] bool is_incomplete() const { return bare_ && objects().size() <= max_objects; }
   /// Returns whether the watch has shown its objects, or a reason why there are none to show.
   [[nodiscard]] bool is_answered() const { return state() != ObservedState::unsynced; }
   /// Returns `present` if find() and objects() show what exists. Otherwise returns the reason why they do not.
   [[nodiscard]] ObservedState state() const;
   /// Returns the server's message about why there is no answer, or nothing to show.
   [[nodiscard]] const std::string& message() const { return message_; }
-  [[nodiscard]] const KeptObject* find(const std::string& name) const;
-  [[nodiscard]] const std::map<std::string, KeptObject>& objects() const { return store_.objects().by_name; }
+  [[nodiscard]] const CachedObject* find(const std::string& name) const;
+  [[nodiscard]] const std::map<std::string, CachedObject>& objects() const { return store_.objects().by_name; }
 
  private:
-  KeptObject reduce(const nlohmann::json& whole);
+  CachedObject reduce(const nlohmann::json& whole);
   [[nodiscard]] std::pair<std::string, std::size_t> largest();
   void evict(const std::string& field);
   Change on_event(const kube::ViewEvent& event);
@@ -101,7 +101,7 @@ class ObjectWatch {
   FieldNames evicted_;
   bool is_given_up_ = false;
   std::size_t bytes_ = 0;
-  kube::Store<KeptObjects> store_;
+  kube::Store<CachedObjects> store_;
   bool bare_ = false;                               // some objects have no fields, because there were too many
   ObservedState trouble_ = ObservedState::present;  // `present`: no trouble
   std::string message_;

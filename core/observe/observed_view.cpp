@@ -22,7 +22,7 @@ std::string in_mebibytes(std::size_t bytes) {
 }
 
 /// Returns the values of these fields as one JSON object.
-std::string shown(const KeptObject& object, const FieldNames& fields) {
+std::string shown(const CachedObject& object, const FieldNames& fields) {
   std::string text = "{";
   for (const auto& field : fields) {
     const auto value = object.values.find(field);
@@ -34,7 +34,7 @@ std::string shown(const KeptObject& object, const FieldNames& fields) {
 }
 
 /// Returns which of these fields has more values than the object keeps, or an empty text.
-std::string why_cut(const KeptObject& object, const FieldNames& fields) {
+std::string why_cut(const CachedObject& object, const FieldNames& fields) {
   const auto cut = std::ranges::find_first_of(object.cut, fields);
   if (cut == object.cut.end()) return {};
   return *cut + " matches more than " + std::to_string(kube::JsonPath::max_matches) +
@@ -49,15 +49,15 @@ std::string rule_for(const kube::Resource& resource) {
 
 }  // namespace
 
-ObservedView::Wanted ObservedView::resolve(const kube::NamespacedName& primitive, const Need& need) const {
+ObservedView::Wanted ObservedView::resolve(const kube::NamespacedName& primitive, const Dependency& need) const {
   Wanted wanted{need,
-                resolve_need(need, primitive.ns, types_.get(), types_unknown_, settings_.reach),
+                resolve_dependency(need, primitive.ns, types_.get(), types_unknown_, settings_.scope),
                 {need.fields.begin(), need.fields.end()},
                 {}};
   wanted.at.place.object_name = need.object_name;
   wanted.at.place.tenant = primitive.ns;
   wanted.is_shared =
-      settings_.reach.shared != nullptr && !wanted.at.place.ns.empty() && wanted.at.place.ns != primitive.ns;
+      settings_.scope.shared != nullptr && !wanted.at.place.ns.empty() && wanted.at.place.ns != primitive.ns;
   if (wanted.is_shared) wanted.fields.insert(SharedObjects::list_field);
   if (kind_to_ask(wanted) != nullptr) wanted.fields.insert(availability_fields.begin(), availability_fields.end());
   return wanted;
@@ -69,7 +69,7 @@ const AwaitableKind* ObservedView::kind_to_ask(const Wanted& wanted) const {
   return found == settings_.kinds.end() ? nullptr : &*found;
 }
 
-bool ObservedView::want(const kube::NamespacedName& primitive, const std::vector<Need>& needs) {
+bool ObservedView::want(const kube::NamespacedName& primitive, const std::vector<Dependency>& needs) {
   const auto found = wants_.find(primitive);
   if (found == wants_.end() ? needs.empty() : std::ranges::equal(found->second, needs, {}, &Wanted::need)) return false;
   Wants wants;
@@ -185,11 +185,11 @@ void ObservedView::remember(const std::string& ns, WatchGroup::Affected& change)
         for (const auto& gone : one.gone) bytes += gone.last->bytes() / static_cast<std::size_t>(gone.last.use_count());
     if (bytes > max_input_bytes) return;
   }
-  const auto last = std::make_shared<const KeptObject>(std::move(*change.last));
+  const auto last = std::make_shared<const CachedObject>(std::move(*change.last));
   bytes += last->bytes();
   for (const auto& reader : change.readers) {
     for (auto& one : wants_.at(reader.primitive)) {
-      if (one.need.id != reader.need_id || one.gone.size() >= ObjectWatch::most_objects) continue;
+      if (one.need.id != reader.dependency_id || one.gone.size() >= ObjectWatch::max_objects) continue;
       if (may_see(ns, one, *last)) one.gone.push_back({change.name, last, ++moment_});
     }
   }
@@ -224,7 +224,7 @@ ObservedView::Primitives ObservedView::on_types(const Result<Types>& types) {
     Wants wants;
     for (const auto& one : known) wants.push_back(resolve(primitive, one.need));
     if (std::ranges::equal(known, wants, {}, &Wanted::at, &Wanted::at)) {
-      if (std::ranges::none_of(known, &ResolvedNeed::seeks_type, &Wanted::at)) seeking_.erase(primitive);
+      if (std::ranges::none_of(known, &ResolvedDependency::seeks_type, &Wanted::at)) seeking_.erase(primitive);
       continue;
     }
     replace(primitive, std::move(wants));
@@ -334,8 +334,8 @@ kube::MonoTime ObservedView::retry_evicted(const kube::NamespacedName& primitive
 }
 
 /// Returns whether a primitive of the namespace `ns` may see this object.
-bool ObservedView::may_see(const std::string& ns, const Wanted& wanted, const KeptObject& object) const {
-  return !wanted.is_shared || settings_.reach.shared->lets_in(object, ns);
+bool ObservedView::may_see(const std::string& ns, const Wanted& wanted, const CachedObject& object) const {
+  return !wanted.is_shared || settings_.scope.shared->lets_in(object, ns);
 }
 
 /// Returns whether a need for an object of another namespace finds none, or none that may be seen.
@@ -350,10 +350,10 @@ bool ObservedView::hides_all(const std::string& ns, const Wanted& wanted) const 
 /// sees. An object that the reader may not see must not even cause a decision: a plugin that shows the time of its
 /// decisions would reveal that the object exists.
 bool ObservedView::update_hidden(const Reader& reader, const std::string& ns) {
-  if (settings_.reach.shared == nullptr || reader.primitive.ns == ns) return true;
+  if (settings_.scope.shared == nullptr || reader.primitive.ns == ns) return true;
   bool sees = false;
   for (auto& one : wants_.at(reader.primitive)) {
-    if (one.need.id != reader.need_id) continue;
+    if (one.need.id != reader.dependency_id) continue;
     const bool was_hidden = std::exchange(one.is_hidden, hides_all(reader.primitive.ns, one));
     sees = sees || !was_hidden || !one.is_hidden;
   }
@@ -378,17 +378,17 @@ ObservedObject ObservedView::why_nothing(const std::string& ns, const Wanted& wa
   entry.state = watch->state() == ObservedState::present ? ObservedState::absent : watch->state();
   entry.message = watch->message();
   if (entry.state == ObservedState::too_many)
-    entry.message = "the selector finds more than " + std::to_string(ObjectWatch::most_objects) + " objects";
+    entry.message = "the selector finds more than " + std::to_string(ObjectWatch::max_objects) + " objects";
   if (entry.state == ObservedState::forbidden) {
     const auto& resource = wanted.at.place.resource;
     entry.message = "no permission to read " + kube::to_string(resource) + "; the missing rule is " +
-                    rule_for(resource) + settings_.rule_place;
+                    rule_for(resource) + settings_.rbac_hint;
   }
   if (!wanted.is_shared || entry.state != ObservedState::absent) return entry;
-  if (!settings_.reach.shared->knows(ns)) {
+  if (!settings_.scope.shared->knows(ns)) {
     entry.state = ObservedState::unsynced;
     entry.message = "the labels of namespace " + ns + " are not known yet";
-    if (const auto& refusal = settings_.reach.shared->refusal(); !refusal.empty()) entry.message += ": " + refusal;
+    if (const auto& refusal = settings_.scope.shared->refusal(); !refusal.empty()) entry.message += ": " + refusal;
   } else {
     entry.message = "it " + unavailable_to(ns);
   }
@@ -402,7 +402,7 @@ void ObservedView::show(const std::string& ns, const Wanted& wanted, kube::WallT
   const FieldNames asked(wanted.need.fields.begin(), wanted.need.fields.end());  // the host keeps more for itself
   const auto* kind = kind_to_ask(wanted);
   auto& known = texts[asked];
-  const auto add = [&](ObservedState state, const std::string& name, const KeptObject& object) {
+  const auto add = [&](ObservedState state, const std::string& name, const CachedObject& object) {
     auto& text = known[&object];
     if (!text) text = std::make_shared<const std::string>(shown(object, asked));
     all.push_back({state, wanted.need.id, name, object.uid, *text, why_cut(object, wanted.fields), wanted.at.type,
@@ -447,7 +447,7 @@ std::vector<ObservedObject> ObservedView::shown_to(const kube::NamespacedName& p
 bool ObservedView::is_unanswered(const kube::NamespacedName& primitive) const {
   return std::ranges::any_of(wants_of(primitive), [&](const Wanted& wanted) {
     if (!wanted.at.is_watched()) return wanted.at.refused == ObservedState::unsynced;
-    if (wanted.is_shared && !settings_.reach.shared->knows(primitive.ns)) return true;
+    if (wanted.is_shared && !settings_.scope.shared->knows(primitive.ns)) return true;
     return source(wanted) == nullptr && !why_no_watch(wanted);
   });
 }

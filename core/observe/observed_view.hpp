@@ -38,8 +38,8 @@ class ObservedView {
     /// Whether decisions see a deleted object with its last state. Otherwise the object is absent at once.
     bool last_states = true;
     /// The end of the message about a missing RBAC rule: it says where to add the rule.
-    std::string rule_place;
-    Reach reach = {};
+    std::string rbac_hint;
+    ObservationScope scope = {};
     bool merges = true;                     // many watches of one type may become one, which needs wider permissions
     std::vector<AwaitableKind> kinds = {};  // they answer needs that ask for an availability
   };
@@ -50,7 +50,7 @@ class ObservedView {
   explicit ObservedView(Settings settings) : settings_(std::move(settings)) {}
 
   /// Replaces the objects that a primitive wants to see by those of its last decision. Returns true if they differ.
-  bool want(const kube::NamespacedName& primitive, const std::vector<Need>& needs);
+  bool want(const kube::NamespacedName& primitive, const std::vector<Dependency>& needs);
   /// Call this when the primitive is gone. It no longer wants to see anything.
   void forget(const kube::NamespacedName& primitive);
   /// Returns the primitives that may see something else since the last call, because another watch serves them now.
@@ -97,12 +97,12 @@ class ObservedView {
  private:
   struct Gone {
     std::string name;
-    std::shared_ptr<const KeptObject> last;  // all readers share it
+    std::shared_ptr<const CachedObject> last;  // all readers share it
     std::uint64_t moment = 0;
   };
   struct Wanted {
-    Need need;
-    ResolvedNeed at;
+    Dependency need;
+    ResolvedDependency at;
     FieldNames fields;
     std::vector<Gone> gone;  // in the order in which they were deleted
     bool is_shared = false;  // of another namespace: the object is shown only if it allows the primitive's
@@ -115,9 +115,9 @@ class ObservedView {
     std::size_t gone_bytes = 0;  // at least those of its last states
   };
   /// The JSON texts of one input, by the fields that they have and by their object.
-  using Texts = std::map<FieldNames, std::map<const KeptObject*, std::shared_ptr<const std::string>>>;
+  using Texts = std::map<FieldNames, std::map<const CachedObject*, std::shared_ptr<const std::string>>>;
 
-  [[nodiscard]] Wanted resolve(const kube::NamespacedName& primitive, const Need& need) const;
+  [[nodiscard]] Wanted resolve(const kube::NamespacedName& primitive, const Dependency& need) const;
   void replace(const kube::NamespacedName& primitive, Wants wants);
   void arrange(const WatchTarget& place);
   void arrange_pool();
@@ -132,7 +132,7 @@ class ObservedView {
   [[nodiscard]] bool is_large(const Wanted& wanted) const;
   [[nodiscard]] std::optional<PlanCondition> why_too_large(const Wants& wants) const;
   [[nodiscard]] std::optional<PlanCondition> why_no_watch(const Wanted& wanted) const;
-  [[nodiscard]] bool may_see(const std::string& ns, const Wanted& wanted, const KeptObject& object) const;
+  [[nodiscard]] bool may_see(const std::string& ns, const Wanted& wanted, const CachedObject& object) const;
   [[nodiscard]] bool hides_all(const std::string& ns, const Wanted& wanted) const;
   bool update_hidden(const Reader& reader, const std::string& ns);
   [[nodiscard]] const AwaitableKind* kind_to_ask(const Wanted& wanted) const;

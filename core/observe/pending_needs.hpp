@@ -8,7 +8,7 @@ namespace konductor::core {
 
 /// Says what happens to a decision that asks to see other objects. It is carried out once they are known, or if they do
 /// not come in time. Otherwise each start of a program would briefly show a decision that was made without them.
-class PendingNeeds {
+class PendingDependencies {
  public:
   enum class Next { carry_out, decide_again, wait };
 

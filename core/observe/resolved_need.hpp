@@ -15,7 +15,7 @@ namespace konductor::core {
 inline constexpr const char* cluster_types_flag = "--observe-cluster-types";
 
 /// Limits what decisions may see, beyond the rights that the API server checks.
-struct Reach {
+struct ObservationScope {
   /// Says what decisions may see in other namespaces. Null: all that the API server shows.
   const SharedObjects* shared = nullptr;
   /// The cluster-scoped types that decisions may see, as people name them. Absent: all that the API server shows.
@@ -24,7 +24,7 @@ struct Reach {
 };
 
 /// The result of looking up a need: the watch that it needs, or why nothing is watched for it.
-struct ResolvedNeed {
+struct ResolvedDependency {
   ObservedState refused = ObservedState::present;  // `present`: the need is watched
   std::string message;                             // why the need is refused
   WatchTarget place;                               // the watch, without the name of the object
@@ -35,11 +35,12 @@ struct ResolvedNeed {
   [[nodiscard]] bool seeks_type() const {
     return refused == ObservedState::unsynced || refused == ObservedState::not_installed;
   }
-  bool operator==(const ResolvedNeed&) const = default;
+  bool operator==(const ResolvedDependency&) const = default;
 };
 
 /// `types` is null while the types are unknown. `types_unknown` then says why.
-ResolvedNeed resolve_need(const Need& need, const std::string& primitive_ns, const kube::ApiCatalogue* types,
-                          const std::string& types_unknown, const Reach& reach);
+ResolvedDependency resolve_dependency(const Dependency& need, const std::string& primitive_ns,
+                                      const kube::ApiCatalogue* types, const std::string& types_unknown,
+                                      const ObservationScope& scope);
 
 }  // namespace konductor::core

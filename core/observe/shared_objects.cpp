@@ -8,7 +8,7 @@
 
 namespace konductor::core {
 
-std::string SharedObjects::why_refused(const Need& need, const kube::Resource& type) const {
+std::string SharedObjects::why_refused(const Dependency& need, const kube::Resource& type) const {
   const auto is_type = [&type](const kube::Resource& one) {
     return one.group == type.group && one.plural == type.plural;
   };
@@ -22,7 +22,7 @@ std::string SharedObjects::why_refused(const Need& need, const kube::Resource& t
   return {};
 }
 
-bool SharedObjects::lets_in(const KeptObject& object, const std::string& ns) const {
+bool SharedObjects::lets_in(const CachedObject& object, const std::string& ns) const {
   const auto* labels = namespaces_.labels_of(ns);
   const auto list = object.values.find(list_field);
   if (labels == nullptr || list == object.values.end()) return false;

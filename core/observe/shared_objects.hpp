@@ -24,14 +24,14 @@ class SharedObjects {
 
   /// Returns why this need cannot see anything of the type in another namespace, whatever exists there. Empty if it
   /// can.
-  [[nodiscard]] std::string why_refused(const Need& need, const kube::Resource& type) const;
+  [[nodiscard]] std::string why_refused(const Dependency& need, const kube::Resource& type) const;
   /// Returns whether the labels of this namespace are known. Before that, no object of another namespace is shown to
   /// it, and none is called absent.
   [[nodiscard]] bool knows(const std::string& ns) const { return namespaces_.labels_of(ns) != nullptr; }
   /// Returns why no namespace is known, if the API server refuses to show them. Otherwise returns an empty text.
   [[nodiscard]] const std::string& refusal() const { return namespaces_.refusal(); }
   /// Returns whether an object of another namespace allows the namespace `ns`.
-  [[nodiscard]] bool lets_in(const KeptObject& object, const std::string& ns) const;
+  [[nodiscard]] bool lets_in(const CachedObject& object, const std::string& ns) const;
 
  private:
   std::vector<kube::Resource> types_;

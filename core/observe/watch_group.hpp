@@ -19,7 +19,7 @@ namespace konductor::core {
 /// One need of one primitive.
 struct Reader {
   kube::NamespacedName primitive;
-  std::string need_id;
+  std::string dependency_id;
   friend auto operator<=>(const Reader&, const Reader&) = default;
 };
 
@@ -53,9 +53,9 @@ class WatchGroup {
   /// The readers that see something else after an event.
   struct Affected {
     std::vector<Reader> readers;
-    std::string name;                // name of a deleted object
-    std::optional<KeptObject> last;  // last state of a deleted object
-    bool arrange = false;            // arrange() has to be called
+    std::string name;                  // name of a deleted object
+    std::optional<CachedObject> last;  // last state of a deleted object
+    bool arrange = false;              // arrange() has to be called
   };
   Affected on_event(const WatchTarget& target, const kube::ViewEvent& event);
 

@@ -27,8 +27,8 @@ std::vector<Settable> settable_fields(const core::KindDeclaration& kind) {
     const std::string name = field.path.substr(spec.size());
     // Fields of the host are not the Job's to choose.
     const bool is_own = kind.claim_spec_schema.find('"' + name + '"') != std::string::npos;
-    if (is_own && !core::is_reserved_word(name))
-      all.push_back({name, prefix + name, prefix + kind.word() + "-" + name, &field.choices});
+    if (is_own && !core::is_reserved_key(name))
+      all.push_back({name, prefix + name, prefix + kind.display_name() + "-" + name, &field.choices});
   }
   return all;
 }

@@ -109,13 +109,13 @@ Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& clai
   return {};
 }
 
-core::Reservation reservation_of(const KeptClaim* kept, kube::WallTime now) {
-  using core::Reservation;
-  if (kept == nullptr) return Reservation::absent;
-  if (kept->holds()) return kept->is_void(now) ? Reservation::spoiled : Reservation::granted;
+core::ReservationState reservation_of(const KeptClaim* kept, kube::WallTime now) {
+  using core::ReservationState;
+  if (kept == nullptr) return ReservationState::absent;
+  if (kept->holds()) return kept->is_void(now) ? ReservationState::lost : ReservationState::granted;
   const bool asks = kept->claim.spec.intent == core::Intent::acquire;
-  if (kept->claim.status.is_reserved) return asks ? Reservation::confirmed : Reservation::reserved;
-  return asks && kept->claim.status.phase == Phase::pending ? Reservation::spoiled : Reservation::waiting;
+  if (kept->claim.status.is_reserved) return asks ? ReservationState::confirmed : ReservationState::reserved;
+  return asks && kept->claim.status.phase == Phase::pending ? ReservationState::lost : ReservationState::waiting;
 }
 
 /// Reserves the grants that soon become void. If all are reserved it takes them, so the Job must have its other needs
@@ -127,10 +127,10 @@ Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, con
       return step;
   }
   const auto consumed = consumed_of(needs);
-  std::vector<core::Reservation> states;
+  std::vector<core::ReservationState> states;
   for (const Need& need : consumed) states.push_back(reservation_of(claim_for(need, claims), situation.now));
   const auto next = core::next_reservation_step(states, situation.waited, situation.yields);
-  const Need& need = consumed[next.need];
+  const Need& need = consumed[next.index];
   const KeptClaim* claim = claim_for(need, claims);
   switch (next.kind) {
     case Next::reserve: return {.kind = Step::Kind::ask, .need = &need, .intent = core::Intent::reserve};
@@ -138,9 +138,9 @@ Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, con
     case Next::drop: return drop_claim(*claim);
     case Next::yield: return {Step::Kind::yield, nullptr, claim};
     case Next::start: return {Step::Kind::start};
-    case Next::rest: break;
+    case Next::wait: break;
   }
-  return {.rest_for = next.rest_for};
+  return {.rest_for = next.wait_for};
 }
 
 /// A Job that has to wait shows itself to the older work that it may displace.

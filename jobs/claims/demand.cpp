@@ -11,7 +11,7 @@ namespace {
 constexpr std::int64_t rounds_until_starved = 3;
 
 std::string primitive_path(const Job& job, const Need& need) {
-  return fmt::format("{}/{}/{}", need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
+  return fmt::format("{}/{}/{}", need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive);
 }
 
 std::string name_in_queue(const Job& job, const Need& need) {

@@ -82,7 +82,7 @@ kube::Request patch_claim(const KeptClaim& kept, json patch) {
 bool KeptClaim::is_void(kube::WallTime now) const {
   // A grant is no older than its claim, also if our Date header is ahead of the operator's.
   const bool is_young = requested_at && *requested_at <= now && now - *requested_at <= kube::Duration{kind->use_within};
-  return !is_young && core::is_void(claim, *kind, now);
+  return !is_young && core::is_grant_expired(claim, *kind, now);
 }
 
 bool KeptClaim::would_expire() const {
@@ -136,7 +136,7 @@ std::optional<core::Claim> parse_stranded_claim(const json& object, const core::
 
 std::string primitive_of(const KeptClaim& kept) {
   const auto& primitive = kept.claim.spec.primitive;
-  return kept.kind->word() + " " + (kept.claim.crosses_namespaces() ? to_string(primitive) : primitive.name);
+  return kept.kind->display_name() + " " + (kept.claim.crosses_namespaces() ? to_string(primitive) : primitive.name);
 }
 
 bool is_for(const KeptClaim& kept, const Need& need) {
@@ -203,7 +203,7 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
   core::describe_work(object, intent, need.work);
   if (need.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
   // Without an owner, a claim that is older than its primitive would count for an earlier one of that name.
-  if (kind.claim_lifetime == core::Lifetime::with_primitive && !need.primitive_uid.empty()) {
+  if (kind.claim_owner == core::ClaimOwner::primitive && !need.primitive_uid.empty()) {
     object["metadata"]["ownerReferences"] = json::array({{{"apiVersion", api_version},
                                                           {"kind", kind.names.kind},
                                                           {"name", need.primitive},

@@ -57,7 +57,7 @@ std::string how_to_write_units(const Job& job) {
 
 std::string names_of(Kinds kinds) {
   std::string names;
-  for (const auto& kind : kinds) names += (names.empty() ? "" : ", ") + kind.word();
+  for (const auto& kind : kinds) names += (names.empty() ? "" : ", ") + kind.display_name();
   return names;
 }
 
@@ -71,7 +71,7 @@ const KindDeclaration* kind_called(std::string_view word, Kinds kinds) {
 std::string label_for(const Job& job, const KindDeclaration& kind) {
   for (const auto& word : words_of(kind))
     if (job.labels.contains(prefix + word)) return prefix + word;
-  return prefix + kind.word();
+  return prefix + kind.display_name();
 }
 
 /// Returns why a claim of this kind could end while the Job still runs. Empty if it cannot.
@@ -196,15 +196,15 @@ std::string advice_on_item(std::string_view item, const Job& job, Kinds kinds) {
 }
 
 void read_item(core::ListedClaim item, const Job& job, Kinds kinds, Reading& reading) {
-  const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.typed));
+  const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.text));
   const auto* kind = item.kind;
   if (kind == nullptr)
     return reading.refuse(fmt::format("{} is not KIND/NAME of a primitive. {}. The kinds are: {}", where,
-                                      advice_on_item(item.typed, job, kinds), names_of(kinds)));
+                                      advice_on_item(item.text, job, kinds), names_of(kinds)));
   Need need{.kind = kind, .primitive = {}, .units = 1};
   if (const auto why = read_path(item.path, job, need); !why.empty()) return reading.refuse(where + ": " + why);
   for (const auto& option : item.options) {
-    const std::string with = fmt::format("{} with {}: ", where, kube::quoted(option.typed));
+    const std::string with = fmt::format("{} with {}: ", where, kube::quoted(option.text));
     const bool is_units = option.field.name == kube::in_lower_case(kind->units_field);
     const auto field = item_field(option.field, *kind);
     if (!is_units && !field) return reading.refuse(with + field.error().detail);
@@ -340,12 +340,12 @@ bool is_watched(const KindDeclaration& kind, const WorkloadType& type) {
 }
 
 std::vector<std::string> words_of(const KindDeclaration& kind) {
-  if (kind.yields_name || kind.group == core::api_group) return {kind.word()};
-  return {kind.word(), kind.full_name()};
+  if (kind.yields_name || kind.group == core::api_group) return {kind.display_name()};
+  return {kind.display_name(), kind.full_name()};
 }
 
 std::string to_string(const Need& need) {
-  return need.kind->word() + " " + (need.ns.empty() ? "" : need.ns + "/") + need.primitive;
+  return need.kind->display_name() + " " + (need.ns.empty() ? "" : need.ns + "/") + need.primitive;
 }
 
 Needs needs_of(const Job& job, Kinds kinds) {
@@ -371,7 +371,7 @@ Needs needs_of(const Job& job, Kinds kinds) {
     return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, terms};
   const auto rank = [&job](const Need& need) {
     return std::pair(!need.is_own(),
-                     core::asking_rank(*need.kind, need.ns.empty() ? job.name.ns : need.ns, need.primitive));
+                     core::acquisition_rank(*need.kind, need.ns.empty() ? job.name.ns : need.ns, need.primitive));
   };
   std::ranges::sort(reading.needs, {}, rank);
   auto idle = idle_annotations(job, kinds, reading.needs);

@@ -41,7 +41,7 @@ std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, 
           "a Pod cannot hold {0}, because Konductor cannot end a Pod whose work is done already. Let a suspended Job "
           "hold it, or use `kondctl {1} run` in the Pod. To wait until the work is done, write the gate {2} and the "
           "annotation {3}after: {1}/{4}",
-          to_string(need), kind.word(), wait_gate, prefix, need.primitive);
+          to_string(need), kind.display_name(), wait_gate, prefix, need.primitive);
     }
     if (terms.holds_until_ready && need.is_held() && !kind.limits_starts) {
       return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
@@ -90,7 +90,7 @@ core::PlanEvent needs_renewal_event(const Need& need) {
   return {true, needs_renewal,
           fmt::format("{} has lifetime: TTL, and nobody would renew the claim of a gated Pod. Remove its "
                       "spec.lifetime, or use `kondctl {} run` in the Pod instead of the gate",
-                      to_string(need), need.kind->word())};
+                      to_string(need), need.kind->display_name())};
 }
 
 }  // namespace konductor::jobs

@@ -174,7 +174,7 @@ core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, co
     due_.add(job.key(), now.mono + (*deadline - now.server));
   for (const KeptClaim& kept : known.claims) {
     if (kept.claim.status.participant_reason != core::surplus) continue;
-    const auto warning = fmt::format("{} {}: {}", kept.kind->word(), kept.claim.spec.primitive.name,
+    const auto warning = fmt::format("{} {}: {}", kept.kind->display_name(), kept.claim.spec.primitive.name,
                                      core::participant_warning(kept.claim));
     reporter_.publish(job.key(), {true, core::surplus, warning}, now);
   }

@@ -21,7 +21,7 @@ struct JobSettings {
   /// The operator ends the claim of a Pod that has ended. It is deleted this much later, so that no write conflicts.
   kube::Duration tidy_after = std::chrono::seconds{1};
   /// A Job gives back what it holds when another claim has waited this long. A free primitive grants sooner.
-  kube::Duration give_back_after = core::brief_wait;
+  kube::Duration give_back_after = core::immediate_grant_window;
   /// A Job waits at most this long for the dry run of an older Job that needs one of its primitives.
   kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may lack a primitive this long after it was written.

@@ -146,7 +146,7 @@ kube::Request hold_job(const Job& job) {
 kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
   std::string mark(job.annotation(started_annotation));
   add_to_list(mark, claim.claim.metadata.uid);
-  if (claim.kind->hears_unused && job.suspended) add_to_list(mark, unused_mark + claim.claim.metadata.uid);
+  if (claim.kind->reports_unused_grants && job.suspended) add_to_list(mark, unused_mark + claim.claim.metadata.uid);
   json annotations = {{started_annotation, mark}};
   if (counts) annotations[gave_back_annotation] = std::to_string(times_given_back(job) + 1);
   return patch_job(job, {{"metadata", {{"annotations", std::move(annotations)}}}});

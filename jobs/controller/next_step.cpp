@@ -27,7 +27,8 @@ bool was_ended_while_waiting(const Job& job) {
 
 /// Returns what to report on a claim that its Job needs no more, or null. `job` is null if nobody saw how it ended.
 const char* outcome_for(const KeptClaim& claim, const Job* job) {
-  if (claim.kind->hears_unused && claim.holds() && job != nullptr && was_unused(claim, *job)) return core::grant_unused;
+  if (claim.kind->reports_unused_grants && claim.holds() && job != nullptr && was_unused(claim, *job))
+    return core::grant_unused;
   if (!claim.kind->holders_report || !claim.holds()) return nullptr;
   if (job == nullptr || !job->finished || !was_started_with(*job, claim) || was_ended_while_waiting(*job))
     return nullptr;

@@ -91,7 +91,7 @@ std::vector<KeyRow> rows_of_kind(const core::KindDeclaration& kind) {
   if (!kind.for_job.word.empty()) {
     rows.push_back(annotation_row(on, prefix + kind.for_job.word, "TYPE/NAME, ...",
                                   fmt::format("Only wait, and take nothing. See `kondctl explain {}.spec.{}.{}`.",
-                                              kind.word(), kind.for_job.list_field, kind.for_job.item_field)));
+                                              kind.display_name(), kind.for_job.list_field, kind.for_job.item_field)));
   }
   if (!kind.units_field.empty()) {
     const std::string key = prefix + kind.units_field;

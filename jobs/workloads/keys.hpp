@@ -58,7 +58,7 @@ inline constexpr std::array written_by_program = {started_annotation,   running_
 
 /// Returns whether the plugin loader keeps plugins from taking this key.
 constexpr bool is_reserved_key(std::string_view key) {
-  return core::is_reserved_word(key.substr(std::string_view(prefix).size()));
+  return core::is_reserved_key(key.substr(std::string_view(prefix).size()));
 }
 static_assert(is_reserved_key(wait_label) && std::ranges::all_of(written_by_people, is_reserved_key) &&
               std::ranges::all_of(written_by_program, is_reserved_key));

@@ -171,7 +171,8 @@ ClaimStanding ClaimMachine::Impl::standing() const {
   const auto& status = view()->claim.status;
   standing.is_queued = view()->answered && status.phase == core::Phase::pending && !status.is_reserved;
   if (status.is_reserved)
-    standing.reservation = waiting_.is_confirmed() ? core::Reservation::confirmed : core::Reservation::reserved;
+    standing.reservation =
+        waiting_.is_confirmed() ? core::ReservationState::confirmed : core::ReservationState::reserved;
   return standing;
 }
 
@@ -254,7 +255,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
   // The CRDs of an earlier release refuse spec.lifetime. They know only the lifetime TTL, so the field can be left out.
   if (asked.ask == Ask::create && !answer && wish.lifetime == core::ClaimLifetime::ttl &&
       lacks_lifetime(answer.error())) {
-    wish.lifetime = core::ClaimLifetime::unsaid;
+    wish.lifetime = core::ClaimLifetime::unspecified;
     return slot_.plan(Ask::create, context_.now.mono);
   }
   if (asked.ask == Ask::inspect && answer && is_used_on_other_host(*answer, wish)) {
@@ -269,7 +270,7 @@ void ClaimMachine::Impl::on_claim(const RequestSlot::Sent& asked, const Result<j
     stage_ = Stage::waiting;
     trace_gone_at_.reset();
     // Work that asks again must not count as newer than the work that came meanwhile.
-    if (wish.work.created == 0) wish.work.created = claim->view.claim.spec.asked_at;
+    if (wish.work.created == 0) wish.work.created = claim->view.claim.spec.requested_at;
     return advance(waiting_.begin(*claim, asked.at));
   }
   if (const auto* ask = std::get_if<NextAsk>(&next)) {

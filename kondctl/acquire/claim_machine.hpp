@@ -46,10 +46,10 @@ struct ClaimOutcome {
     std::int64_t token = 0;
     std::int64_t units = 1;
     Duration ttl{0};
-    core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;         // `pod`: it lasts until its Pod has ended
-    core::ClaimLifetime of_primitive = core::ClaimLifetime::unsaid;  // spec.lifetime of the primitive
-    MonoTime lost_at;                                                // the claim is lost then, unless it is renewed
-    bool adopted = false;                                            // an earlier process of this holder had created it
+    core::ClaimLifetime lifetime = core::ClaimLifetime::ttl;              // `pod`: it lasts until its Pod has ended
+    core::ClaimLifetime of_primitive = core::ClaimLifetime::unspecified;  // spec.lifetime of the primitive
+    MonoTime lost_at;                    // the claim is lost then, unless it is renewed
+    bool adopted = false;                // an earlier process of this holder had created it
     std::uint64_t watch = 0;             // id of the watch that still runs on the claim; 0: none does
     std::string claim = {};              // its name, which is not always the wished one
     std::string given = {};              // the value of the grant
@@ -68,7 +68,7 @@ struct ClaimOutcome {
 struct ClaimStanding {
   bool is_queued = false;     // the operator has answered that it waits
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
-  core::Reservation reservation = core::Reservation::waiting;
+  core::ReservationState reservation = core::ReservationState::waiting;
   core::WorkAge work;    // known once the claim exists
   std::string uid = {};  // likewise
 };

@@ -217,7 +217,7 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   // If the primitive may be free, tell_progress() does this later.
   if (!view.may_be_undecided() && !claim.status.reason.ends_with(core::not_found_suffix)) delete_orphans();
   // A claim that only moves up in the queue learns nothing new.
-  if (!holders_.has_begun_for(claim) && (!said_holders_ || !core::waits_for_its_turn(claim))) {
+  if (!holders_.has_begun_for(claim) && (!said_holders_ || !core::is_only_queued(claim))) {
     said_holders_ = false;
     holders_.seek(context_, claim);
   }
@@ -286,15 +286,15 @@ GrantWait::Next GrantWait::on_gone() {
 /// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
 GrantWait::Next GrantWait::use_up() {
   const ClaimWish& wish = context_.wish;
-  if (wish.starts_work && core::is_void(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
+  if (wish.starts_work && core::is_grant_expired(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
     const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
                                           kube::to_string(Duration{wish.kind->use_within}));
     if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
     context_.note(words + "; asking again", Topic::retry);
     return AskAgain{};
   }
-  ClaimOutcome outcome = granted_until(context_.now.mono + core::longest_ttl);
-  outcome.grant->ttl = core::longest_ttl;
+  ClaimOutcome outcome = granted_until(context_.now.mono + core::max_ttl);
+  outcome.grant->ttl = core::max_ttl;
   outcome.grant->is_used_up = true;
   outcome.grant->remainder = view().claim.status.remainder;
   const kube::WallTime void_at{Duration{view().claim.status.granted_time + wish.kind->use_within}};

@@ -70,7 +70,7 @@ void HoldMachine::release(MonoTime until, bool succeeded) {
 
 void HoldMachine::give_back(MonoTime until) {
   // An earlier process of this holder may have worked under the grant.
-  begin_release(until, held_.kind->hears_unused && !held_.grant.adopted ? core::grant_unused : nullptr);
+  begin_release(until, held_.kind->reports_unused_grants && !held_.grant.adopted ? core::grant_unused : nullptr);
 }
 
 void HoldMachine::begin_release(MonoTime until, const char* outcome) {

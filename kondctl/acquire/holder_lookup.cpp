@@ -27,7 +27,7 @@ void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
   const bool is_undecided = claim.status.reason == core::queued;
   slot_.clear();
   reason_ = claim.status.reason;
-  identity_ = core::waits_for_its_turn(claim) ? std::string_view{} : core::identity_of(claim, kind);
+  identity_ = core::is_only_queued(claim) ? std::string_view{} : core::identity_of(claim, kind);
   pending_until_ = is_undecided ? now + longest_silent_wait : now;
   context.occupancy = {};
   if (context.wish.is_elsewhere() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix)) return;
@@ -40,7 +40,7 @@ void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
   const bool has_names = !context.occupancy.holders.empty();
   if (!identity_.empty() && !has_names) {
     slot_.plan(Ask::list, now);
-  } else if (core::waits_for_its_turn(claim) && (!has_names || context.occupancy.room == Occupancy::Room::enough)) {
+  } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.room == Occupancy::Room::enough)) {
     slot_.plan(Ask::look_up, std::max(now, context.primitive_read_at + reread_after));
   } else {
     return;

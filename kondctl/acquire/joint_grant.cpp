@@ -72,8 +72,8 @@ std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, cons
   std::vector<std::string> held = claims.front().wish.enclosing;
   std::vector<std::string> callers = named.callers;
   for (const auto& [wish, grant] : claims) {
-    const std::string name =
-        "_" + wish.kind->word() + "_" + (wish.primitive.ns == ns ? "" : wish.primitive.ns + "__") + wish.primitive.name;
+    const std::string name = "_" + wish.kind->display_name() + "_" +
+                             (wish.primitive.ns == ns ? "" : wish.primitive.ns + "__") + wish.primitive.name;
     values.emplace("TOKEN" + name, std::to_string(grant.token));
     if (!grant.is_used_up) {
       held.push_back(grant.uid);

@@ -60,7 +60,7 @@ JointStep JointMachine::resume(const DialogueEvent& event, Now now) {
 void JointMachine::release(MonoTime until, bool has_begun, bool succeeded) {
   for (auto& [need, attempt] : parts_) {
     if (!attempt.holding) continue;
-    if (has_begun || !need.wish.kind->hears_unused) {
+    if (has_begun || !need.wish.kind->reports_unused_grants) {
       attempt.holding->release(until, succeeded);
     } else {
       attempt.holding->give_back(until);
@@ -72,7 +72,7 @@ void JointMachine::release(MonoTime until, bool has_begun, bool succeeded) {
 const ClaimWish* JointMachine::awaited() const {
   for (const auto& [need, attempt] : parts_) {
     if (attempt.asking && !attempt.is_announced && !attempt.is_leaving &&
-        reservation_of(attempt) != core::Reservation::reserved)
+        reservation_of(attempt) != core::ReservationState::reserved)
       return &need.wish;
   }
   return nullptr;
@@ -210,7 +210,7 @@ bool JointMachine::take_in_order(std::size_t index) {
     const JointNeed& need = parts_[later].need;
     const bool was_announced = need.wish.intent == core::Intent::announce;
     if (!need.wish.kind->orders_work || !need.has_identity || !need.wish.wait || was_announced) continue;
-    if (const MonoTime at = *attempt.queued_since + core::brief_wait; now_.mono < at) {
+    if (const MonoTime at = *attempt.queued_since + core::immediate_grant_window; now_.mono < at) {
       step_.wake_at = at;
       return false;
     }
@@ -222,19 +222,19 @@ bool JointMachine::take_in_order(std::size_t index) {
 
 bool JointMachine::take_together() {
   using Kind = core::ReservationStep::Kind;
-  std::vector<core::Reservation> states;
+  std::vector<core::ReservationState> states;
   std::optional<Duration> waited;
   for (std::size_t i = reserved_from_; i < parts_.size(); ++i) {
     const Attempt& attempt = parts_[i].attempt;
     if (attempt.is_leaving) return false;
-    if (states.emplace_back(reservation_of(attempt)) == core::Reservation::waiting && !waited)
+    if (states.emplace_back(reservation_of(attempt)) == core::ReservationState::waiting && !waited)
       waited = now_.mono - attempt.queued_since.value_or(now_.mono);
   }
   const auto next = core::next_reservation_step(states, waited.value_or(Duration{0}), yields_);
-  const std::size_t index = reserved_from_ + next.need;
+  const std::size_t index = reserved_from_ + next.index;
   switch (next.kind) {
-    case Kind::rest:
-      if (next.rest_for) step_.wake_at = now_.mono + *next.rest_for;
+    case Kind::wait:
+      if (next.wait_for) step_.wake_at = now_.mono + *next.wait_for;
       return false;
     case Kind::reserve: ask(index, core::Intent::reserve); break;
     case Kind::confirm: confirm(index); break;
@@ -301,10 +301,10 @@ void JointMachine::drop(std::size_t index) {
   drive(index, Woken{});
 }
 
-core::Reservation JointMachine::reservation_of(const Attempt& attempt) const {
+core::ReservationState JointMachine::reservation_of(const Attempt& attempt) const {
   if (attempt.asking) return attempt.asking->standing().reservation;
-  if (!attempt.holding) return core::Reservation::absent;
-  return now_.mono > attempt.grant.void_at ? core::Reservation::spoiled : core::Reservation::granted;
+  if (!attempt.holding) return core::ReservationState::absent;
+  return now_.mono > attempt.grant.void_at ? core::ReservationState::lost : core::ReservationState::granted;
 }
 
 std::vector<std::string> JointMachine::enclosing_of(std::size_t index) const {

@@ -37,7 +37,7 @@ struct JointStep : DialogueStep {
 /// meanwhile. If it cannot get all, it gives back those that it has. docs/decisions/0035 has the rules.
 class JointMachine {
  public:
-  /// `needs` are in the order of core::asking_rank().
+  /// `needs` are in the order of core::acquisition_rank().
   JointMachine(std::vector<JointNeed> needs, MonoTime started);
 
   [[nodiscard]] JointStep resume(const DialogueEvent& event, Now now);
@@ -86,7 +86,7 @@ class JointMachine {
   void ask(std::size_t index, core::Intent intent);
   void confirm(std::size_t index);
   void drop(std::size_t index);
-  [[nodiscard]] core::Reservation reservation_of(const Attempt& attempt) const;
+  [[nodiscard]] core::ReservationState reservation_of(const Attempt& attempt) const;
   [[nodiscard]] std::vector<std::string> enclosing_of(std::size_t index) const;
 
   std::vector<Part> parts_;

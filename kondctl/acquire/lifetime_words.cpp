@@ -18,7 +18,7 @@ std::string what_renews(const KindDeclaration& kind) {
   std::vector<std::string> commands;
   for (const auto& command : kind.commands) {
     if (command.action == Action::run || command.action == Action::hold)
-      commands.push_back("`kondctl " + kind.word() + " " + command.verb + "`");
+      commands.push_back("`kondctl " + kind.display_name() + " " + command.verb + "`");
   }
   std::string text;
   for (const auto& command : commands) text += (text.empty() ? "" : " and ") + command;

@@ -48,9 +48,9 @@ CheckLines or_else(CheckLines problems, CheckLine otherwise) {
   return problems;
 }
 
-std::optional<CheckLine> problem_of_crd(const Evidence& seen, const KindDeclaration& kind, core::Place place) {
-  if (place == core::Place::claim && kind.mode == core::Mode::observed) return std::nullopt;
-  const std::string name = core::crd_name(place == core::Place::claim ? kind.claim : kind.names, kind.group);
+std::optional<CheckLine> problem_of_crd(const Evidence& seen, const KindDeclaration& kind, core::ResourceRole place) {
+  if (place == core::ResourceRole::claim && kind.mode == core::Mode::observed) return std::nullopt;
+  const std::string name = core::crd_name(place == core::ResourceRole::claim ? kind.claim : kind.names, kind.group);
   for (const nlohmann::json& crd : items_of(seen.crds)) {
     if (kube::text_at(crd, "metadata.name") != name) continue;
     if (!kube::text_at(crd, "metadata.deletionTimestamp").empty())
@@ -115,7 +115,7 @@ CheckLines check_schemas(const Evidence& seen) {
   if (!seen.crds) return {line_for_error("schemas", seen.crds.error())};
   CheckLines lines;
   for (const KindDeclaration& kind : served_kinds(seen))
-    for (const auto place : {core::Place::primitive, core::Place::claim})
+    for (const auto place : {core::ResourceRole::primitive, core::ResourceRole::claim})
       if (auto problem = problem_of_crd(seen, kind, place)) lines.push_back(std::move(*problem));
   return or_else(std::move(lines), {"schemas", Grade::ok, "the CRDs have all fields that this kondctl knows"});
 }
@@ -161,7 +161,7 @@ CheckLines check_policies(const Evidence& seen) {
   CheckLines lines = lacks_of_plugins(seen, "policies", "the admission policy or binding", [&](const auto& kinds) {
     return installation.absent(core::plugin_policies(kinds));
   });
-  auto absent = installation.absent(core::standing_guards());
+  auto absent = installation.absent(core::mandatory_guards());
   // These two controllers have a policy of their own name.
   for (const char* name : {core::jobs_lock_name, core::pods_lock_name})
     if (is_in_use(seen, name) && !installation.enforces(name)) absent.insert(name);

@@ -56,7 +56,7 @@ CheckLines check_objects(const Evidence& seen) {
     for (const Reply* list : {&lists.primitives, &lists.unanswered})
       if (!*list && !error) error = list->error();
     for (const auto& [name, problem] : problems_in(lists, seen.now)) {
-      const std::string word = lists.kind.word();
+      const std::string word = lists.kind.display_name();
       by_reason[problem.reason].push_back(
           {objects_check, problem.grade, fmt::format("{} {}: {}", word, kube::to_string(name), problem.message),
            fmt::format("kondctl why {}/{} -n {}", word, shell_word(name.name), shell_word(name.ns))});

@@ -74,7 +74,7 @@ core::WorkAge work_age_of(const ClaimWish& wish) {
 }
 
 bool goes_with_pod(const ClaimWish& wish) {
-  return wish.pod && wish.kind->claim_lifetime == core::Lifetime::with_pod;
+  return wish.pod && wish.kind->claim_owner == core::ClaimOwner::pod;
 }
 
 void own(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
@@ -115,7 +115,7 @@ json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
   }
   if (!wish.enclosing.empty()) object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(wish.enclosing);
   if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
-  if (wish.lifetime != core::ClaimLifetime::unsaid) object["spec"]["lifetime"] = to_string(wish.lifetime);
+  if (wish.lifetime != core::ClaimLifetime::unspecified) object["spec"]["lifetime"] = to_string(wish.lifetime);
   if (wish.priority) object["spec"]["priority"] = *wish.priority;
   core::describe_work(object, wish.intent, wish.kind->orders_work ? work_age_of(wish) : core::WorkAge{});
   return object;

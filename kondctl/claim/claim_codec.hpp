@@ -53,7 +53,7 @@ struct ClaimWish {
   // admission policy can keep it for this Pod. Empty: there is none.
   std::string reserved_name;
   std::optional<kube::Duration> ttl;
-  core::ClaimLifetime lifetime = core::ClaimLifetime::unsaid;
+  core::ClaimLifetime lifetime = core::ClaimLifetime::unspecified;
   std::optional<std::int64_t> priority;
   bool wait = false;
   bool starts_work = true;    // false: the grant itself is all that the user wants, so it cannot come too late

@@ -34,7 +34,7 @@ Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, c
   Occupancy found;
   const nlohmann::json* lines = kube::find_path(*primitive, "status.holders");
   if (lines == nullptr || !lines->is_array() || lines->empty()) return found;
-  const std::string_view identity = core::waits_for_its_turn(claim) ? "" : core::identity_of(claim, kind);
+  const std::string_view identity = core::is_only_queued(claim) ? "" : core::identity_of(claim, kind);
   std::vector<std::string> holders;
   for (const nlohmann::json& line : *lines) {
     found.is_granted = kube::text_at(line, "name") == claim.metadata.key;
@@ -46,7 +46,7 @@ Occupancy occupancy_of(const std::shared_ptr<const nlohmann::json>& primitive, c
     const bool is_guest = ns_prefix != claim.spec.primitive.ns + "/";
     holders.push_back(holder.empty() ? key : is_guest ? ns_prefix + holder : holder);
   }
-  found.holders = held_by(holders, lines->size() < core::most_holder_lines);
+  found.holders = held_by(holders, lines->size() < core::max_holder_lines);
   found.usage = "in use";
   const auto facts = core::describe(kind, primitive, now);
   if (!facts || !facts->usage.has_limit()) return found;

@@ -420,7 +420,7 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   if (invocation->purpose != Invocation::Purpose::action) return *invocation;
   if (end < asked.size()) invocation->words.assign(asked.begin() + static_cast<std::ptrdiff_t>(end) + 1, asked.end());
   if (invocation->action == Action::run && (invocation->words.empty() || invocation->words.front().empty())) {
-    return usage("the command to run is missing after --: kondctl " + invocation->kind->word() + " " +
+    return usage("the command to run is missing after --: kondctl " + invocation->kind->display_name() + " " +
                  invocation->command->verb + " " +
                  kube::to_string(kube::NamespacedName{invocation->name_ns, invocation->name}) +
                  " -- COMMAND ARGUMENT...");

@@ -74,11 +74,11 @@ CommandTree::Impl::Impl(std::span<const KindDeclaration> kinds, const std::strin
   for (const KindDeclaration& kind : kinds) {
     const CommandDeclaration* run = kind.holders_report ? command_for(kind, Action::run) : nullptr;
     if (run != nullptr && run_unless_done_.empty())
-      run_unless_done_ = fmt::format("kondctl {} {}", kind.word(), run->verb);
+      run_unless_done_ = fmt::format("kondctl {} {}", kind.display_name(), run->verb);
   }
   std::set<std::string> taken;
   for (const KindDeclaration& kind : kinds) {
-    if (!is_reserved_word(kind.word()) && taken.insert(kind.word()).second) add_kind(kind, kinds);
+    if (!is_reserved_word(kind.display_name()) && taken.insert(kind.display_name()).second) add_kind(kind, kinds);
   }
   add_host_commands(kinds);
   add_helping_commands();
@@ -118,8 +118,8 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
                    "List all Jobs, Pods and processes that wait, also those without a claim");
   add_view_flags(*status, false);
   for (const KindDeclaration& kind : kinds) {
-    if (is_reserved_word(kind.word()) || is_taken(*status, kind.word())) continue;
-    CLI::App* leaf = add_command(*status, kind.word(), kind.names.kind);
+    if (is_reserved_word(kind.display_name()) || is_taken(*status, kind.display_name())) continue;
+    CLI::App* leaf = add_command(*status, kind.display_name(), kind.names.kind);
     for (const std::string& alias : {kind.names.plural, kind.names.short_name}) {
       if (kind_named(kinds, alias) == &kind && !is_taken(*status, alias)) leaf->alias(alias);
     }
@@ -211,7 +211,8 @@ void CommandTree::Impl::add_helping_commands() {
 }
 
 void CommandTree::Impl::add_kind(const KindDeclaration& kind, std::span<const KindDeclaration> kinds) {
-  CLI::App* group = add_command(app_, kind.word(), kind.description.empty() ? kind.names.kind : kind.description);
+  CLI::App* group =
+      add_command(app_, kind.display_name(), kind.description.empty() ? kind.names.kind : kind.description);
   for (const std::string& alias : {kind.names.plural, kind.names.short_name}) {
     if (kind_named(kinds, alias) == &kind && !is_reserved_word(alias) && !is_taken(app_, alias)) group->alias(alias);
   }
@@ -348,7 +349,7 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   if (leaf.purpose == Invocation::Purpose::explain || leaf.purpose == Invocation::Purpose::manual) {
     if (leaf.purpose == Invocation::Purpose::explain) description.values = {"job", "pod"};
     description.values.reserve(description.values.size() + groups_.size());
-    for (const auto& [app, kind] : groups_) description.values.push_back(kind->word());
+    for (const auto& [app, kind] : groups_) description.values.push_back(kind->display_name());
     std::ranges::sort(description.values);
   }
   if (OptionDescription* lifetime = description.option("--lifetime")) lifetime->values = {"pod", "ttl"};

@@ -30,7 +30,7 @@ const OptionDescription* find_option(const Place& place, std::string_view name) 
 
 const CommandDescription* find_command(const CommandDescription& parent, const std::string& word) {
   for (const CommandDescription& command : parent.commands) {
-    if (command.kind != nullptr && command.name == command.kind->word() && word == command.kind->full_name())
+    if (command.kind != nullptr && command.name == command.kind->display_name() && word == command.kind->full_name())
       return &command;
     if (command.name == word || std::ranges::find(command.aliases, word) != command.aliases.end()) return &command;
   }

@@ -20,7 +20,7 @@ std::vector<std::string> first_words(std::span<const KindDeclaration> kinds) {
   std::vector<std::string> words(reserved_words.begin(), reserved_words.end());
   words.insert(words.end(), view_words.begin(), view_words.end());
   words.reserve(words.size() + kinds.size());
-  for (const KindDeclaration& kind : kinds) words.push_back(kind.word());
+  for (const KindDeclaration& kind : kinds) words.push_back(kind.display_name());
   return words;
 }
 

@@ -95,7 +95,7 @@ std::vector<std::string> unknown_kind_words(std::span<const std::string> args,
                                             std::span<const core::KindDeclaration> kinds) {
   std::vector<std::string> words;
   for (const std::string& value : given_to("--with", args))
-    for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.typed);
+    for (const core::ListedClaim& claim : claims_in_flag(value, kinds)) words.push_back(claim.text);
   const std::vector<std::string> first = leading_words(as_commands(args, kinds), 2);
   if (!first.empty() && first[0] == "check" && is_view_word(first[0], kinds)) words = given_to("--try", args);
   if (first.size() == 2 && (first[0] == "status" || first[0] == "man")) words.push_back(first[1]);

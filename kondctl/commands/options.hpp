@@ -47,7 +47,7 @@ struct ClaimOptions {
   std::optional<kube::Duration> ttl;
   std::optional<std::int64_t> priority;
   std::optional<kube::WallTime> work_created;
-  core::ClaimLifetime lifetime = core::ClaimLifetime::unsaid;
+  core::ClaimLifetime lifetime = core::ClaimLifetime::unspecified;
   std::optional<std::string> holder;
   std::string slot;
   std::string identity;  // the value of the kind's identity_field; empty: none was given

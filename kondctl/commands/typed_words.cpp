@@ -57,7 +57,7 @@ Words with_kind_word(Words words, std::span<const KindDeclaration> kinds) {
   const bool is_second = places.size() == 2 && (words[places[0]] == "status" || words[places[0]] == "man");
   std::string& word = words[places[is_second ? 1 : 0]];
   const KindDeclaration* kind = word.find('.') == std::string::npos ? nullptr : kind_named(kinds, word);
-  if (kind != nullptr && !is_reserved_word(kind->word())) word = kind->word();
+  if (kind != nullptr && !is_reserved_word(kind->display_name())) word = kind->display_name();
   return words;
 }
 

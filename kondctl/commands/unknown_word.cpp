@@ -61,7 +61,7 @@ std::string with_kind_first(const std::vector<std::string>& words, std::span<con
     if (named != nullptr && named != &kind) continue;
     const std::string verb = verb_for(kind, words[0], has_name);
     if (verb.empty()) continue;
-    lines += (lines.empty() ? "`" : " or `") + ("kondctl " + kind.word()) + " " + verb + name + "`";
+    lines += (lines.empty() ? "`" : " or `") + ("kondctl " + kind.display_name()) + " " + verb + name + "`";
   }
   return lines.empty() ? lines : "the kind comes before the command: " + lines;
 }
@@ -73,7 +73,7 @@ std::string unknown_kind(const std::vector<std::string>& words, bool reserved, s
   }
   if (std::string lines = reserved ? "" : with_kind_first(words, kinds); !lines.empty()) return lines;
   std::vector<std::string> singulars;
-  for (const KindDeclaration& kind : kinds) singulars.push_back(kind.word());
+  for (const KindDeclaration& kind : kinds) singulars.push_back(kind.display_name());
   return "there is no kind " + kube::quoted(word) + "; the kinds are: " + joined(singulars) +
          did_you_mean(word, reserved ? singulars : first_words(kinds));
 }
@@ -95,10 +95,11 @@ std::string unknown_word(std::span<const std::string> args, std::span<const Kind
   const std::vector<std::string> verbs = verbs_of(*kind);
   if (std::ranges::find(verbs, words[1]) != verbs.end()) return {};
   if (verbs.empty()) {
-    return kind->word() + " has no commands of its own; `kondctl status " + kind->word() + "` lists the objects";
+    return kind->display_name() + " has no commands of its own; `kondctl status " + kind->display_name() +
+           "` lists the objects";
   }
   const std::string meant = verb_for(*kind, words[1], words.size() > 2);
-  return kind->word() + " has no command " + kube::quoted(words[1]) + "; it has: " + joined(verbs) +
+  return kind->display_name() + " has no command " + kube::quoted(words[1]) + "; it has: " + joined(verbs) +
          (meant_by(words[1]) && meant.empty() ? "" : did_you_mean(meant.empty() ? words[1] : meant, verbs));
 }
 

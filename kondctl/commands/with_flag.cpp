@@ -37,7 +37,7 @@ Result<std::string> own_flag(const core::ListedOption& option, const CommandDecl
     names.push_back(flag.name + (is_switch ? "" : "=VALUE"));
   }
   return mistake(fmt::format("after a comma comes KIND/NAME or a flag of this kind ({}), not {}",
-                             names.empty() ? "it has none" : joined(names), kube::quoted(option.typed)));
+                             names.empty() ? "it has none" : joined(names), kube::quoted(option.text)));
 }
 
 }  // namespace
@@ -56,13 +56,13 @@ Result<Invocation> invocation_for(const core::ListedClaim& claim, std::span<cons
   if (claim.kind == nullptr || syntax.command_of(*claim.kind) == nullptr) {
     std::vector<std::string> names;
     for (const KindDeclaration& kind : kinds)
-      if (syntax.command_of(kind) != nullptr) names.push_back(kind.word());
+      if (syntax.command_of(kind) != nullptr) names.push_back(kind.display_name());
     return mistake(
         fmt::format("write KIND/NAME or KIND/NAME=UNITS, with a kind {}: {}", syntax.which_kinds, joined(names)));
   }
   if (claim.path.empty() || claim.path.starts_with('-')) return mistake("the name is missing, or begins with a dash");
   const CommandDeclaration& command = *syntax.command_of(*claim.kind);
-  std::vector<std::string> words = {claim.kind->word(), command.verb, claim.path};
+  std::vector<std::string> words = {claim.kind->display_name(), command.verb, claim.path};
   if (claim.units) {
     const auto* flag = command.flag_for("spec." + claim.kind->units_field);
     if (flag == nullptr) return mistake("this kind has no units");
@@ -97,13 +97,13 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
   std::vector<Invocation> all;
   for (const core::ListedClaim& claim : claims) {
     auto one = invocation_for(claim, kinds, {command_to_run, "that can be held"});
-    if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(claim.typed), one.error().detail));
+    if (!one) return mistake(fmt::format("--with {}: {}", kube::quoted(claim.text), one.error().detail));
     const HoldingOptions& holding = run.claim.holding;
     if (one->kind->holders_report && run.action == Action::hold && !holding.stdio)
       return mistake(
           fmt::format("--with {}: this kind records at the release whether the work has succeeded. Use `run` or "
                       "`hold --stdio`",
-                      kube::quoted(claim.typed)));
+                      kube::quoted(claim.text)));
     ClaimOptions options = run.claim;
     options.identity = one->claim.identity;
     options.wait = options.wait || (one->claim.wait && !holding.stdio);  // a program can tell "busy" from "done"
@@ -117,9 +117,9 @@ Result<std::vector<const Invocation*>> in_asking_order(const Invocation& run, co
   std::vector<const Invocation*> all = {&run};
   for (const Invocation& other : run.with) all.push_back(&other);
   const auto rank = [&ns](const Invocation* one) {
-    return core::asking_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
+    return core::acquisition_rank(*one->kind, one->name_ns.empty() ? ns : one->name_ns, one->name);
   };
-  const auto named = [](const Invocation* one) { return one->kind->word() + "/" + one->name; };
+  const auto named = [](const Invocation* one) { return one->kind->display_name() + "/" + one->name; };
   std::ranges::sort(all, {}, rank);
   for (std::size_t i = 1; i < all.size(); ++i) {
     const KindDeclaration& before = *all[i - 1]->kind;

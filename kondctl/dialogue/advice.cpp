@@ -37,7 +37,7 @@ std::string release_command(const core::KindDeclaration& kind, const kube::Names
   for (const core::CommandDeclaration& command : kind.commands) {
     if (command.action != core::Action::release) continue;
     std::string text = "kondctl ";
-    text.append(kind.word()).append(" ").append(command.verb).append(" ");
+    text.append(kind.display_name()).append(" ").append(command.verb).append(" ");
     text.append(primitive.ns == claim.ns ? primitive.name : kube::to_string(primitive));
     return text.append(" -n ").append(claim.ns).append(" --claim ").append(claim.name);
   }

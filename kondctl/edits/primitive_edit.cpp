@@ -121,7 +121,7 @@ std::string warning_on_implied(const core::KindDeclaration& kind, const ImpliedO
 std::string how_to_change(const core::KindDeclaration& kind) {
   const auto set = std::ranges::find(kind.commands, core::Action::set, &core::CommandDeclaration::action);
   if (set == kind.commands.end()) return {};
-  return "; to change it, use `kondctl " + kind.word() + " " + set->verb + "`";
+  return "; to change it, use `kondctl " + kind.display_name() + " " + set->verb + "`";
 }
 
 std::string why_in_vain(const core::KindDeclaration& kind, const std::string& subject, const json& object) {
@@ -129,7 +129,7 @@ std::string why_in_vain(const core::KindDeclaration& kind, const std::string& su
   // An object that observes others is judged again after a change of its spec.
   if (kind.mode == core::Mode::observed) return {};
   const auto verdict = core::wait_verdict(object, kind.wait, {});
-  const std::string why = verdict.words.empty() ? "" : ": " + verdict.words;
+  const std::string why = verdict.message.empty() ? "" : ": " + verdict.message;
   if (verdict.kind == Kind::failed) {
     return subject + " is " + kind.wait.failed_phase + ", which is final, so this change has no effect" + why +
            ". To try again, delete it and create it again";

@@ -134,7 +134,7 @@ std::string table_of_changes(const std::vector<core::HistoryLine>& changes) {
 
 std::string nothing_found(const HistoryAnswer& answer) {
   const HistoryQuery& query = answer.query;
-  const std::string object = query.kind->word() + " " + kube::to_string(query.object);
+  const std::string object = query.kind->display_name() + " " + kube::to_string(query.object);
   const std::string who = query.holder.empty() ? "" : " " + kube::quoted(query.holder);
   const std::string when =
       query.has_start() ? fmt::format(" {} {}", query.is_moment() ? "at" : "since", kube::to_rfc3339(query.from)) : "";
@@ -202,7 +202,7 @@ json members_of(const core::HistoryLine& line) {
   shown.repeated = false;
   shown.at.reset();
   std::string members;
-  core::append_members(members, shown);
+  core::append_fields(members, shown);
   return members.empty() ? json::object() : json::parse("{" + members.substr(1) + "}");
 }
 

@@ -153,9 +153,9 @@ bool LineScanner::take_value(std::string_view value) {
   }
   Open& object = open_.back();
   object.expects = Expects::comma;
-  const core::MemberRead read = core::read_member(object.line, object.name, value);
-  object.is_malformed = object.is_malformed || read == core::MemberRead::malformed;
-  return read != core::MemberRead::foreign;
+  const core::FieldRead read = core::read_history_field(object.line, object.name, value);
+  object.is_malformed = object.is_malformed || read == core::FieldRead::malformed;
+  return read != core::FieldRead::foreign;
 }
 
 void LineScanner::open(Expects first) {

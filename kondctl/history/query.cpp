@@ -65,7 +65,7 @@ Result<HistoryQuery> parse_history_object(std::string_view object, std::span<con
   if (kind == nullptr || slash == std::string_view::npos) {
     std::vector<std::string> words;
     words.reserve(kinds.size());
-    for (const core::KindDeclaration& one : kinds) words.push_back(one.word());
+    for (const core::KindDeclaration& one : kinds) words.push_back(one.display_name());
     return Error{Errc::bad_config,
                  fmt::format("{} is no primitive: write KIND/NAME, where KIND is one of {}{}", kube::quoted(object),
                              joined(words), kind == nullptr ? did_you_mean(word, words) : "")};

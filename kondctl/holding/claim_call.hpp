@@ -9,7 +9,7 @@
 namespace konductor::kondctl {
 
 struct ClaimPlan {
-  std::vector<JointNeed> needs;  // in the order of core::asking_rank()
+  std::vector<JointNeed> needs;  // in the order of core::acquisition_rank()
   StopSettings stop;
   MonoTime started;  // kondctl's own timeouts count from here
 

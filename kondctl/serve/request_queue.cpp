@@ -33,7 +33,7 @@ Turn turn_of(const Invocation& invocation) {
   for (std::size_t i = 0; i <= invocation.with.size(); ++i) {
     const Invocation& one = i == 0 ? invocation : invocation.with[i - 1];
     turn.object +=
-        fmt::format("{}/{}/{} ", one.kind->word(), one.name_ns.empty() ? one.global.ns : one.name_ns, one.name);
+        fmt::format("{}/{}/{} ", one.kind->display_name(), one.name_ns.empty() ? one.global.ns : one.name_ns, one.name);
     turn.key += one.claim.identity + '\n';
   }
   return turn;

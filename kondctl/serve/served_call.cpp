@@ -46,8 +46,9 @@ void ServedCall::queue() {
 void ServedCall::on_timeout() {
   const std::string awaited = services_.requests.is_logged_in() ? "the earlier calls of this process"
                                                                 : "the exec plugin " + session_->exec_plugin();
-  console_.error(fmt::format("{} {}: timed out after {} waiting for {}", invocation_.kind->word(), invocation_.name,
-                             kube::to_string(invocation_.claim.timeout.value_or(Duration{0})), awaited));
+  console_.error(fmt::format("{} {}: timed out after {} waiting for {}", invocation_.kind->display_name(),
+                             invocation_.name, kube::to_string(invocation_.claim.timeout.value_or(Duration{0})),
+                             awaited));
   on_end(ExitCode::timed_out, {});
 }
 

@@ -90,8 +90,8 @@ std::string until_when(const core::Claim& claim, kube::WallTime now) {
 
 std::string ttl_of(const core::Claim& claim) {
   using core::ClaimLifetime;
-  const bool ends_by_time =
-      claim.status.granted_lifetime == ClaimLifetime::unsaid || claim.status.granted_lifetime == ClaimLifetime::ttl;
+  const bool ends_by_time = claim.status.granted_lifetime == ClaimLifetime::unspecified ||
+                            claim.status.granted_lifetime == ClaimLifetime::ttl;
   const bool counts = claim.status.granted_ttl > 0 && ends_by_time;
   return counts ? kube::to_string(kube::Duration{claim.status.granted_ttl}) : std::string{};
 }
@@ -186,7 +186,7 @@ std::vector<ShownClaim> counted_claims(std::vector<json> objects, const core::Ki
     claims.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
   const auto order = [&kind](const ShownClaim& shown) {
-    return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.spec.asked_at,
+    return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.spec.requested_at,
                            shown.view.claim.metadata.key);
   };
   std::sort(claims.begin(), claims.end(),

@@ -21,7 +21,8 @@ constexpr std::size_t longest_phase = 128;
 std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableShape& shape) {
   std::vector<const core::ColumnDeclaration*> columns;
   for (const core::ColumnDeclaration& column : kind.columns) {
-    if (column.place == core::Place::primitive && (shape.wide || column.priority == 0)) columns.push_back(&column);
+    if (column.role == core::ResourceRole::primitive && (shape.wide || column.priority == 0))
+      columns.push_back(&column);
   }
   return columns;
 }

@@ -124,7 +124,7 @@ TriedClaim try_claim(const Session& checking, Invocation asked) {
   Console silent([](const Note&) {}, asked.global);
   const kube::MonoTime began = kube::mono_now();
   const auto session = checking.sibling(asked, silent, began);
-  TriedClaim tried{asked.kind->word() + "/" + kube::to_string(session->primitive())};
+  TriedClaim tried{asked.kind->display_name() + "/" + kube::to_string(session->primitive())};
   auto plan = plan_claims(*session);
   if (!plan) {
     tried.outcome.message = plan.error().detail;

@@ -51,7 +51,7 @@ std::vector<ObjectType> object_types(const CommandDescription& commands) {
   for (const CommandDescription& command : commands.commands) {
     if (command.kind == nullptr) continue;
     const core::KindDeclaration& kind = *command.kind;
-    types.push_back({{kind.word(), kind.names.plural, kind.names.short_name, kind.full_name()},
+    types.push_back({{kind.display_name(), kind.names.plural, kind.names.short_name, kind.full_name()},
                      kind.primitive_resource(),
                      true,
                      command_to_try(kind) != nullptr});

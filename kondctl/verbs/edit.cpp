@@ -68,7 +68,7 @@ std::string finalizers_of(const nlohmann::json& object) {
 /// Says what the spec means that was just stored. The change is made, so nothing here fails the command.
 void remark_on(Session& session, const json& object) {
   const core::KindDeclaration& kind = *session.invocation.kind;
-  if (kind.consumes() && session.invocation.claim.lifetime != core::ClaimLifetime::unsaid) {
+  if (kind.consumes() && session.invocation.claim.lifetime != core::ClaimLifetime::unspecified) {
     session.console.warning("--lifetime has no effect: the grants of a " + kind.names.singular +
                             " are used at once, and nobody holds them");
   }
@@ -129,7 +129,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
       if (kube::mono_now() < session.limit(Session::for_objects)) continue;
       return refuse(ExitCode::unreachable,
                     fmt::format("{}. Check that the operator runs (`kondctl status {} {} -n {}`), and try again", full,
-                                session.invocation.kind->word(), name.name, name.ns));
+                                session.invocation.kind->display_name(), name.name, name.ns));
     }
     since = reset.since(*object, now);
     const auto changed = session.ask(kube::strict(kube::merge_patch(resource, name, reset.patch(*object, since))),

@@ -43,7 +43,7 @@ nlohmann::json evaluated_spec(const Session& session) {
 
 std::set<std::string> unknown_types_of(const Session& session, std::span<const core::KindDeclaration> kinds) {
   std::set<std::string> words;
-  for (const core::Dependency& one :
+  for (const core::DependencyStatus& one :
        core::dependencies_in_spec(*session.invocation.kind, session.ns(), evaluated_spec(session).dump())) {
     const std::string word = kube::in_lower_case(one.type) + (one.group.empty() ? "" : "." + one.group);
     const bool is_known = kind_named(kinds, word) != nullptr || builtin_type(word) ||
@@ -63,7 +63,7 @@ std::vector<core::KindDeclaration> failing_after_hang(std::span<const core::Kind
       return *hang ? Result<core::Plan>(**hang) : decide(seen);
     };
     if (!kind.facts.describe) continue;
-    kind.facts.describe = [hang, describe = kind.facts.describe](const core::FactsQuestion& question) {
+    kind.facts.describe = [hang, describe = kind.facts.describe](const core::FactsInput& question) {
       auto facts = describe(question);
       if (!facts && facts.error().code == Errc::timeout) *hang = facts.error();
       return facts;

@@ -31,7 +31,7 @@ struct PresentState {
 PresentState read_present(Session& session, const HistoryQuery& query) {
   const core::KindDeclaration& kind = *query.kind;
   const kube::Request request = kube::get(kind.primitive_resource(), query.object);
-  const std::string doing = fmt::format("get {} {}", kind.word(), kube::to_string(query.object));
+  const std::string doing = fmt::format("get {} {}", kind.display_name(), kube::to_string(query.object));
   // With an export the cluster is optional, so nobody should wait for it.
   const bool has_files = !session.invocation.history.files.empty();
   const auto object = has_files ? ask_once(session, request, doing)
@@ -170,7 +170,7 @@ ExitCode history(const Invocation& invocation, std::span<const core::KindDeclara
                                                                  : as_text(answer, format == Format::wide));
   if (!present.is_absent || answer.is_mentioned || !answer.rows.empty()) return ExitCode::done;
   return report(console, {Errc::not_found, fmt::format("{} {} does not exist, and the log does not mention it",
-                                                       query->kind->word(), kube::to_string(query->object))});
+                                                       query->kind->display_name(), kube::to_string(query->object))});
 }
 
 }  // namespace konductor::kondctl

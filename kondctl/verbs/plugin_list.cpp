@@ -26,7 +26,7 @@ std::vector<std::string> kind_names(const core::LoadedPlugin& plugin) {
 std::vector<std::string> kind_words(const core::LoadedPlugin& plugin) {
   std::vector<std::string> words;
   words.reserve(plugin.declaration.kinds.size());
-  for (const core::KindDeclaration& kind : plugin.declaration.kinds) words.push_back(kind.word());
+  for (const core::KindDeclaration& kind : plugin.declaration.kinds) words.push_back(kind.display_name());
   return words;
 }
 
@@ -42,7 +42,7 @@ void say_full_names(const core::LoadedPlugin& plugin, Console& console) {
 std::vector<std::string> left_out(const core::LoadedPlugin& plugin) {
   std::vector<std::string> commands;
   for (const core::KindDeclaration& kind : plugin.declaration.kinds) {
-    for (const std::string& verb : kind.left_out) commands.push_back(kind.word() + " " + verb);
+    for (const std::string& verb : kind.left_out) commands.push_back(kind.display_name() + " " + verb);
   }
   return commands;
 }

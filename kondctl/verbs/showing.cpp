@@ -50,7 +50,7 @@ std::string facts_of(const json& object, const core::KindDeclaration& kind, bool
   std::vector<Row> rows;
   Tints tints;
   for (const core::ColumnDeclaration& column : kind.columns) {
-    if (column.place != core::Place::primitive) continue;
+    if (column.role != core::ResourceRole::primitive) continue;
     const std::string value = cell_of(object, column, kind, now);
     if (value.empty()) continue;
     if (colours && column.json_path == phase_path) tints[{rows.size(), 1}] = colour_of(object, kind);

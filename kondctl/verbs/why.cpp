@@ -69,7 +69,8 @@ ExitCode why(Session& session, const Catalogue& catalogue) {
 
 ExitCode list_waiting(Session& session, const Catalogue& catalogue) {
   const Invocation& typed = session.invocation;
-  const ObjectRef primitives{typed.kind == nullptr ? "" : typed.kind->word(), session.primitive().ns, typed.name};
+  const ObjectRef primitives{typed.kind == nullptr ? "" : typed.kind->display_name(), session.primitive().ns,
+                             typed.name};
   return survey_once(session, inventory_for(session, catalogue), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);

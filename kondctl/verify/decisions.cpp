@@ -57,8 +57,8 @@ class Trial {
   Trial(const core::KindDeclaration& kind, std::uint64_t seed)
       : kind_(kind),
         spec_schema_(json::parse(kind.spec_schema.empty() ? "{}" : kind.spec_schema, nullptr, false)),
-        status_schema_(object_schema(kind, core::Place::primitive)["properties"]["status"]),
-        claim_schema_(object_schema(kind, core::Place::claim)),
+        status_schema_(object_schema(kind, core::ResourceRole::primitive)["properties"]["status"]),
+        claim_schema_(object_schema(kind, core::ResourceRole::claim)),
         dice_(seed) {}
 
   DecisionReport run(const std::string& given_spec) {
@@ -113,7 +113,7 @@ class Trial {
     if (!plan) return plan.error().detail;
     const auto again = ask(world);
     if (!again && !is_not_understood(again)) return again.error().detail;
-    if (!again || text_of(*again) != text_of(*plan) || again->needs != plan->needs)
+    if (!again || text_of(*again) != text_of(*plan) || again->dependencies != plan->dependencies)
       return "decide gives two answers to the same input: it must use no clock, random number or static variable";
     if (!plan->status) return {};
     const std::string why = why_unfit(json::parse(*plan->status, nullptr, false), status_schema_, "status");

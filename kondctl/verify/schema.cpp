@@ -157,8 +157,8 @@ std::int64_t Dice::from_to(std::int64_t lowest, std::int64_t highest) {
   return lowest + static_cast<std::int64_t>(below(static_cast<std::size_t>(highest - lowest) + 1));
 }
 
-json object_schema(const core::KindDeclaration& kind, core::Place place) {
-  const bool of_claim = place == core::Place::claim;
+json object_schema(const core::KindDeclaration& kind, core::ResourceRole place) {
+  const bool of_claim = place == core::ResourceRole::claim;
   if (of_claim && kind.mode == core::Mode::observed) return {{"type", "object"}};
   json crd = of_claim ? core::claim_crd(kind) : core::primitive_crd(kind);
   json schema = std::move(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]);

@@ -26,7 +26,7 @@ class Dice {
 };
 
 /// Returns the schema of a whole primitive or claim, with the host's fields. It has no fields if there are no claims.
-[[nodiscard]] nlohmann::json object_schema(const core::KindDeclaration& kind, core::Place place);
+[[nodiscard]] nlohmann::json object_schema(const core::KindDeclaration& kind, core::ResourceRole place);
 
 /// Returns the schema of a field such as "spec.parts[].weight" or "status.holders[0].holder", or null if there is no
 /// such field. Below an object that keeps unknown fields, the result is a schema without a type.

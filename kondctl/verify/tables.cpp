@@ -77,8 +77,8 @@ bool sets_nothing(Action action) {
 }  // namespace
 
 std::vector<std::string> faults_of_tables(const core::KindDeclaration& kind) {
-  const Resource primitive{kind.names.kind, object_schema(kind, core::Place::primitive)};
-  const Resource claim{kind.claim.kind, object_schema(kind, core::Place::claim)};
+  const Resource primitive{kind.names.kind, object_schema(kind, core::ResourceRole::primitive)};
+  const Resource claim{kind.claim.kind, object_schema(kind, core::ResourceRole::claim)};
   std::vector<std::string> faults;
   const auto note = [&faults](const std::string& what, const std::string& why) {
     if (!why.empty()) faults.push_back(what + " " + why);
@@ -100,7 +100,7 @@ std::vector<std::string> faults_of_tables(const core::KindDeclaration& kind) {
     }
   }
   for (const core::ColumnDeclaration& column : kind.columns) {
-    const Resource& resource = column.place == core::Place::claim ? claim : primitive;
+    const Resource& resource = column.role == core::ResourceRole::claim ? claim : primitive;
     note("the column " + column.name, resource.why_not(column.json_path, type_for_column(column)));
   }
   for (const core::FieldDeclaration& field : kind.claim_fields)

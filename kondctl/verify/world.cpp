@@ -74,7 +74,7 @@ void World::end_some(Dice& dice) {
   for (Claim& claim : claims_) {
     const bool waits = claim.facts.state == ClaimState::waiting;
     if (!claim.outcome.empty() || !dice.percent(waits ? 10 : 50)) continue;
-    if (!waits && kind_.hears_unused && dice.percent(30)) {
+    if (!waits && kind_.reports_unused_grants && dice.percent(30)) {
       claim.outcome = "Unused";
     } else if (!waits && kind_.holders_report && dice.percent(80)) {
       claim.outcome = dice.percent(50) ? "Succeeded" : "Failed";
@@ -105,7 +105,7 @@ Result<core::Plan> World::decide(const std::string& spec, const std::string& sta
   std::vector<core::ObservedObject> observed(needs_.size());
   for (std::size_t i = 0; i < needs_.size(); ++i) {
     observed[i].state = needs_[i].malformed.empty() ? core::ObservedState::absent : core::ObservedState::malformed;
-    observed[i].need_id = needs_[i].id;
+    observed[i].dependency_id = needs_[i].id;
     observed[i].name = needs_[i].object_name;
     observed[i].message = needs_[i].malformed;
   }
@@ -183,7 +183,7 @@ World::Change World::apply(const core::Plan& plan) {
   Change change;
   if (plan.state) change.state = std::exchange(state_, as_stored(*plan.state)) != as_stored(*plan.state);
   if (plan.status) change.status = std::exchange(status_, as_stored(*plan.status)) != as_stored(*plan.status);
-  change.other = std::exchange(needs_, plan.needs) != plan.needs;
+  change.other = std::exchange(needs_, plan.dependencies) != plan.dependencies;
   for (const core::Verdict& verdict : plan.verdicts) apply_verdict(verdict, change);
   const bool is_complete = change.grants < max_grants_;
   const auto has_ended = [is_complete](const Claim& claim) {

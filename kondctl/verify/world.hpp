@@ -76,7 +76,7 @@ class World {
   std::int64_t last_token_ = 0;
   std::size_t claims_made_ = 0;
   std::vector<Claim> claims_;  // by priority and age
-  std::vector<core::Need> needs_;
+  std::vector<core::Dependency> needs_;
 };
 
 }  // namespace konductor::kondctl::verify

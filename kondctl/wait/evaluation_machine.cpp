@@ -35,12 +35,12 @@ json as_json(const core::PlanCondition& condition) {
 }
 
 /// Returns the exit code for an answer that waiting does not change. Returns nothing for other answers.
-std::optional<ExitCode> hopeless(const core::ObservedObject& answer, const std::vector<core::Need>& needs) {
+std::optional<ExitCode> hopeless(const core::ObservedObject& answer, const std::vector<core::Dependency>& needs) {
   if (answer.state == ObservedState::malformed) return ExitCode::usage;
   if (answer.state == ObservedState::forbidden) return ExitCode::refused;
   if (answer.state != ObservedState::not_installed) return std::nullopt;
   // A type that the user named with its group may be installed later. Without a group it is a typing mistake.
-  const auto need = std::ranges::find(needs, answer.need_id, &core::Need::id);
+  const auto need = std::ranges::find(needs, answer.dependency_id, &core::Dependency::id);
   const bool may_come =
       need != needs.end() && !need->kind.empty() && (!need->group.empty() || need->kind.find('.') != std::string::npos);
   return may_come ? std::nullopt : std::optional(ExitCode::failed);
@@ -51,8 +51,8 @@ std::optional<ExitCode> hopeless(const core::ObservedObject& answer, const std::
 core::ObservedView::Settings users_view(const core::KindDeclaration& kind,
                                         std::span<const core::KindDeclaration> kinds) {
   core::ObservedView::Settings settings;
-  settings.reach.cluster_types.reset();
-  settings.reach.secrets = kind.min_host_minor >= 3;
+  settings.scope.cluster_types.reset();
+  settings.scope.secrets = kind.min_host_minor >= 3;
   settings.merges = false;
   settings.kinds = core::awaitable_kinds(kinds);
   return settings;
@@ -138,9 +138,9 @@ class EvaluationMachine::Impl {
   void on(const Signalled& event);
 
   void decide();
-  core::PendingNeeds::Next ask_for(const std::vector<core::Need>& needs);
+  core::PendingDependencies::Next ask_for(const std::vector<core::Dependency>& needs);
   void carry_out(const core::Plan& plan);
-  void judge(const std::vector<core::Need>& needs);
+  void judge(const std::vector<core::Dependency>& needs);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
@@ -150,7 +150,7 @@ class EvaluationMachine::Impl {
   DialogueState<EvaluationStep, DialogueSettings> state_;
   UnstoredPrimitive primitive_;
   core::ObservedView view_;
-  core::PendingNeeds needs_;           // says whether to wait for objects that the decision asked for
+  core::PendingDependencies needs_;    // says whether to wait for objects that the decision asked for
   bool changed_ = true;                // something has changed that the decision looks at
   std::optional<MonoTime> decide_at_;  // when to decide again if nothing changes
   std::string refusal_;                // why the API server last refused a watch
@@ -221,7 +221,7 @@ void EvaluationMachine::Impl::on(const Signalled& event) {
 // ---- the decision
 
 void EvaluationMachine::Impl::decide() {
-  using Next = core::PendingNeeds::Next;
+  using Next = core::PendingDependencies::Next;
   for (int turn = 0; turn < most_decisions; ++turn) {
     changed_ = false;
     decide_at_.reset();
@@ -234,7 +234,7 @@ void EvaluationMachine::Impl::decide() {
     if (!plan) {
       return finish(plan.error().code == Errc::invalid ? ExitCode::usage : ExitCode::failed, plan.error().detail);
     }
-    const Next next = ask_for(plan->needs);
+    const Next next = ask_for(plan->dependencies);
     if (next == Next::wait) return;
     if (next == Next::decide_again) continue;
     carry_out(*plan);
@@ -245,11 +245,11 @@ void EvaluationMachine::Impl::decide() {
 }
 
 /// Watches the objects that a decision asks for. Returns what happens to the decision until they are known.
-core::PendingNeeds::Next EvaluationMachine::Impl::ask_for(const std::vector<core::Need>& needs) {
+core::PendingDependencies::Next EvaluationMachine::Impl::ask_for(const std::vector<core::Dependency>& needs) {
   const bool asked = view_.want(primitive_.name(), needs);
   const auto next = needs_.after_decision(asked, view_.is_unanswered(primitive_.name()), state_.now.mono);
-  if (next == core::PendingNeeds::Next::carry_out) return next;
-  changed_ = next == core::PendingNeeds::Next::decide_again;
+  if (next == core::PendingDependencies::Next::carry_out) return next;
+  changed_ = next == core::PendingDependencies::Next::decide_again;
   decide_at_ = needs_.until();
   return next;
 }
@@ -262,13 +262,13 @@ void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
     const Duration in{*plan.look_again_at - state_.now.server.time_since_epoch().count()};
     decide_at_ = state_.now.mono + std::clamp(in, shortest_look, longest_look);
   }
-  judge(plan.needs);
+  judge(plan.dependencies);
 }
 
-void EvaluationMachine::Impl::judge(const std::vector<core::Need>& needs) {
+void EvaluationMachine::Impl::judge(const std::vector<core::Dependency>& needs) {
   const core::WaitVerdict verdict = primitive_.verdict();
   outcome_.phase = status().value("phase", "");
-  outcome_.words = verdict.words;
+  outcome_.words = verdict.message;
   outcome_.served = verdict.kind == core::WaitVerdict::Kind::served;
   namespaces_.look_up();
   if (outcome_.served) {
@@ -276,15 +276,15 @@ void EvaluationMachine::Impl::judge(const std::vector<core::Need>& needs) {
     return progress_.nothing();
   }
   if (verdict.kind == core::WaitVerdict::Kind::failed) {
-    return finish(ExitCode::not_met, outcome_.phase + (verdict.words.empty() ? "" : ": " + verdict.words));
+    return finish(ExitCode::not_met, outcome_.phase + (verdict.message.empty() ? "" : ": " + verdict.message));
   }
   for (const core::ObservedObject& object : view_.shown_to(primitive_.name(), state_.now.server)) {
     if (const auto code = hopeless(object, needs)) {
       return finish(*code, object.message.empty() ? refusal_ : object.message, refusal_cause_);
     }
   }
-  if (verdict.words.empty()) return progress_.nothing();
-  progress_.about("waiting", "waiting: " + verdict.words);
+  if (verdict.message.empty()) return progress_.nothing();
+  progress_.about("waiting", "waiting: " + verdict.message);
 }
 
 // ---- time, and the end

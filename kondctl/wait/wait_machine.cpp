@@ -192,7 +192,7 @@ void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
   }
   progress_.nothing();
   outcome_.phase = kube::text_at(primitive_.object(), "status.phase");
-  outcome_.words = primitive_.verdict().words;
+  outcome_.words = primitive_.verdict().message;
   if (std::string why = why_not_round(wish_, primitive_.object()); !why.empty()) {
     return finish(ExitCode::usage, std::move(why));
   }
@@ -401,7 +401,7 @@ std::string WaitMachine::Impl::why_not_yet() const {
     if (!wish_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
     if (!core::has_status(primitive_.object())) return "no operator has answered yet";
     const std::string not_ready = why_not_ready(primitive_.object());
-    return not_ready.empty() ? primitive_.verdict().words : "it is not ready: " + not_ready;
+    return not_ready.empty() ? primitive_.verdict().message : "it is not ready: " + not_ready;
   }();
   return (why.empty() ? "" : ": " + why) + what_stays_now();
 }

@@ -21,10 +21,10 @@ std::string while_waiting(const WaitWish& wish) {
 
 WhyWaiting why_waiting(const WaitWish& wish, const nlohmann::json& primitive, const core::WaitVerdict& verdict) {
   const std::string not_ready = why_not_ready(primitive);
-  if (!not_ready.empty() && !has_former_phase(primitive, wish.kind->wait))
+  if (!not_ready.empty() && !has_stale_phase(primitive, wish.kind->wait))
     return {not_ready, subject_of(wish) + " is not ready: " + not_ready + "; waiting"};
-  if (verdict.words.empty()) return {};
-  return {"waiting", "waiting for " + subject_of(wish) + ": " + verdict.words};
+  if (verdict.message.empty()) return {};
+  return {"waiting", "waiting for " + subject_of(wish) + ": " + verdict.message};
 }
 
 std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive) {
@@ -42,7 +42,7 @@ std::string why_not_round(const WaitWish& wish, const nlohmann::json& primitive)
 
 std::string why_failed(const WaitWish& wish, const core::WaitVerdict& verdict) {
   return subject_of(wish) + " is " + wish.kind->wait.failed_phase +
-         (verdict.words.empty() ? "" : ": " + verdict.words) +
+         (verdict.message.empty() ? "" : ": " + verdict.message) +
          (wish.kind->mode == core::Mode::observed ? "; it stays so until its spec is changed"
                                                   : "; this is final: create a new one to try again");
 }

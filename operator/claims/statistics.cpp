@@ -22,7 +22,7 @@ std::int64_t limit_of(const core::KindDeclaration& kind, const core::Primitive& 
 
 const ClaimTotals zero_totals;
 
-bool names_kind(const core::Dependency& dependency, const core::KindDeclaration& kind) {
+bool names_kind(const core::DependencyStatus& dependency, const core::KindDeclaration& kind) {
   const std::string type = kube::in_lower_case(dependency.type);
   return (type == kind.names.singular || type == kind.names.plural) &&
          (dependency.group.empty() || dependency.group == kind.group);
@@ -125,7 +125,7 @@ void Statistics::put(const core::Claim& claim, core::PodState pod, kube::WallTim
   const Stage before = std::exchange(known.stage, stage_of(claim));
   known.units = claim.status.held_units;
   if (known.stage != Stage::waits || before != Stage::waits) {
-    const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.asked_at;
+    const auto since = known.stage == Stage::holds ? claim.status.granted_time : claim.spec.requested_at;
     known.since = since == 0 || (before == Stage::announced && known.stage == Stage::waits)
                       ? now
                       : kube::WallTime{kube::Duration{since}};
@@ -214,8 +214,8 @@ const core::Facts* Statistics::facts_of(const Object& object, kube::WallTime now
 
 bool Statistics::waits_for_closed_object(const Objects::value_type& object, kube::WallTime now) const {
   const auto* facts = object.second.closed_since && object.second.totals ? facts_of(object.second, now) : nullptr;
-  return facts != nullptr && std::ranges::any_of(facts->dependencies, [&](const core::Dependency& one) {
-           if (one.progress != core::Dependency::Progress::unmet || !names_kind(one, kind_)) return false;
+  return facts != nullptr && std::ranges::any_of(facts->dependencies, [&](const core::DependencyStatus& one) {
+           if (one.progress != core::DependencyStatus::Progress::unmet || !names_kind(one, kind_)) return false;
            const auto other = objects_.find({one.ns.empty() ? object.first.ns : one.ns, one.name});
            return other != objects_.end() && other->second.closed_since.has_value();
          });

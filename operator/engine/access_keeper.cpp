@@ -22,7 +22,7 @@ bool was_served(const core::Claim& claim) {
   return !claim.status.bound_uid.empty() && claim.status.bound_uid != core::no_primitive;
 }
 
-core::Ending unavailable(const core::KindDeclaration& kind, const core::Claim& claim) {
+core::PhaseChange unavailable(const core::KindDeclaration& kind, const core::Claim& claim) {
   return {core::Phase::denied, core::not_available,
           kind.names.singular + " " + kube::to_string(claim.spec.primitive) + " " +
               core::unavailable_to(claim.metadata.name.ns)};
@@ -36,7 +36,7 @@ bool AccessKeeper::enforce(Entry& entry, core::KnownClaim& known, kube::Now now)
     return true;
   }
   note_access(entry, known, now);
-  const auto since = known.notes.shut_out_since;
+  const auto since = known.notes.unserved_since;
   if (!since) return false;
   const core::Claim& claim = known.claim;
   const auto shown_at = *since + shown_after;
@@ -72,16 +72,16 @@ bool AccessKeeper::is_outdated(const Entry& entry, const core::Claim& claim) con
 /// Deletes a claim, as the garbage collector does in the primitive's own namespace. The operator's view may lag behind
 /// the primitive that counted the claim, so a GET must confirm first that this one is gone.
 void AccessKeeper::remove(Entry& entry, core::KnownClaim& known, kube::Now now) {
-  auto& since = known.notes.shut_out_since;
+  auto& since = known.notes.unserved_since;
   if (!since) since = now.mono;
   if (confirm_primitive(entry, known, *since, now)) use_.writer.remove(entry, known, now);
 }
 
-/// Keeps `shut_out_since` up to date: it has a value while the claim waits and no primitive lets it in. The metrics do
+/// Keeps `unserved_since` up to date: it has a value while the claim waits and no primitive lets it in. The metrics do
 /// not count such a claim as waiting.
 void AccessKeeper::note_access(const Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
-  auto& since = known.notes.shut_out_since;
+  auto& since = known.notes.unserved_since;
   // This also concerns a claim that is being deleted: a finalizer may keep it, and the first grant waits until it is
   // bound to no primitive.
   if (claim.status.phase != core::Phase::pending ||
@@ -95,7 +95,7 @@ void AccessKeeper::note_access(const Entry& entry, core::KnownClaim& known, kube
 
 /// Writes on the claim why it waits. This also binds it to no primitive: a suspended operator may still have a grant
 /// for it that a deleted primitive of this name had recorded.
-void AccessKeeper::explain(Entry& entry, core::KnownClaim& known, const core::Ending& why, kube::Now now) {
+void AccessKeeper::explain(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now) {
   const core::Claim& claim = known.claim;
   if (use_.kind.mode == core::Mode::counted) return;  // such a claim has no status before it counts
   if (claim.status.reason == why.reason && claim.status.bound_uid == core::no_primitive) return;

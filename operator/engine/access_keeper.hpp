@@ -52,7 +52,7 @@ class AccessKeeper {
   void note_access(const Entry& entry, core::KnownClaim& known, kube::Now now);
   bool is_outdated(const Entry& entry, const core::Claim& claim) const;
   void remove(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void explain(Entry& entry, core::KnownClaim& known, const core::Ending& why, kube::Now now);
+  void explain(Entry& entry, core::KnownClaim& known, const core::PhaseChange& why, kube::Now now);
   bool bind_after_conflict(Entry& entry, core::KnownClaim& known, kube::Now now);
   bool confirm_primitive(Entry& entry, core::KnownClaim& known, kube::MonoTime since, kube::Now now);
 

@@ -31,7 +31,7 @@ void ClaimKeeper::look_at(Entry& entry, core::KnownClaim& known, kube::Now now) 
   notes.pod = use_.pods.state(claim.spec.pod_uid);
   use_.expired.look_at(entry, claim, now.mono);
   const auto term = use_.terms.term_of(claim, entry.primitive);
-  const bool with_pod = use_.kind.claim_lifetime == core::Lifetime::with_pod;
+  const bool with_pod = use_.kind.claim_owner == core::ClaimOwner::pod;
   const bool by_time = use_.kind.mode == core::Mode::granted;
   const bool ends_with_pod = with_pod && term.lifetime != core::ClaimLifetime::until_released;
   // If a claim outlives its Pod, the operator never asks for that Pod. So only some operators would know that the Pod
@@ -67,7 +67,7 @@ void ClaimKeeper::remove_used(Entry& entry, core::KnownClaim& known, kube::Now n
   if (!known.claim.metadata.deleting) use_.writer.remove(entry, known, now);
 }
 
-void ClaimKeeper::end(Entry& entry, core::KnownClaim& known, const core::Ending& ending, kube::Now now) {
+void ClaimKeeper::end(Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, kube::Now now) {
   const auto attempt = use_.writer.end(entry, known, ending, Urgency::end, now);
   if (!attempt.sent()) return entry.defer(known, attempt);
   ++use_.journal.counters.expiries;

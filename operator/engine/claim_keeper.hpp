@@ -34,7 +34,7 @@ class ClaimKeeper {
  private:
   void look_at(Entry& entry, core::KnownClaim& known, kube::Now now);
   void remove_used(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void end(Entry& entry, core::KnownClaim& known, const core::Ending& ending, kube::Now now);
+  void end(Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, kube::Now now);
 
   Uses use_;
 };

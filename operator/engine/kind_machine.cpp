@@ -24,8 +24,8 @@ std::uint64_t rv_of(const kube::ViewEvent& event) {
 
 std::uint64_t count_unattended(const core::ClaimIndex& claims) {
   const auto is_unattended = [](const core::KnownClaim* known) {
-    return core::holds(known->claim.status.phase) && !known->notes.reach.trouble.empty() &&
-           core::lifetime_of(known->claim, core::ClaimLifetime::unsaid) == core::ClaimLifetime::until_released;
+    return core::holds(known->claim.status.phase) && !known->notes.liveness.problem.empty() &&
+           core::lifetime_of(known->claim, core::ClaimLifetime::unspecified) == core::ClaimLifetime::until_released;
   };
   return static_cast<std::uint64_t>(std::ranges::count_if(claims.open_claims(), is_unattended));
 }
@@ -103,7 +103,7 @@ void KindMachine::Impl::note(const core::ClaimView::Change& change, kube::Now no
     auto& notes = change.applied->notes;
     const bool is_new = notes.stamp.empty();
     if (is_new) notes.first_seen = now.mono;
-    if (core::was_granted_since(notes.stamp, *claim)) notes.reach.known = true;  // its Pod was running a moment ago
+    if (core::was_granted_since(notes.stamp, *claim)) notes.liveness.known = true;  // its Pod was running a moment ago
     if (core::restarts_clock(notes.stamp, *claim, notes.seen.revoking)) {
       notes.stamp = core::clock_stamp(*claim);
       notes.seen.stamp = now.mono;
@@ -185,7 +185,7 @@ void KindMachine::Impl::lead(bool leading, kube::Now now) {
     if (!begins) continue;
     known.stall.stop();
     status_.forget_refusal(known);
-    for (auto* claim : claims_.of(name)) claim->notes.reach.forget_result();
+    for (auto* claim : claims_.of(name)) claim->notes.liveness.forget_result();
   }
 }
 
@@ -357,9 +357,9 @@ core::ObservedView::Settings KindMachine::Impl::observed_settings() const {
   core::ObservedView::Settings view;
   view.watches = settings_.watches;
   view.last_states = kind_.min_host_minor >= 1;
-  view.rule_place = settings_.rule_place;
-  view.reach.shared = &shared_;
-  view.reach.cluster_types = settings_.cluster_types;
+  view.rbac_hint = settings_.rbac_hint;
+  view.scope.shared = &shared_;
+  view.scope.cluster_types = settings_.cluster_types;
   view.kinds = settings_.kinds;
   return view;
 }

@@ -22,7 +22,7 @@ void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::stri
   const bool in_vain = outcome != WriteOutcome::stored && outcome != WriteOutcome::conflict;
   notes.busy = notes.ending = false;
   notes.last_write.refused = outcome == WriteOutcome::refused;
-  notes.last_write.trouble = in_vain ? words : std::string{};
+  notes.last_write.error = in_vain ? words : std::string{};
   notes.last_write.conflict_rv.clear();
   if (outcome == WriteOutcome::stored) notes.last_write.retry = {};
   if (outcome != WriteOutcome::stored) notes.participant.explained = false;
@@ -89,7 +89,7 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& about, const Result
   auto* known = claims.known(about.claim_key, about.claim_uid);
   if (known != nullptr) {
     note_outcome(known->notes, outcome, object ? std::string{} : object.error().detail);
-    of.had_write_in_vain = of.had_write_in_vain || known->notes.last_write.in_vain();
+    of.had_write_in_vain = of.had_write_in_vain || known->notes.last_write.fails_persistently();
     of.due.add(*known, now.mono);
   }
   switch (outcome) {
@@ -130,7 +130,7 @@ std::set<kube::NamespacedName> KindMachine::Impl::unwritable(kube::MonoTime now)
   if (!leading_) return names;
   // For claims that are only counted, `last_write` also tells of reads. The condition Ready reports those.
   const auto is_refused = [this](const core::KnownClaim* known) {
-    return kind_.mode == core::Mode::granted && known->notes.last_write.in_vain();
+    return kind_.mode == core::Mode::granted && known->notes.last_write.fails_persistently();
   };
   for (const auto& [name, known] : primitives_.entries()) {
     if (!missing_right_for(known).empty() || reader_.keeps_failing(known, now) || known.stall.has_fired() ||

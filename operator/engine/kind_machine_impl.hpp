@@ -67,7 +67,7 @@ class KindMachine::Impl {
   bool leading_ = false;
   kube::MonoTime led_since_{};  // when this process last became the leader
   Withholding withholding_{settings_.withhold_grants};
-  Journal journal_{kind_.word()};
+  Journal journal_{kind_.display_name()};
   Statistics statistics_{kind_, settings_.metrics_objects};
   Recorder recorder_{kind_, settings_.keeps_history};
 

@@ -78,27 +78,27 @@ void PodChecker::on_pod_answer(const SentPodQuestion& about, const Result<kube::
 
 /// Returns how often to look at the Pod and the node of a holder with lifetime Pod, whose claim nobody renews.
 kube::Duration PodChecker::holder_interval(const Entry& entry, const core::Claim& claim) const {
-  return core::asked_ttl(claim, entry.primitive ? entry.primitive->ttl : 0, use_.settings.default_ttl);
+  return core::requested_ttl(claim, entry.primitive ? entry.primitive->ttl : 0, use_.settings.default_ttl);
 }
 
 void PodChecker::look_at_holder(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
-  auto& reach = known.notes.reach;
-  if (reach.asking) return;
+  auto& liveness = known.notes.liveness;
+  if (liveness.in_flight) return;
   if (!kube::is_dns_subdomain(claim.spec.pod_name)) {
-    reach.known = true;  // no Pod can have this name, so there is nothing to read
+    liveness.known = true;  // no Pod can have this name, so there is nothing to read
     return;
   }
-  if (!reach.look_at) reach.look_at = now.mono + holder_interval(entry, claim);
-  if (now.mono < *reach.look_at) return entry.due.add(known, *reach.look_at);
+  if (!liveness.next_poll) liveness.next_poll = now.mono + holder_interval(entry, claim);
+  if (now.mono < *liveness.next_poll) return entry.due.add(known, *liveness.next_poll);
   const auto attempt = use_.outbox.try_send(Urgency::tidy, [&]() -> Outbox::Draft {
-    const auto& name = reach.node_is_next ? reach.node : claim.spec.pod_name;
-    return {SentHolderQuestion{claim.metadata.key, claim.metadata.uid, name, reach.node_is_next},
-            reach.node_is_next ? kube::get({"", "v1", "nodes"}, {"", reach.node})
-                               : kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
+    const auto& name = liveness.node_is_next ? liveness.node : claim.spec.pod_name;
+    return {SentHolderQuestion{claim.metadata.key, claim.metadata.uid, name, liveness.node_is_next},
+            liveness.node_is_next ? kube::get({"", "v1", "nodes"}, {"", liveness.node})
+                                  : kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
   if (!attempt.sent()) return entry.defer(known, attempt);
-  reach.asking = true;
+  liveness.in_flight = true;
 }
 
 /// Notes whether the controller that keeps this claim still renews it. Only people can do something if it does not.
@@ -106,7 +106,7 @@ void PodChecker::look_at_controller(Entry& entry, core::KnownClaim& known, kube:
   const auto silent_at = known.notes.seen.stamp + core::controller_silence;
   if (now.mono < silent_at) entry.due.add(known, silent_at);
   const std::string trouble = now.mono < silent_at ? "" : "was not renewed by the controller that keeps it";
-  if (std::exchange(known.notes.reach.trouble, trouble) != trouble) use_.claims.open(known);
+  if (std::exchange(known.notes.liveness.problem, trouble) != trouble) use_.claims.open(known);
 }
 
 /// If the server does not answer, the last result stays until the next look, and a new leader still has none. If the
@@ -114,26 +114,26 @@ void PodChecker::look_at_controller(Entry& entry, core::KnownClaim& known, kube:
 /// If the Pod is gone, its watch says so.
 void PodChecker::on_holder_answer(Entry& entry, core::KnownClaim& known, const SentHolderQuestion& about,
                                   const Result<kube::Response>& answer, kube::Now now) {
-  auto& reach = known.notes.reach;
-  reach.asking = reach.node_is_next = false;
+  auto& liveness = known.notes.liveness;
+  liveness.in_flight = liveness.node_is_next = false;
   const auto interval = holder_interval(entry, known.claim);
   const auto object = kube::parse_response(answer, "get " + about.name);
   const bool gone = !object && object.error().code == Errc::not_found;
   const bool forbidden = !object && object.error().code == Errc::forbidden;
-  std::string trouble = object || gone ? std::string{} : reach.trouble;
+  std::string trouble = object || gone ? std::string{} : liveness.problem;
   if (object && about.is_node) {
     if (core::is_unreachable(*object)) trouble = "its node is unreachable";
   } else if (object && kube::text_at(*object, "metadata.uid") == known.claim.spec.pod_uid) {
-    reach.node = kube::text_at(*object, "spec.nodeName");
+    liveness.node = kube::text_at(*object, "spec.nodeName");
     trouble = core::why_overdue(*object, interval, now.server);
-    reach.node_is_next = trouble.empty() && !reach.node.empty();
+    liveness.node_is_next = trouble.empty() && !liveness.node.empty();
   }
   if (!object) use_.journal.log(Journal::Level::debug, object.error().detail);
-  reach.look_at = reach.node_is_next ? now.mono : now.mono + interval;
-  entry.due.add(known, *reach.look_at);
-  if (reach.node_is_next || !(object || gone || forbidden)) return;
-  const bool is_first = !std::exchange(reach.known, true);
-  const bool has_changed = std::exchange(reach.trouble, trouble) != trouble;
+  liveness.next_poll = liveness.node_is_next ? now.mono : now.mono + interval;
+  entry.due.add(known, *liveness.next_poll);
+  if (liveness.node_is_next || !(object || gone || forbidden)) return;
+  const bool is_first = !std::exchange(liveness.known, true);
+  const bool has_changed = std::exchange(liveness.problem, trouble) != trouble;
   if (has_changed) use_.claims.open(known);
   // The condition of a former leader may have waited for this look.
   const bool ends_wait = is_first && entry.primitive && core::says_true(*entry.primitive, core::holder_unreachable);

@@ -75,10 +75,10 @@ void HistoryLog::keep(HistoryEntry entry) {
 
 void HistoryLog::write(std::string& out, const HistoryEntry& entry, bool repeated, kube::WallTime now) {
   std::string members;
-  core::append_members(members, {.kind = kind_});
+  core::append_fields(members, {.kind = kind_});
   members += entry.members;
   const std::int64_t seq = recording_.empty() ? 0 : ++seq_;
-  core::append_members(members, {.at = entry.at, .recording = recording_, .seq = seq, .repeated = repeated});
+  core::append_fields(members, {.at = entry.at, .recording = recording_, .seq = seq, .repeated = repeated});
   out += core::history_text(entry.event, members, now);
 }
 
@@ -96,7 +96,7 @@ void HistoryLog::begin_recording(std::string& out, kube::WallTime now) {
 void HistoryLog::end_recording(std::string& out, const char* reason, kube::WallTime at, kube::WallTime now) {
   if (recording_.empty()) return;
   HistoryEntry last{core::HistoryEvent::stopped, at, {}};
-  core::append_members(last.members, {.reason = reason});
+  core::append_fields(last.members, {.reason = reason});
   write(out, last, false, now);
   recording_.clear();
 }

@@ -13,10 +13,10 @@ void Recorder::put(const core::Claim& claim, kube::WallTime now) {
   const auto [at, is_new] = claims_.try_emplace(claim.metadata.uid);
   Followed& known = at->second;
   if (is_new) {
-    core::append_members(known.members, core::identity_line(claim, kind_));
+    core::append_fields(known.members, core::identity_line(claim, kind_));
     known.members.shrink_to_fit();
     known.units = claim.spec.units;
-    known.requested = kube::WallTime{kube::Duration{claim.spec.asked_at}};
+    known.requested = kube::WallTime{kube::Duration{claim.spec.requested_at}};
   }
   const core::Phase phase = claim.status.phase;
   if (known.stage == Stage::ended || phase == core::Phase::pending) return;
@@ -63,7 +63,7 @@ void Recorder::take_grant(Followed& known, const core::Claim& claim) const {
   core::add_terms(terms, claim, kind_);
   known.units = terms.units;
   known.granted = terms.granted_at;
-  core::append_members(known.members, {.item = std::move(terms.item), .token = terms.token});
+  core::append_fields(known.members, {.item = std::move(terms.item), .token = terms.token});
 }
 
 void Recorder::add(HistoryEvent event, const Followed& known, core::HistoryLine rest, kube::WallTime at) {
@@ -72,7 +72,7 @@ void Recorder::add(HistoryEvent event, const Followed& known, core::HistoryLine 
   rest.requested_at = known.requested;
   rest.granted_at = known.granted;
   std::string members = known.members;
-  core::append_members(members, rest);
+  core::append_fields(members, rest);
   core::append_durations(members, rest, at, event == HistoryEvent::ended);
   entries_.push_back({event, at, std::move(members)});
 }
@@ -107,7 +107,7 @@ void Recorder::put_primitive(const nlohmann::json& object, kube::WallTime now) {
   const std::string& uid = kube::text_at(object, "metadata.uid");
   Awaited& known = primitives_[uid];
   known.is_listed = true;
-  if (core::has_former_phase(object, kind_.wait)) return;
+  if (core::has_stale_phase(object, kind_.wait)) return;
   const core::WaitVerdict verdict = core::wait_verdict(object, kind_.wait, std::nullopt);
   const bool has_rounds = core::has_rounds(object, kind_.wait);
   const auto round = has_rounds ? kube::integer_at(object, "status." + kind_.wait.served_round_field).value_or(0) : 0;
@@ -116,14 +116,14 @@ void Recorder::put_primitive(const nlohmann::json& object, kube::WallTime now) {
   const auto note = [&](HistoryEvent event, const std::string& detail, std::int64_t of_round) {
     const auto name = kube::text_at(object, "metadata.namespace") + "/" + kube::text_at(object, "metadata.name");
     entries_.push_back({event, now, {}});
-    core::append_members(entries_.back().members, {.object = name, .uid = uid, .detail = detail, .round = of_round});
+    core::append_fields(entries_.back().members, {.object = name, .uid = uid, .detail = detail, .round = of_round});
   };
   if (round > before.round) note(HistoryEvent::opened, {}, round);
   if (verdict.kind == before.verdict) return;
-  if (verdict.kind == Verdict::failed) return note(HistoryEvent::failed, verdict.words, 0);
+  if (verdict.kind == Verdict::failed) return note(HistoryEvent::failed, verdict.message, 0);
   // The phase of an object with rounds is about the present round, and ends no wait.
   if (!has_rounds)
-    note(verdict.kind == Verdict::served ? HistoryEvent::opened : HistoryEvent::closed, verdict.words, 0);
+    note(verdict.kind == Verdict::served ? HistoryEvent::opened : HistoryEvent::closed, verdict.message, 0);
 }
 
 }  // namespace konductor::engine

@@ -18,7 +18,7 @@ namespace konductor::engine {
 struct HistoryEntry {
   core::HistoryEvent event = core::HistoryEvent::unknown;
   kube::WallTime at{};
-  std::string members;  // as core::append_members() writes them
+  std::string members;  // as core::append_fields() writes them
 };
 
 /// Finds the grants, ends and openings in the changes of a kind's claims and objects. It notes what the API server has

@@ -51,7 +51,7 @@ void Binder::bind(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto& uid = entry.primitive->uid;
   if (may_bind(known.claim, use_.reader.confirmed(entry))) {
     const auto write = [&]() -> Outbox::ClaimWrite {
-      const core::Ending waits = core::waiting_of(nullptr);
+      const core::PhaseChange waits = core::waiting_of(nullptr);
       return {core::acknowledge(use_.kind, known.claim, waits.reason, waits.message, uid, now.server)};
     };
     entry.postpone(known, use_.outbox.try_write(known, Urgency::grant, write, now.mono));

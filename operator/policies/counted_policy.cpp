@@ -88,7 +88,7 @@ void CountedPolicy::record_primitive_on(Entry& entry, core::KnownClaim& known, k
 }
 
 void CountedPolicy::deny_as_too_old(Entry& entry, core::KnownClaim& known, kube::Now now) {
-  const core::Ending older{
+  const core::PhaseChange older{
       core::Phase::denied, "Older",
       fmt::format("this claim is older than {} {}, and may be meant for a deleted one of that name: "
                   "delete the claim and create it again",
@@ -119,7 +119,7 @@ kube::WallTime CountedPolicy::decision_time(const Entry& entry, kube::Now now) c
   for (const auto& key : unrecorded_[entry]) {
     const auto* known = use_.claims.known(key);
     if (known == nullptr || now.mono >= known->notes.first_seen + longest_record) continue;
-    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.asked_at - 1}});
+    time = std::min(time, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
   }
   return core::plan_time(*entry.primitive, time);
 }

@@ -118,7 +118,7 @@ Result<core::Decision> GrantedPolicy::ask_plugin(const Entry& entry, const core:
   const auto& primitive = *entry.primitive;
   const auto is_for = [&](const core::Claim& claim) { return may_serve(primitive, claim); };
   Decider::Scope scope{ledger, is_for, use_.withholding.is_active(now.mono)};
-  scope.kept = deleted_holders(use_.claims, entry, ledger);
+  scope.held_without_claim = deleted_holders(use_.claims, entry, ledger);
   return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, scope, now);
 }
 
@@ -212,7 +212,7 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
 /// Returns whether more grants should wait. Each batch of grants costs a write, so small batches are expensive. If the
 /// ledger is more than half full, answers to published grants will soon make room for a larger batch.
 bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const {
-  const auto room = core::room_in(ledger, use_.settings.batch);
+  const auto room = core::free_slots_in(ledger, use_.settings.batch);
   if (room == 0) return !use_.withholding.is_active(now.mono);
   if (room >= use_.settings.batch / 2) return false;
   return std::ranges::any_of(ledger.pending, [this](const core::PendingGrant& grant) {
@@ -258,7 +258,7 @@ void GrantedPolicy::show_holders(const Entry& entry, const core::Ledger& ledger,
     shown.holders.push_back({name, "Pods whose claims were deleted", units, {}});
   const auto first = core::first_holders(use_.kind, claims.holders(), ledger, use_.reader.ledger_view(entry));
   shown.holders.insert(shown.holders.end(), first.begin(), first.end());
-  if (shown.holders.size() > core::most_holder_lines) shown.holders.resize(core::most_holder_lines);
+  if (shown.holders.size() > core::max_holder_lines) shown.holders.resize(core::max_holder_lines);
   use_.expired.show(*entry.primitive, shown);
   // A former leader may have written the condition HolderUnreachable. It is taken back only after all holders were
   // looked at.
@@ -340,8 +340,8 @@ void GrantedPolicy::conclude(Entry& entry, const core::Decision& decision, kube:
       finish(entry, *known, "the outcome is recorded", now);
       continue;
     }
-    const core::Ending done{core::Phase::denied, core::done_already,
-                            verdict.message.empty() ? "the work is done already" : verdict.message};
+    const core::PhaseChange done{core::Phase::denied, core::done_already,
+                                 verdict.message.empty() ? "the work is done already" : verdict.message};
     entry.postpone(*known, use_.writer.end(entry, *known, done, Urgency::end, now));
   }
 }
@@ -355,12 +355,12 @@ bool GrantedPolicy::is_confirmed(Entry& entry, const core::Claim& claim, kube::N
 }
 
 void GrantedPolicy::finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now) {
-  const core::Ending ending{core::Phase::finished, known.claim.spec.outcome, message};
+  const core::PhaseChange ending{core::Phase::finished, known.claim.spec.outcome, message};
   entry.postpone(known, use_.writer.end(entry, known, ending, Urgency::grant, now));
 }
 
 /// Writes on a claim why it waits, but only after it has waited for a moment: most claims are granted sooner.
-void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits,
+void GrantedPolicy::explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& waits,
                                  const std::string& primitive_uid, kube::Now now) {
   const core::Claim& claim = known.claim;
   if (shows_reason(claim, waits.reason, waits.message)) return;

@@ -64,8 +64,8 @@ class GrantedPolicy final : public ServingPolicy {
   void conclude(Entry& entry, const core::Decision& decision, kube::Now now);
   bool is_confirmed(Entry& entry, const core::Claim& claim, kube::Now now);
   void finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now);
-  void explain_wait(Entry& entry, core::KnownClaim& known, const core::Ending& waits, const std::string& primitive_uid,
-                    kube::Now now);
+  void explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& waits,
+                    const std::string& primitive_uid, kube::Now now);
   void ask_back(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   // In granted_policy_undecided.cpp.
   void answer_orphans(Entry& entry, kube::Now now);

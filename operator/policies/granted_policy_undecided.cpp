@@ -14,8 +14,8 @@ void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
   if (now.mono < entry.rest_until()) return entry.wake_by(entry.rest_until());
   entry.rest(use_.claims.of(entry.name).size(), now.mono);
   const auto& names = use_.kind.names;
-  const core::Ending waits{core::Phase::pending, names.kind + core::not_found_suffix,
-                           "there is no " + names.singular + " " + kube::to_string(entry.name)};
+  const core::PhaseChange waits{core::Phase::pending, names.kind + core::not_found_suffix,
+                                "there is no " + names.singular + " " + kube::to_string(entry.name)};
   for (auto* known : use_.claims.of(entry.name)) {
     const core::Claim& claim = known->claim;
     if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim, now))
@@ -32,7 +32,7 @@ void GrantedPolicy::answer_orphans(Entry& entry, kube::Now now) {
     } else if (claim.spec.wait) {
       explain_wait(entry, *known, waits, {}, now);
     } else {
-      const core::Ending denial{core::Phase::denied, waits.reason, waits.message};
+      const core::PhaseChange denial{core::Phase::denied, waits.reason, waits.message};
       entry.postpone(*known, use_.writer.end(entry, *known, denial, Urgency::tidy, now));
     }
   }
@@ -53,7 +53,7 @@ bool GrantedPolicy::answer_unknown_fields(Entry& entry, const core::Ledger& ledg
     if (known.claim.spec.wait)
       return explain_wait(entry, known, {core::Phase::pending, core::unknown_field, message}, entry.primitive->uid,
                           now);
-    const core::Ending denial{core::Phase::denied, core::unknown_field, message};
+    const core::PhaseChange denial{core::Phase::denied, core::unknown_field, message};
     entry.postpone(known, use_.writer.deny(entry, known, denial, Urgency::end, now));
   };
   const auto findings = use_.decider.check_fields(entry, &ledger, std::ref(role_of), now);

@@ -208,7 +208,7 @@ void ParticipantFinder::on_answer(const SentParticipantQuestion& about, const Re
     if (error.code == Errc::forbidden) {
       use_.journal.log(Journal::Level::warning, error.detail);
     } else {
-      known->notes.last_write.trouble = error.detail;
+      known->notes.last_write.error = error.detail;
       use_.back_off.after(known->notes.last_write.retry, error, now);
     }
   }
@@ -251,7 +251,7 @@ void ParticipantFinder::learn_from_job(const Entry& entry, core::KnownClaim& kno
 
 std::string ParticipantFinder::why_unresolved(const core::KnownClaim& known) const {
   const auto& search = known.notes.participant;
-  if (known.notes.last_write.in_vain()) return known.notes.last_write.trouble;
+  if (known.notes.last_write.fails_persistently()) return known.notes.last_write.error;
   if (!search.gone.empty()) return search.gone;
   const auto& reason = search.reason.empty() ? known.claim.status.participant_reason : search.reason;
   if (reason == pod_lost)
@@ -284,7 +284,7 @@ std::optional<core::PlanCondition> ParticipantFinder::why_not_counted(const Entr
   for (const auto* known : claims) {
     const auto unwritable = use_.outbox.writes_refused().words(known->claim.metadata.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
-    if (!explained && !known->notes.last_write.in_vain() && unwritable.empty()) continue;
+    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;
     if (is_lost(*known)) ++gone;
     if (unknown++ == 0)
       example = known->claim.metadata.key + ": " + (unwritable.empty() ? why_unresolved(*known) : unwritable);
@@ -308,7 +308,7 @@ kube::WallTime ParticipantFinder::decision_time(const Entry& entry, kube::Now no
   for (const auto* known : unresolved(entry)) {
     const auto since = std::max(known->notes.first_seen, use_.led_since);
     if (is_lost(*known) || now.mono >= since + patience) continue;
-    present = std::min(present, kube::WallTime{kube::Duration{known->claim.spec.asked_at - 1}});
+    present = std::min(present, kube::WallTime{kube::Duration{known->claim.spec.requested_at - 1}});
   }
   return core::plan_time(*entry.primitive, present);
 }

@@ -12,7 +12,7 @@ constexpr std::size_t max_namespaces = 1000;
 /// Returns an Event for a Pod that has lost its place but still runs. It warns people that another holder may work at
 /// the same time.
 core::Announcement about_working_pod(const core::KindDeclaration& kind, const core::Claim& claim,
-                                     const core::Ending& ending) {
+                                     const core::PhaseChange& ending) {
   const auto name = claim.crosses_namespaces() ? kube::to_string(claim.spec.primitive) : claim.spec.primitive.name;
   std::string message =
       fmt::format("the Pod is still running, but its {} of {} {} has expired: {} was {}", kind.claim.singular,
@@ -34,7 +34,8 @@ core::EventSubject subject_of(const core::KindDeclaration& kind, const core::Cla
 }
 
 std::vector<core::Announcement> about_end(const core::KindDeclaration& kind, const core::Primitive* primitive,
-                                          const core::Claim& claim, const core::Ending& ending, core::PodState pod) {
+                                          const core::Claim& claim, const core::PhaseChange& ending,
+                                          core::PodState pod) {
   const bool is_done =
       ending.phase == core::Phase::finished || (kind.holders_report && ending.reason == core::done_already);
   if (ending.reason == core::not_now || is_done) return {};

@@ -24,7 +24,7 @@ namespace konductor::engine {
 /// because it was not its turn gets none: its condition says so. `primitive` is null if it does not exist.
 [[nodiscard]] std::vector<core::Announcement> about_end(const core::KindDeclaration& kind,
                                                         const core::Primitive* primitive, const core::Claim& claim,
-                                                        const core::Ending& ending, core::PodState pod);
+                                                        const core::PhaseChange& ending, core::PodState pod);
 
 /// Writes Events, but drops them if there are too many or there is no room for a request. Events are only for people:
 /// if thousands of claims change at once, they must not cost thousands of additional writes.

@@ -10,8 +10,8 @@ core::GrantTerm ClaimTerms::term_of(const core::Claim& claim, const std::optiona
   // A primitive that does not serve the waiting claim must not show in its TTL: that would reveal that it exists.
   const bool is_known = primitive && (claim.status.phase != core::Phase::pending || lets_in(claim, &*primitive));
   const bool offered = kind_.offers_lifetime() && is_known;
-  const auto lifetime = core::lifetime_of(claim, offered ? primitive->lifetime : core::ClaimLifetime::unsaid);
-  if (lifetime != core::ClaimLifetime::ttl) return {lifetime, core::longest_ttl};
+  const auto lifetime = core::lifetime_of(claim, offered ? primitive->lifetime : core::ClaimLifetime::unspecified);
+  if (lifetime != core::ClaimLifetime::ttl) return {lifetime, core::max_ttl};
   return {lifetime, core::effective_ttl(claim, is_known ? primitive->ttl : 0, default_ttl_)};
 }
 

@@ -7,7 +7,7 @@
 
 namespace konductor::engine {
 
-Attempt ClaimWriter::end(const Entry& entry, core::KnownClaim& known, const core::Ending& ending, Urgency urgency,
+Attempt ClaimWriter::end(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
                          kube::Now now) {
   const core::Claim& claim = known.claim;
   const auto write = [&]() -> Outbox::ClaimWrite {
@@ -18,7 +18,7 @@ Attempt ClaimWriter::end(const Entry& entry, core::KnownClaim& known, const core
   return use_.outbox.try_write(known, urgency, write, now.mono);
 }
 
-Attempt ClaimWriter::deny(const Entry& entry, core::KnownClaim& known, const core::Ending& ending, Urgency urgency,
+Attempt ClaimWriter::deny(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
                           kube::Now now) {
   const auto attempt = end(entry, known, ending, urgency, now);
   if (attempt.sent()) ++use_.journal.counters.denials;
@@ -34,8 +34,8 @@ std::string ClaimWriter::why_unwritten(const core::KnownClaim& known) const {
   const auto forbidden = use_.outbox.writes_refused().words(known.claim.metadata.name.ns);
   if (!forbidden.empty()) return fmt::format("{}. Fix the cause of the refusal", forbidden);
   const auto& write = known.notes.last_write;
-  return write.in_vain() ? fmt::format("{}. Fix the cause of the refusal, or delete the claim", write.trouble)
-                         : std::string{};
+  return write.fails_persistently() ? fmt::format("{}. Fix the cause of the refusal, or delete the claim", write.error)
+                                    : std::string{};
 }
 
 }  // namespace konductor::engine

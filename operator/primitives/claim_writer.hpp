@@ -23,9 +23,11 @@ class ClaimWriter {
   explicit ClaimWriter(const Uses& uses) : use_(uses) {}
 
   /// Ends a claim: writes a terminal phase, and Events once that has succeeded.
-  Attempt end(const Entry& entry, core::KnownClaim& known, const core::Ending& ending, Urgency urgency, kube::Now now);
+  Attempt end(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
+              kube::Now now);
   /// Like end(), and counts the denial.
-  Attempt deny(const Entry& entry, core::KnownClaim& known, const core::Ending& ending, Urgency urgency, kube::Now now);
+  Attempt deny(const Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, Urgency urgency,
+               kube::Now now);
   /// Deletes a claim, or arranges another look at it.
   void remove(Entry& entry, core::KnownClaim& known, kube::Now now);
 

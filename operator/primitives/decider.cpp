@@ -72,7 +72,7 @@ UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* 
 Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entry, const Scope& scope,
                                           kube::Now now) const {
   const auto observed = use_.observed.shown_to(entry.name, time);
-  const auto room = scope.withholds_grants ? 0 : core::room_in(scope.ledger, use_.settings.batch);
+  const auto room = scope.withholds_grants ? 0 : core::free_slots_in(scope.ledger, use_.settings.batch);
   const bool takes_turns = entry.primitive->takes_turns && use_.kind.offers_fairness();
   const auto& by_age = use_.claims.of(entry.name);
   const auto by_turn = takes_turns ? core::in_turn(by_age, scope.ledger.served) : core::ClaimView::Ordered{};
@@ -86,7 +86,7 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
       .first_claims = use_.settings.first_claims,
       .now = time,
       .observed = observed,
-      .kept = scope.kept,
+      .held_without_claim = scope.held_without_claim,
       .may_be_served =
           [&](const core::KnownClaim& known) {
             return !known.is_ending() && scope.is_for(known.claim) && !use_.fields.hides(known.claim);
@@ -145,7 +145,7 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
 
 bool Decider::follow(Entry& entry, const core::Decision& decision, kube::Now now) {
   const auto& plan = decision.plan;
-  if (!follow_needs(entry, plan.needs, now)) return false;
+  if (!follow_needs(entry, plan.dependencies, now)) return false;
   states_[entry].counts = {decision.holding + decision.grants,
                            decision.waiting - std::min(decision.waiting, decision.grants)};
   if (const auto end = core::future_state_ends(*entry.primitive, now.server))
@@ -161,7 +161,7 @@ bool Decider::follow(Entry& entry, const core::Decision& decision, kube::Now now
   return true;
 }
 
-bool Decider::follow_needs(Entry& entry, const std::vector<core::Need>& needs, kube::Now now) {
+bool Decider::follow_needs(Entry& entry, const std::vector<core::Dependency>& needs, kube::Now now) {
   auto& observed = use_.observed;
   const bool changed = observed.want(entry.name, needs);
   entry.wake_by(observed.retry_evicted(entry.name, now.mono));
@@ -172,9 +172,9 @@ bool Decider::follow_needs(Entry& entry, const std::vector<core::Need>& needs, k
                      kube::to_string(entry.name) + ": asks to see more than it may: " + limit->message);
   auto& pending = states_[entry].needs;
   const auto next = pending.after_decision(changed, observed.is_unanswered(entry.name), now.mono);
-  if (next == core::PendingNeeds::Next::wait) entry.wake_by(pending.until());
-  if (next == core::PendingNeeds::Next::decide_again) entry.ask_for_turn();
-  return next == core::PendingNeeds::Next::carry_out;
+  if (next == core::PendingDependencies::Next::wait) entry.wake_by(pending.until());
+  if (next == core::PendingDependencies::Next::decide_again) entry.ask_for_turn();
+  return next == core::PendingDependencies::Next::carry_out;
 }
 
 void Decider::stop_observing(const Entry& entry) {
@@ -209,7 +209,7 @@ void Decider::observe_as_standby(const std::function<Result<core::Decision>(cons
     if (!entry.is_served()) return stop_observing(entry);
     const auto decision = preview(entry);
     note_decision(entry, decision, now.mono);
-    if (decision) observed.want(entry.name, decision->plan.needs);
+    if (decision) observed.want(entry.name, decision->plan.dependencies);
   });
 }
 

@@ -30,7 +30,7 @@ class Decider {
     const core::Ledger& ledger;
     std::function<bool(const core::Claim&)> is_for;  // whether this very primitive may serve the waiting claim
     bool withholds_grants = false;
-    std::map<std::string, std::int64_t> kept = {};  // see DecisionInput
+    std::map<std::string, std::int64_t> held_without_claim = {};  // see DecisionInput
   };
   /// The numbers of claims by the last decision.
   struct Counts {
@@ -93,7 +93,7 @@ class Decider {
     kube::Duration cost;
   };
   struct State {
-    core::PendingNeeds needs;
+    core::PendingDependencies needs;
     Counts counts;
     std::optional<Quarantine> quarantine;
     std::optional<Reservation> reservation;
@@ -109,7 +109,7 @@ class Decider {
   [[nodiscard]] kube::MonoTime rest_until(const Entry& entry) const;
   void note_decision(const Entry& entry, const Result<core::Decision>& decision, kube::MonoTime now);
   void stop_observing(const Entry& entry);
-  bool follow_needs(Entry& entry, const std::vector<core::Need>& needs, kube::Now now);
+  bool follow_needs(Entry& entry, const std::vector<core::Dependency>& needs, kube::Now now);
 
   Uses use_;
   PerPrimitive<State> states_;

@@ -16,7 +16,7 @@ std::pair<std::string, std::string> name_and_uid_of_pod(const core::Claim& claim
 
 void ExpiredHolders::look_at(Entry& entry, const core::Claim& claim, kube::MonoTime now) {
   const std::string& uid = claim.metadata.uid;
-  const auto lifetime = entry.primitive ? entry.primitive->lifetime : core::ClaimLifetime::unsaid;
+  const auto lifetime = entry.primitive ? entry.primitive->lifetime : core::ClaimLifetime::unspecified;
   if (!core::has_expired_by_default(claim, use_.kind, lifetime) || !use_.pods.is_shown(claim.spec.pod_uid) ||
       replaced_.contains(uid)) {
     drop(uid);
@@ -74,7 +74,8 @@ void ExpiredHolders::drop(const std::string& uid) {
 void ExpiredHolders::show(const core::Primitive& primitive, core::ShownStatus& shown) const {
   if (const auto pods = pods_.find(primitive.name); pods != pods_.end()) {
     std::vector<std::string> first;
-    for (auto pod = pods->second.begin(); pod != pods->second.end() && first.size() < core::most_expired_named; ++pod)
+    for (auto pod = pods->second.begin(); pod != pods->second.end() && first.size() < core::max_named_expired_holders;
+         ++pod)
       first.push_back(pod->first.first);
     shown.conditions.push_back({core::holder_expired, core::ConditionStatus::true_, "PodStillRunning",
                                 core::about_expired_holders(use_.kind, first, pods->second.size())});

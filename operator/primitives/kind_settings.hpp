@@ -22,7 +22,7 @@ struct KindSettings {
   std::uint32_t max_claims = 20000;      // most waiting claims that a primitive serves; a condition says if more wait
   std::uint32_t first_claims = 64;       // kinds with `sees_first` see so many waiting claims at first
   std::uint32_t watches = 1000;          // most watches of objects that decisions want to see
-  std::string rule_place;                // end of the message about a missing RBAC rule: where to add it
+  std::string rbac_hint;                 // end of the message about a missing RBAC rule: where to add it
   std::uint32_t metrics_objects = 1000;  // most objects with metrics of their own
   // The types whose objects say in spec.allowedNamespaces which other namespaces may see them. No decision sees
   // anything else in another namespace.

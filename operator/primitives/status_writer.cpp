@@ -106,7 +106,7 @@ void StatusWriter::refuse(Entry& entry, const core::Ledger* ledger, const Refusa
   content.shown.conditions.push_back({"Ready", core::ConditionStatus::false_, why.reason, why.message});
   core::explain_readiness(content.shown, use_.kind, primitive, nullptr);
   const auto differs = core::difference(primitive, content.shown, now.server);
-  if (!differs.urgent) return entry.stall.stop();
+  if (!differs.is_important) return entry.stall.stop();
   if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
   const auto& quiet_until = states_[entry].quiet_until;
@@ -158,12 +158,12 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   }
   if (!must && status.quiet_until && now.mono < *status.quiet_until) return entry.wake_by(*status.quiet_until);
   if (!status.unshown_since) status.unshown_since = now.mono;
-  const auto at = differs.urgent ? status.urgent.next(now.mono) : show_at(entry);
+  const auto at = differs.is_important ? status.urgent.next(now.mono) : show_at(entry);
   if (!must && now.mono < at) return entry.wake_by(at);
   if (!use_.outbox.has_room(Urgency::grant)) return entry.wait_for_room(Urgency::grant, use_.outbox.more_room_at());
   status.last = now.mono;
   status.unshown_since.reset();
-  if (!must && differs.urgent) status.urgent.reserve(now.mono);
+  if (!must && differs.is_important) status.urgent.reserve(now.mono);
   if (std::exchange(status.news, entry.news()) != entry.news()) status.endless.end();
   const bool changes = content.state || !differs.empty();
   if (changes && content.grants == 0 && status.endless.add(primitive.resource_version, now.mono)) {

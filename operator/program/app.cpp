@@ -150,7 +150,7 @@ class App final : public core::ControllerProcess {
     settings.metrics_objects = options_.metrics_objects;
     settings.keeps_history = spdlog::should_log(spdlog::level::info);
     settings.cluster_types = options_.cluster_types;
-    settings.rule_place =
+    settings.rbac_hint =
         std::string("; an administrator adds it in a ClusterRole with the label ") + core::observer_label + "=true";
     // Each watch needs a connection. Half of the process's open files stay free for everything else.
     auto kinds = registry_.kinds();
@@ -210,7 +210,7 @@ class App final : public core::ControllerProcess {
     for (const auto& problem : connection_problems()) why += problem + "\n";
     if (!pods_trouble_.why().empty()) why += "pods: " + pods_trouble_.why() + "\n";
     for (const auto& runner : runners_) {
-      const auto name = runner->machine().kind().word();
+      const auto name = runner->machine().kind().display_name();
       const auto problem = runner->problem();
       if (!problem.empty()) {
         why += name + ": " + problem + "\n";

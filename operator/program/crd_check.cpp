@@ -40,9 +40,9 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   std::string problem;
   std::string newer;
   core::KindSchemas schemas;
-  for (const auto place : {core::Place::primitive, core::Place::claim}) {
-    if (place == core::Place::claim && kind_.mode == core::Mode::observed) continue;
-    const auto name = core::crd_name(place == core::Place::primitive ? kind_.names : kind_.claim, kind_.group);
+  for (const auto place : {core::ResourceRole::primitive, core::ResourceRole::claim}) {
+    if (place == core::ResourceRole::claim && kind_.mode == core::Mode::observed) continue;
+    const auto name = core::crd_name(place == core::ResourceRole::primitive ? kind_.names : kind_.claim, kind_.group);
     const auto request = kube::get(core::crd_resource(), kube::NamespacedName{"", name});
     const auto answer = co_await client_.send(request, crd_deadline);
     const auto crd = kube::parse_response(answer, "get the CRD " + name);
@@ -54,11 +54,11 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
     problem = core::why_not_served(*crd, kind_, place);
     if (!problem.empty()) break;
     if (newer.empty()) newer = core::what_is_newer(*crd, kind_, place);
-    (place == core::Place::claim ? schemas.claim : schemas.primitive) = core::spec_schemas(*crd, kind_, place);
+    (place == core::ResourceRole::claim ? schemas.claim : schemas.primitive) = core::spec_schemas(*crd, kind_, place);
   }
   const std::string& line = problem.empty() ? newer : problem;
   if (std::exchange(logged_, line) != line && !line.empty())
-    spdlog::log(problem.empty() ? spdlog::level::warn : spdlog::level::err, "{}: {}", kind_.word(), line);
+    spdlog::log(problem.empty() ? spdlog::level::warn : spdlog::level::err, "{}: {}", kind_.display_name(), line);
   if (!problem_.empty()) problem_ = problem;
   if (!problem.empty()) co_return std::nullopt;
   co_return schemas;

@@ -47,7 +47,7 @@ std::string manifests(std::span<const core::KindDeclaration> kinds) {
   auto objects = objects_of_kinds(kinds);
   core::append_objects(objects, core::shared_roles());
   objects.push_back(jobs::jobs_installed_role());
-  core::append_objects(objects, core::standing_guards());
+  core::append_objects(objects, core::mandatory_guards());
   core::append_objects(objects, jobs::job_hints(kinds));
   core::append_objects(objects, jobs::pod_hints(kinds));
   core::append_objects(objects, jobs::template_hints(kinds));

@@ -49,8 +49,9 @@ void check_fields(const json& object, const core::KindDeclaration& kind, const c
 
 void check_claim(const core::Claim& claim) {
   expect(!claim.metadata.name.name.empty() && !claim.spec.primitive.name.empty(), "a claim has a name and a primitive");
-  expect(claim.spec.asked_at >= claim.metadata.created && claim.spec.asked_at - claim.metadata.created < 1'000'000,
-         "a claim can't move out of its own second");
+  expect(
+      claim.spec.requested_at >= claim.metadata.created && claim.spec.requested_at - claim.metadata.created < 1'000'000,
+      "a claim can't move out of its own second");
   expect(claim.spec.ttl >= 0 && claim.status.granted_ttl >= 0 && claim.status.grace.value_or(0) >= 0,
          "no time is negative");
   expect(core::holds(claim.status.phase) || claim.status.held_units == 0, "who does not hold, holds no units");

@@ -23,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   kind.names.plural = lines.next();
   kind.names.singular = lines.next();
   kind.claim_fields = {{std::string(lines.next()), core::ValueType::string}};
-  kind.rules.push_back({core::Place::primitive, std::string(lines.next()), "must hold"});
+  kind.rules.push_back({core::ResourceRole::primitive, std::string(lines.next()), "must hold"});
   kind.columns.front().json_path = lines.next();
   kind.commands.front().verb = lines.next();
   kind.commands.front().flags.front().name = lines.next();
@@ -37,9 +37,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto primitive = core::primitive_crd(kind);
   const auto claim = core::claim_crd(kind);
   // As a server serves it, and as one that has lost a part.
-  expect(core::why_not_served(primitive, kind, core::Place::primitive).empty(), "its own CRD can be served");
-  expect(core::why_not_served(claim, kind, core::Place::claim).empty(), "and that of its claims");
-  expect(!core::why_not_served(nlohmann::json::object(), kind, core::Place::primitive).empty(), "an empty one can't");
+  expect(core::why_not_served(primitive, kind, core::ResourceRole::primitive).empty(), "its own CRD can be served");
+  expect(core::why_not_served(claim, kind, core::ResourceRole::claim).empty(), "and that of its claims");
+  expect(!core::why_not_served(nlohmann::json::object(), kind, core::ResourceRole::primitive).empty(),
+         "an empty one can't");
   expect(!engine::manifests({&kind, 1}).empty(), "there are manifests");
   return 0;
 }

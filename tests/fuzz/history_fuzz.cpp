@@ -50,7 +50,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
          "the size of the pieces changes nothing");
 
   std::string members;
-  core::append_members(members, {.at = now, .holder = text});
+  core::append_fields(members, {.at = now, .holder = text});
   const std::string line = core::history_text(core::HistoryEvent::granted, members, now);
   expect(std::all_of(line.begin(), line.end() - 1, [](char c) { return c >= ' ' && c <= '~'; }),
          "a line is printable ASCII");

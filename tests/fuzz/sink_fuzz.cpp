@@ -89,7 +89,8 @@ void check_plan(const core::Plan& plan, const core::Observation& observation) {
     expect(kube::is_reason_name(condition.type) && types.insert(condition.type).second, "one condition of a type");
     check_words(condition.message, 1024);
   }
-  expect(plan.conditions.size() <= 64 && plan.needs.size() <= 128 && plan.events.size() <= 64, "lists are bounded");
+  expect(plan.conditions.size() <= 64 && plan.dependencies.size() <= 128 && plan.events.size() <= 64,
+         "lists are bounded");
   expect(!plan.look_again_at || *plan.look_again_at > 0, "a time is one");
 }
 

@@ -98,7 +98,7 @@ Result<core::Plan> count_persons(const core::Observation& seen) {
 core::KindDeclaration counting_widgets() {
   auto kind = widgets();
   kind.mode = core::Mode::counted;
-  kind.claim_lifetime = core::Lifetime::with_primitive;
+  kind.claim_owner = core::ClaimOwner::primitive;
   kind.participant_field = "person";
   kind.decide = count_persons;
   return kind;

@@ -41,7 +41,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
   for (const core::KindDeclaration& kind : cluster.inventory.catalogue().kinds) {
     const auto* listing = cluster.inventory.listing_of(Source::Of::primitives, kind.primitive_resource(), ref.ns);
     if (near.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
-      near = kind.word() + " " + ref.name;
+      near = kind.display_name() + " " + ref.name;
   }
   const std::string where = others.refusal ? ": its type is not installed" : " in namespace " + kube::one_line(ref.ns);
   std::string message = subject_in(cluster.inventory.home(), node) + " does not exist" + where;

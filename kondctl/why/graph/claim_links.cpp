@@ -107,7 +107,7 @@ LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, Nod
   } else {
     link.units = bounded(claim.spec.units);
     link.since = wall_time(claim.metadata.created);
-    link.is_plain = waits_for_its_turn(claim);
+    link.is_plain = is_only_queued(claim);
     const bool is_silent = !known.view.answered && graph.nodes[primitive].kind->mode == core::Mode::granted;
     link.message = is_silent ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
   }

@@ -31,7 +31,7 @@ std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot
   std::map<NodeId, std::set<NodeId>> pods;
   const auto add = [&](const Source& source, const kube::NamespacedName& name, const ClaimRecord& known) {
     const core::Claim& claim = known.view.claim;
-    if (!core::has_expired_by_default(claim, *source.kind, core::ClaimLifetime::unsaid)) return;
+    if (!core::has_expired_by_default(claim, *source.kind, core::ClaimLifetime::unspecified)) return;
     const ObjectRef ref{pod_type, name.ns, claim.spec.pod_name};
     const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
     if (pod == nullptr || pod->uid != claim.spec.pod_uid || pod->has_ended()) return;
@@ -60,7 +60,7 @@ std::optional<Cause> cause_of_expiry(const Graph& graph, const Snapshot& cluster
   }
   if (pods.empty()) return std::nullopt;
   std::vector<std::string> first;
-  for (auto pod = pods.begin(); pod != pods.end() && first.size() < core::most_expired_named; ++pod)
+  for (auto pod = pods.begin(); pod != pods.end() && first.size() < core::max_named_expired_holders; ++pod)
     first.push_back(graph.nodes[*pod].ref.ns + "/" + graph.nodes[*pod].ref.name);
   return Cause{core::holder_expired,
                graph.subject(id) + after_colon(core::about_expired_holders(*node.kind, first, pods.size())),

@@ -49,9 +49,10 @@ std::string failure_of(const json& workload, const jobs::Job& job) {
 }
 
 /// The graph asks the kind again, and then shows an error.
-std::vector<core::Dependency> stated_dependencies(const core::KindDeclaration& kind, const core::Primitive& primitive) {
+std::vector<core::DependencyStatus> stated_dependencies(const core::KindDeclaration& kind,
+                                                        const core::Primitive& primitive) {
   auto facts = core::describe(kind, primitive, {});
-  return facts ? std::move(facts->dependencies) : std::vector<core::Dependency>{};
+  return facts ? std::move(facts->dependencies) : std::vector<core::DependencyStatus>{};
 }
 
 void read_running_job(const json& job, WorkloadFacts& facts) {
@@ -91,7 +92,7 @@ std::int64_t pods_at(const json& object, std::string_view path, std::int64_t all
 std::string type_word(const std::string& kind, const std::string& group, const Catalogue& catalogue) {
   const std::string word = kube::in_lower_case(kind);
   const std::string full = group.empty() ? word : word + "." + group;
-  if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->word();
+  if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->display_name();
   if (const auto* type = jobs::type_called(full, catalogue.types)) return type->singular;
   const bool is_taken =
       kind_named(catalogue.kinds, word) != nullptr || jobs::type_called(word, catalogue.types) != nullptr;

@@ -25,7 +25,7 @@ struct Incarnation {
 
 struct PrimitiveFacts {
   core::Primitive primitive;
-  std::vector<core::Dependency> dependencies;
+  std::vector<core::DependencyStatus> dependencies;
 };
 
 struct ClaimRecord {

@@ -82,7 +82,7 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
   add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
   add_waits(graph, cluster, facts, firsts);
   for (const jobs::Need& need : facts.needs.all) {
-    const auto own = graph.ids.find(id_of({need.kind->word(), name.ns, need.primitive}));
+    const auto own = graph.ids.find(id_of({need.kind->display_name(), name.ns, need.primitive}));
     if (!need.is_own() || own == graph.ids.end()) continue;
     if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == failed_reason)
       cause->cures = {hint("Repeat the work that has failed. The Pod goes on by itself when that succeeds")};

@@ -103,7 +103,7 @@ void Inventory::follow_references(const Source& source, const Facts& facts) {
   }
   if (const auto* primitive = std::get_if<PrimitiveFacts>(&facts)) {
     if (core::may_be_held_elsewhere(primitive->primitive)) look_everywhere();
-    for (const core::Dependency& one : primitive->dependencies)
+    for (const core::DependencyStatus& one : primitive->dependencies)
       look_into(kind_named(catalogue_.kinds, type_word(one.type, one.group, catalogue_)), one.ns);
   }
 }

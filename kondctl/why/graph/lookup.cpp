@@ -44,7 +44,7 @@ Error no_such_type(const std::string& word, const Catalogue& catalogue) {
     return {Errc::bad_config, lack + ". " + missing_plugin_advice};
   std::vector<std::string> words = {pod_type, "deployment", "statefulset", "cronjob", holder_type};
   for (const auto& type : catalogue.types) words.push_back(type.singular);
-  for (const auto& kind : catalogue.kinds) words.insert(words.end(), {kind.word(), kind.claim.singular});
+  for (const auto& kind : catalogue.kinds) words.insert(words.end(), {kind.display_name(), kind.claim.singular});
   std::erase(words, "");
   const std::string near = did_you_mean(word, words);
   const std::string others =
@@ -55,7 +55,7 @@ Error no_such_type(const std::string& word, const Catalogue& catalogue) {
 /// Returns the listing that would have the object, or null if kondctl does not read its type.
 const Inventory::Listing* listing_for(const Question& question, const Inventory& inventory) {
   for (const auto& [source, listing] : inventory.listings()) {
-    const std::string type = source.of == Source::Of::primitives ? source.kind->word()
+    const std::string type = source.of == Source::Of::primitives ? source.kind->display_name()
                              : source.of == Source::Of::claims   ? source.kind->claim.singular
                              : source.type != nullptr            ? source.type->singular
                              : source.of == Source::Of::pods     ? pod_type

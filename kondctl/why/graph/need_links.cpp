@@ -18,7 +18,7 @@
 namespace konductor::kondctl {
 namespace {
 
-using Stage = core::Dependency::Progress;
+using Stage = core::DependencyStatus::Progress;
 using kube::text_at;
 using nlohmann::json;
 
@@ -53,7 +53,8 @@ std::optional<NodeId> node_for(Graph& graph, const Snapshot& cluster, const Obje
   return add_worker(graph, cluster, {ref, {}});
 }
 
-std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId primitive, const core::Dependency& need) {
+std::vector<NodeId> nodes_for(Graph& graph, const Snapshot& cluster, NodeId primitive,
+                              const core::DependencyStatus& need) {
   const ObjectRef ref{type_word(need.type, need.group, cluster.inventory.catalogue()),
                       need.ns.empty() ? graph.nodes[primitive].ref.ns : need.ns, need.name};
   // A selected object may be gone, and nobody has misspelled its name.
@@ -114,9 +115,9 @@ void note_missing(Graph& graph, NodeId id, const json& object) {
 }
 
 /// Offers the right only if one type can be meant: the operator must not be allowed more than it needs.
-void offer_right(Cause& cause, const Catalogue& catalogue, const std::vector<core::Dependency>& dependencies) {
+void offer_right(Cause& cause, const Catalogue& catalogue, const std::vector<core::DependencyStatus>& dependencies) {
   std::set<std::string> types;
-  for (const core::Dependency& one : dependencies) {
+  for (const core::DependencyStatus& one : dependencies) {
     const std::string word = type_word(one.type, one.group, catalogue);
     const bool is_allowed =
         kind_named(catalogue.kinds, word) != nullptr || word == jobs::workload_types().front().singular;
@@ -136,10 +137,10 @@ void offer_right(Cause& cause, const Catalogue& catalogue, const std::vector<cor
 
 }  // namespace
 
-void add_needs(Graph& graph, const Snapshot& cluster, NodeId id, std::vector<core::Dependency> dependencies) {
+void add_needs(Graph& graph, const Snapshot& cluster, NodeId id, std::vector<core::DependencyStatus> dependencies) {
   // Unmet ones come first: an object is only done with if all dependencies on it are met.
   std::ranges::stable_partition(dependencies, [](const auto& one) { return one.progress != Stage::met; });
-  for (const core::Dependency& one : dependencies) {
+  for (const core::DependencyStatus& one : dependencies) {
     for (const NodeId to : nodes_for(graph, cluster, id, one)) {
       const bool is_met = one.progress == Stage::not_judged ? graph.nodes[to].is_done : one.progress == Stage::met;
       // In a selection, an object that comes later may be enough.

@@ -21,7 +21,7 @@ struct RunningClient {
   const core::KindDeclaration* kind = nullptr;
   kube::NamespacedName primitive;  // without a name: flags say what to wait for
   std::int64_t round = 0;
-  std::vector<core::Dependency> dependencies;  // what those flags name
+  std::vector<core::DependencyStatus> dependencies;  // what those flags name
   bool operator==(const RunningClient&) const = default;
 };
 

@@ -60,7 +60,7 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
                  time_at(object, "metadata.creationTimestamp").value_or(cluster.now) + usual_silence};
   }
   if (const auto verdict = core::wait_verdict(object, kind.wait, {}); verdict.kind == Verdict::failed) {
-    Cause failure = complaint(failed_reason, "has failed", verdict.words);
+    Cause failure = complaint(failed_reason, "has failed", verdict.message);
     const auto* reset = command_for(kind, core::Action::reset);
     const ObjectRef& ref = node.ref;
     failure.cures = {reset == nullptr
@@ -68,8 +68,8 @@ std::optional<Cause> cause_in_status(const Snapshot& cluster, const Node& node, 
                                            label_in(cluster.inventory.home(), ref)),
                                kubectl_command("delete", node.resource()))
                          : fix(fmt::format("When the cause is fixed, let {} try again", subject),
-                               fmt::format("kondctl {} {} {} -n {}", kind.word(), reset->verb, shell_word(ref.name),
-                                           shell_word(ref.ns)))};
+                               fmt::format("kondctl {} {} {} -n {}", kind.display_name(), reset->verb,
+                                           shell_word(ref.name), shell_word(ref.ns)))};
     return failure;
   }
   if (const json* ready = condition_with(object, "Ready", "False")) {
@@ -115,7 +115,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
 
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaration& kind,
                      const kube::NamespacedName& name) {
-  const ObjectRef ref{kind.word(), name.ns, name.name};
+  const ObjectRef ref{kind.display_name(), name.ns, name.name};
   const auto known = graph.ids.find(id_of(ref));
   if (known == graph.ids.end()) return graph.add(primitive_node(cluster, kind, ref));
   // A claim can name a workload whose type is called like a kind.
@@ -133,7 +133,7 @@ Node with_facts(const Snapshot& cluster, Node node, const Result<core::Facts>& f
     show_usage(facts->usage, subject, node);
   } else if (facts && !node.cause) {
     node.state +=
-        after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind->wait, {}).words);
+        after_colon(core::wait_verdict(*cluster.primitive_at(node)->primitive.object, node.kind->wait, {}).message);
   } else if (!node.cause) {
     node.cause = Cause{"PluginFailed",
                        "kondctl cannot describe " + subject + after_colon(facts.error().detail),

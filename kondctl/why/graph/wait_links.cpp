@@ -24,7 +24,7 @@ bool is_held(const core::KindDeclaration& kind) {
 }
 
 ObjectRef primitive_of(const jobs::Need& need, const jobs::Job& job) {
-  return {need.kind->word(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
+  return {need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
 }
 
 /// Links a workload that does not wait to the primitives that it has passed, or at which it has failed.
@@ -67,7 +67,7 @@ Cure advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
     ObjectRef ref = primitive_of(need, facts.job);
     ref.type = kube::to_string(need.kind->primitive_resource());
     return owners_decision(
-        fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->word()),
+        fmt::format("Change the Pod's request, or the {}. The Pod then goes on by itself", need.kind->display_name()),
         kubectl_command("edit", ref));
   }
   return hint("Read its Events", kubectl_command("describe", incarnation_of(facts.job).ref));
@@ -188,7 +188,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
   for (const RunningClient& client : facts.clients) {
     if (client.primitive.name.empty()) {
       const NodeId id = add_worker(graph, cluster, who);
-      const ObjectRef ref{client.kind->word(), pod.ns, {}};
+      const ObjectRef ref{client.kind->display_name(), pod.ns, {}};
       const NodeId unstored =
           graph.add(new_node(Node::Role::primitive, ref, id_of(ref) + "@" + facts.uid + client.container));
       graph.nodes[unstored].kind = client.kind;

@@ -209,7 +209,7 @@ std::string story_of(const Cast& cast) {
   };
   std::string story = cast.has_faults ? "with faults\n" : "without faults\n";
   for (const Object& object : cast.objects) {
-    story += fmt::format("{} {} {}\n", object.kind().word(), object.name, object.spec().dump());
+    story += fmt::format("{} {} {}\n", object.kind().display_name(), object.name, object.spec().dump());
     for (const auto& [uid, claim] : object.claims) {
       if (claim.pause > Duration{0} && claim.token > 0)
         story += fmt::format("  paused {} from {} to {}\n", claim.key, at(claim.dated), at(claim.dated + claim.pause));

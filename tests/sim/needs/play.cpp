@@ -35,7 +35,7 @@ json job_for(const Cast& cast, const Work& work) {
   std::string items;
   for (const Use& use : work.uses) {
     const Object& object = cast.objects[use.object];
-    items += fmt::format("{}/{}{},", object.kind().word(), object.name,
+    items += fmt::format("{}/{}{},", object.kind().display_name(), object.name,
                          use.units > 1 ? "=" + std::to_string(use.units) : "");
     if (use.reads) items += "mode=Read,";
     if (!use.key.empty() && shares_key) annotations["sync.konductor.io/key"] = use.key;
@@ -135,7 +135,7 @@ class Play {
 
   void create(Object& object) {
     const auto& kind = object.kind();
-    if (std::ranges::count(kinds_, kind.word(), &core::KindDeclaration::word) == 0) {
+    if (std::ranges::count(kinds_, kind.display_name(), &core::KindDeclaration::display_name) == 0) {
       world_.serve(kinds_.emplace_back(kind), {});
       operators_.emplace_back(world_, static_cast<int>(kinds_.size()), kind, [](const auto&) {}).lead(true);
     }

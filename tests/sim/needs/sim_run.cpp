@@ -26,7 +26,7 @@ std::vector<kondctl::JointNeed> needs_of(const Cast& cast, const Work& work) {
     all.push_back({std::move(wish), {}, !use.key.empty()});
   }
   std::ranges::sort(all, {}, [](const kondctl::JointNeed& one) {
-    return core::asking_rank(*one.wish.kind, one.wish.primitive.ns, one.wish.primitive.name);
+    return core::acquisition_rank(*one.wish.kind, one.wish.primitive.ns, one.wish.primitive.name);
   });
   // Each lane serves one claim here, so the lanes must have the machine's order.
   core::put_identities_first(all, [](const auto& one) { return std::pair(one.wish.kind, one.has_identity); });

@@ -138,7 +138,7 @@ TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_l
     return jobs::needs_of(*jobs::parse_job(job.object()), kinds);
   };
   std::string order;
-  for (const auto& need : needs_of("a/x, b/x, c/x").all) order += need.kind->word();
+  for (const auto& need : needs_of("a/x, b/x, c/x").all) order += need.kind->display_name();
   EXPECT_EQ(order, "cba");
   EXPECT_EQ(needs_of("a/x, a/y").all.size(), 2U);
   EXPECT_THAT(needs_of("c/x, c/y").event.message, testing::HasSubstr("can have only one of them"));

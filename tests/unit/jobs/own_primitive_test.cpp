@@ -27,7 +27,7 @@ core::KindDeclaration made_widgets() {
   kind.since_field = "from";
   kind.for_job = {"behind", "parts", "text", "user"};
   // An item is TYPE/NAME, with a question mark if the object only has to exist.
-  kind.facts.describe = [](const core::FactsQuestion& question) -> Result<core::Facts> {
+  kind.facts.describe = [](const core::FactsInput& question) -> Result<core::Facts> {
     core::Facts facts;
     const auto spec = nlohmann::json::parse(question.primitive.spec);
     for (const auto& part : spec["parts"]) {
@@ -255,7 +255,7 @@ TEST_F(OwnPrimitive, ends_a_cycle_when_a_member_is_deleted_and_finds_it_again) {
 TEST(AwaitedItem, is_described_by_the_plugin_once_for_each_list) {
   auto kind = made_widgets();
   int calls = 0;
-  kind.facts.describe = [&calls, describe = kind.facts.describe](const core::FactsQuestion& question) {
+  kind.facts.describe = [&calls, describe = kind.facts.describe](const core::FactsInput& question) {
     ++calls;
     return describe(question);
   };

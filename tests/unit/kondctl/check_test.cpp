@@ -97,7 +97,7 @@ Evidence healthy() {
   put(seen.discovery, "/items/0/versions/0/resources/1/resource", kind.claim.plural);
   seen.crds = list_of({core::primitive_crd(kind), core::claim_crd(kind)});
   for (const auto& some :
-       {core::standing_guards(), core::plugin_policies(seen.kinds), core::shared_guards(core::GuardLevel::warn),
+       {core::mandatory_guards(), core::plugin_policies(seen.kinds), core::shared_guards(core::GuardLevel::warn),
         core::plugin_guards(seen.kinds, core::GuardLevel::warn)})
     for (const json& one : some)
       put(one["kind"] == "ValidatingAdmissionPolicy" ? seen.policies : seen.bindings, "/items/-", one);
@@ -293,7 +293,7 @@ TEST(CheckFlags, try_never_waits_and_refuses_grants_that_leave_a_trace) {
   kinds[0].always_waits = true;
   kinds[1].use_within = 1;
   kinds[2].holders_report = true;
-  kinds[3].hears_unused = true;
+  kinds[3].reports_unused_grants = true;
   const auto tried = std::get<Invocation>(typed({"check", "--try", " Widget/team/w "}, kinds[0])).with.at(0);
   EXPECT_EQ(tried.name_ns + "/" + tried.name, "team/w");
   EXPECT_FALSE(tried.claim.wait);

@@ -65,7 +65,8 @@ TEST(ClaimElsewhere, holds_for_the_time_that_the_claim_shows) {
 }
 
 TEST(ClaimElsewhere, says_that_the_primitive_allows_no_lifetime_pod) {
-  for (const auto& [granted, of_primitive] : {std::pair{"TTL", ClaimLifetime::ttl}, {"Pod", ClaimLifetime::unsaid}}) {
+  for (const auto& [granted, of_primitive] :
+       {std::pair{"TTL", ClaimLifetime::ttl}, {"Pod", ClaimLifetime::unspecified}}) {
     ClaimWorld world = elsewhere(true);
     world.wish.lifetime = ClaimLifetime::pod;
     world.on_created = [lifetime = std::string(granted)](ClaimWorld& w) {

@@ -93,7 +93,7 @@ std::string said(ClaimLifetime got, ClaimLifetime asked, ClaimLifetime of_primit
 }
 
 TEST(LifetimeWords, say_when_a_claim_ends_and_what_to_use_instead) {
-  constexpr auto unsaid = ClaimLifetime::unsaid;
+  constexpr auto unsaid = ClaimLifetime::unspecified;
   constexpr auto ttl = ClaimLifetime::ttl;
   constexpr auto pod = ClaimLifetime::pod;
   EXPECT_EQ(said(pod, pod, unsaid), "");

@@ -40,16 +40,16 @@ Result<core::Plan> decide_mobile(const core::Observation& observation) {
   for (const json& thread : threads) {
     const std::string name = thread["name"];
     if (name == "knot") return Error{Errc::invalid, "a mobile can't hang by a knot", 0};
-    plan.needs.push_back({.id = name,
-                          .group = {},
-                          .version = "v1",
-                          .plural = "configmaps",
-                          .ns = {},
-                          .object_name = name,
-                          .label_selector = {},
-                          .fields = {"data.state"},
-                          .kind = {},
-                          .malformed = {}});
+    plan.dependencies.push_back({.id = name,
+                                 .group = {},
+                                 .version = "v1",
+                                 .plural = "configmaps",
+                                 .ns = {},
+                                 .object_name = name,
+                                 .label_selector = {},
+                                 .fields = {"data.state"},
+                                 .kind = {},
+                                 .malformed = {}});
     holding += seen[name] == "holds" ? 1U : 0U;
     broken = broken || seen[name] == "breaks";
   }

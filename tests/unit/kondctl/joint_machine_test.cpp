@@ -66,7 +66,7 @@ TEST(JointMachine, withdraws_before_it_releases_after_timeout_or_signal) {
       {"the first lock", {locked, unlocked}, "create a, delete a"},
       {"the second lock", {unlocked, locked}, "create a, grant a, create b, delete b, delete a"},
       {"an unused grant is reported",
-       {{Kind::hears_unused}, locked},
+       {{Kind::reports_unused_grants}, locked},
        "create a, grant a, create b, delete b, Unused a, delete a"}};
   for (const Row& row : rows) {
     for (const ExitCode code : {ExitCode::timed_out, ExitCode::interrupted, ExitCode::terminated}) {
@@ -150,7 +150,7 @@ TEST(JointMachine, takes_deadline_from_claim_that_expires_first) {
 
 TEST(JointMachine, reports_grant_as_unused_only_if_work_did_not_begin) {
   for (const bool begins : {true, false}) {
-    JointWorld world(Widgets{Widget{Kind::hears_unused}});
+    JointWorld world(Widgets{Widget{Kind::reports_unused_grants}});
     world.work_begins = begins;
     world.run();
     EXPECT_THAT(world.history, testing::EndsWith(begins ? "start, delete a" : "start, Unused a, delete a"));

@@ -28,7 +28,7 @@ JointWorld::JointWorld(const std::vector<Widget>& widgets) {
     state.widget = widget;
     state.kind = widget_kind();
     state.kind.orders_work = widget.kind == Kind::keyed;
-    state.kind.hears_unused = widget.kind == Kind::hears_unused;
+    state.kind.reports_unused_grants = widget.kind == Kind::reports_unused_grants;
     if (widget.kind >= Kind::rate) state.kind.use_within = Duration{seconds{10}}.count();
   }
 }

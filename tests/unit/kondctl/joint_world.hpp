@@ -15,7 +15,7 @@ namespace konductor::kondctl::test {
 /// A JointMachine, its work, and the widgets a, b, c and so on. Each widget has one name for a ticket.
 class JointWorld : public DialogueWorld {
  public:
-  enum class Kind { held, keyed, hears_unused, rate, keyed_rate };
+  enum class Kind { held, keyed, reports_unused_grants, rate, keyed_rate };
   struct Widget {
     Kind kind = Kind::held;
     Duration free_after{0};

@@ -51,9 +51,10 @@ TEST(Cell, shows_what_a_column_points_to) {
         Case{".metadata.annotations.a\\.b/c", "string", "note"}, Case{".metadata.creationTimestamp", "date", "45s"},
         Case{".spec.none.deeper", "string", ""}, Case{".spec.size.deeper", "string", ""},
         Case{".spec[", "string", ""}}) {
-    EXPECT_EQ(cell(object, {core::Place::primitive, 0, "X", one.type, one.path, ""}, now), one.shows) << one.path;
+    EXPECT_EQ(cell(object, {core::ResourceRole::primitive, 0, "X", one.type, one.path, ""}, now), one.shows)
+        << one.path;
   }
-  const std::string evil = cell(object, {core::Place::primitive, 0, "X", "string", ".spec.evil", ""}, now);
+  const std::string evil = cell(object, {core::ResourceRole::primitive, 0, "X", "string", ".spec.evil", ""}, now);
   EXPECT_EQ(evil.find('\x1b'), std::string::npos);
   EXPECT_EQ(evil.find('\n'), std::string::npos);
 }

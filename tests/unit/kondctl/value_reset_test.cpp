@@ -25,7 +25,7 @@ class ValueResets : public testing::Test {
       "type": "object", "description": "d", "properties": {
         "tag": {"type": "string", "description": "d"}, "from": {"type": "string", "description": "d"}}}}}})";
     kind.commands = {{core::Action::reset, "wipe", "Wipe it", {{"tag", "TAG", "which", "spec.wipes[].tag"}}, {}}};
-    kind.facts.describe = [](const core::FactsQuestion& asked) {
+    kind.facts.describe = [](const core::FactsInput& asked) {
       using Answer = core::Availability::Answer;
       core::Facts facts;
       facts.availability = {asked.value == "new" ? Answer::not_yet : Answer::available, "it is new"};

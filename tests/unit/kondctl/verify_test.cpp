@@ -17,8 +17,8 @@ using core::Action;
 using core::ClaimState;
 using core::KindDeclaration;
 using core::Observation;
-using core::Place;
 using core::Plan;
+using core::ResourceRole;
 using core::ValueType;
 using core::VerdictKind;
 using nlohmann::json;
@@ -90,12 +90,12 @@ TEST(VerifyTables, finds_wrong_names_fixed_values_columns_and_claim_fields) {
   KindDeclaration kind = bench();
   kind.names.singular = "status";
   kind.commands = {{Action::run, "do", "Do", {}, {{"spec.pose", R"("Sit")"}, {"spec.pose", "1"}, {"spec.hat", "1"}}}};
-  kind.columns = {{Place::primitive, 0, "SEATS", "string", ".spec.seats", ""},
-                  {Place::primitive, 0, "NOTE", "string", R"(.metadata.annotations.example\.com/note)", ""},
-                  {Place::primitive, 0, "READY", "string", ".status.conditions[?(@.type=='Ready')].status", ""},
-                  {Place::claim, 0, "TOKEN", "integer", ".status.token", ""},
-                  {Place::primitive, 0, "LOST", "string", ".status.lost", ""},
-                  {Place::claim, 0, "POSE", "integer", ".spec.pose", ""}};
+  kind.columns = {{ResourceRole::primitive, 0, "SEATS", "string", ".spec.seats", ""},
+                  {ResourceRole::primitive, 0, "NOTE", "string", R"(.metadata.annotations.example\.com/note)", ""},
+                  {ResourceRole::primitive, 0, "READY", "string", ".status.conditions[?(@.type=='Ready')].status", ""},
+                  {ResourceRole::claim, 0, "TOKEN", "integer", ".status.token", ""},
+                  {ResourceRole::primitive, 0, "LOST", "string", ".status.lost", ""},
+                  {ResourceRole::claim, 0, "POSE", "integer", ".spec.pose", ""}};
   kind.claim_fields = {{"spec.pose", ValueType::integer}};
   EXPECT_THAT(faults_of_tables(kind), ElementsAre(HasSubstr("the name status is a command of kondctl"),
                                                   HasSubstr("spec.pose is 1, but the schema wants the type string"),
@@ -127,7 +127,7 @@ TEST(VerifyDecisions, finds_grants_beyond_the_limit_that_the_facts_state) {
   for (const Case test : {Case{1, true, true}, Case{0, true, true}, Case{2, true, true}, Case{3, true, false},
                           Case{core::Usage::no_limit, true, false}, Case{1, false, false}}) {
     KindDeclaration kind = bench();
-    kind.facts.describe = [test](const core::FactsQuestion& asked) -> Result<core::Facts> {
+    kind.facts.describe = [test](const core::FactsInput& asked) -> Result<core::Facts> {
       const auto holders = std::ranges::count(asked.primitive.claims, ClaimState::granted, &core::ClaimFacts::state);
       core::Facts facts;
       facts.usage = {true, test.limit, test.counts_holders ? holders : 5};

@@ -34,7 +34,7 @@ TEST_P(WaitVerdictOf, is_as_the_declaration_says) {
   const Case& one = GetParam();
   const WaitVerdict verdict = wait_verdict(json::parse(one.primitive), party_kind().wait, one.round);
   EXPECT_EQ(verdict.kind, one.kind);
-  EXPECT_EQ(verdict.words, one.words);
+  EXPECT_EQ(verdict.message, one.words);
 }
 
 constexpr const char* begun =

@@ -30,9 +30,9 @@ inline core::KindDeclaration widget_kind() {
       {Action::show, "look", "Look at one", {}, {}},
       {Action::list, "list", "List them", {}, {}},
   };
-  kind.columns = {{core::Place::primitive, 0, "SIZE", "integer", ".spec.size", ""},
-                  {core::Place::primitive, 1, "NOTE", "string", ".metadata.annotations.example\\.com/note", ""},
-                  {core::Place::claim, 0, "WIDGET", "string", ".spec.widget", ""}};
+  kind.columns = {{core::ResourceRole::primitive, 0, "SIZE", "integer", ".spec.size", ""},
+                  {core::ResourceRole::primitive, 1, "NOTE", "string", ".metadata.annotations.example\\.com/note", ""},
+                  {core::ResourceRole::claim, 0, "WIDGET", "string", ".spec.widget", ""}};
   return kind;
 }
 
@@ -45,7 +45,7 @@ inline core::KindDeclaration party_kind() {
   kind.plugin_name = "party";
   kind.plugin_version = "1.0.0";
   kind.mode = core::Mode::counted;
-  kind.claim_lifetime = core::Lifetime::with_primitive;
+  kind.claim_owner = core::ClaimOwner::primitive;
   kind.description = "Parties, and their guests";
   kind.names = {"Party", "parties", "party", "pt"};
   kind.claim = {"Guest", "guests", "guest", "gs"};
@@ -60,7 +60,7 @@ inline core::KindDeclaration party_kind() {
                    {Action::wait_for_phase, "attend", "Wait until a party begins", {evening}, {}},
                    {Action::show, "look", "Look at one", {}, {}},
                    {Action::list, "list", "List them", {}, {}}};
-  kind.columns = {{core::Place::primitive, 0, "PHASE", "string", ".status.phase", ""}};
+  kind.columns = {{core::ResourceRole::primitive, 0, "PHASE", "string", ".status.phase", ""}};
   return kind;
 }
 

@@ -69,7 +69,7 @@ class Story {
     made.status.token = holds(made.status.phase) ? static_cast<std::int64_t>(below(5)) : 0;
     made.spec.by_default = below(2) == 0;
     made.spec.priority = made.spec.by_default ? 0 : static_cast<std::int64_t>(below(3));
-    made.spec.asked_at = static_cast<std::int64_t>(below(4));
+    made.spec.requested_at = static_cast<std::int64_t>(below(4));
     return made;
   }
 

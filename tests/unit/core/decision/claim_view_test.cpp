@@ -73,13 +73,13 @@ TEST(ClaimView, knows_which_claims_were_created_later_than_it_had_seen_everythin
 
 TEST(ClaimView, orders_by_priority_then_age_then_name) {
   auto old = claim("z", 1);
-  old.spec.asked_at = 1;
+  old.spec.requested_at = 1;
   auto young = claim("b", 2);
-  young.spec.asked_at = 2;
+  young.spec.requested_at = 2;
   auto same = claim("a", 3);
-  same.spec.asked_at = 2;
+  same.spec.requested_at = 2;
   auto first = claim("y", 4);
-  first.spec.asked_at = 9;
+  first.spec.requested_at = 9;
   first.spec.priority = 5;
   EXPECT_THAT(keys_of(listed({old, young, same, first}, 10)), ElementsAre("ns/y", "ns/z", "ns/a", "ns/b"));
 }

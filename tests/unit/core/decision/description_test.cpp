@@ -10,7 +10,7 @@ namespace {
 
 using nlohmann::json;
 using Answer = Availability::Answer;
-using Stage = Dependency::Progress;
+using Stage = DependencyStatus::Progress;
 
 constexpr std::int64_t one_second = 1'000'000;
 constexpr kube::WallTime present{kube::Duration{100 * one_second}};

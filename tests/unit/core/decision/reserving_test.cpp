@@ -44,23 +44,24 @@ TEST(Reserving, keeps_units_from_others_and_stores_only_grants) {
 }
 
 TEST(Reserving, owner_reserves_in_order_and_then_confirms_all) {
-  using enum Reservation;
+  using enum ReservationState;
   using Kind = ReservationStep::Kind;
   struct Case {
-    std::vector<Reservation> needs;
+    std::vector<ReservationState> needs;
     ReservationStep step;
     kube::Duration waited = 0s;
     int yields = 0;
   };
   const std::vector<Case> cases = {
       {{absent, absent}, {Kind::reserve, 0}},       {{waiting, absent}, {}, 1h},
-      {{reserved, absent}, {Kind::reserve, 1}},     {{reserved, waiting}, {Kind::rest, 0, 20s}, 10s},
-      {{reserved, waiting}, {Kind::yield, 0}, 30s}, {{reserved, waiting}, {Kind::rest, 0, 90s}, 30s, 2},
+      {{reserved, absent}, {Kind::reserve, 1}},     {{reserved, waiting}, {Kind::wait, 0, 20s}, 10s},
+      {{reserved, waiting}, {Kind::yield, 0}, 30s}, {{reserved, waiting}, {Kind::wait, 0, 90s}, 30s, 2},
       {{absent, reserved}, {Kind::reserve, 0}},     {{waiting, reserved}, {Kind::drop, 1}, 1s, 9},
       {{confirmed, reserved}, {Kind::confirm, 1}},  {{granted, confirmed}, {}},
       {{spoiled, granted}, {Kind::drop, 0}},        {{granted, granted}, {Kind::start}}};
   for (const Case& one : cases)
-    EXPECT_EQ(next_reservation_step(one.needs, one.waited, one.yields), one.step) << "case " << &one - cases.data();
+    EXPECT_EQ(next_reservation_step(one.dependencies, one.waited, one.yields), one.step)
+        << "case " << &one - cases.data();
 }
 
 TEST(WorkAge, is_read_as_it_was_written) {

@@ -165,7 +165,7 @@ TEST(CountedKind, has_claims_without_what_only_grants_need) {
   EXPECT_THAT(keys(status), ElementsAre("conditions", "endedAt", "outcome", "participant", "phase", "primitiveUID"));
   EXPECT_EQ(status["phase"]["enum"], json::array({"Denied"}));
   auto with_pod = counted();
-  with_pod.claim_lifetime = core::Lifetime::with_pod;
+  with_pod.claim_owner = core::ClaimOwner::pod;
   with_pod.participant_field.clear();
   const auto other = schema_of(claim_crd(with_pod))["properties"]["status"]["properties"];
   EXPECT_EQ(other["phase"]["enum"], json({"Denied", "Expired"}));
@@ -184,7 +184,7 @@ TEST(CountedKind, has_rules_that_name_only_fields_of_its_claims) {
   EXPECT_THAT(about, ElementsAre("", "spec", "spec.colour", "spec.holder", "spec.lamp", "spec.namespace", "spec.pod",
                                  "spec.requestedAt", "spec.watts", "status", "status.participant", "status.phase",
                                  "status.primitiveUID"));
-  EXPECT_EQ(why_not_served(crd, counted(), core::Place::claim), "");
+  EXPECT_EQ(why_not_served(crd, counted(), core::ResourceRole::claim), "");
 }
 
 TEST(CountedKind, lets_the_operator_look_at_jobs_only_where_it_has_participants) {

@@ -86,7 +86,7 @@ TEST(StatedFacts, of_a_damaged_child_are_an_error) {
   const Facts facts{{true, Usage::no_limit, 2, "a"},
                     {Availability::Answer::never, "b", "c"},
                     {{1, {0, 2}, true, 7}},
-                    {{Dependency::Progress::met, "d", "e", "f", "g", "h", "i", "j", "k", true}},
+                    {{DependencyStatus::Progress::met, "d", "e", "f", "g", "h", "i", "j", "k", true}},
                     9};
   const std::string bytes = write_facts(facts);
   EXPECT_EQ(read_facts(bytes, 3).value(), facts);

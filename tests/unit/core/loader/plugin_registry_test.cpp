@@ -74,7 +74,7 @@ TEST(PluginRegistry, gives_a_name_of_two_groups_to_the_first_directory_and_there
   both.copy_bad("garbage");
   const auto words = [](const std::vector<PluginDirectory>& folders) {
     std::vector<std::string> found;
-    for (const auto& kind : load_plugins(folders, still).value().kinds()) found.push_back(kind.word());
+    for (const auto& kind : load_plugins(folders, still).value().kinds()) found.push_back(kind.display_name());
     return found;
   };
   EXPECT_THAT(words({{ours.path()}, {theirs.path()}}), ElementsAre("lamp", "lamp.lamps.example.com"));

@@ -116,8 +116,8 @@ TEST(Sink, copies_all_that_a_decision_says) {
   EXPECT_EQ(plan.status, R"({"phase": "Lit"})");
   ASSERT_EQ(plan.conditions.size(), 1U);
   EXPECT_EQ(plan.conditions[0].status, core::ConditionStatus::true_);
-  ASSERT_EQ(plan.needs.size(), 1U);
-  EXPECT_EQ(plan.needs[0].fields, std::vector<std::string>{"status.phase"});
+  ASSERT_EQ(plan.dependencies.size(), 1U);
+  EXPECT_EQ(plan.dependencies[0].fields, std::vector<std::string>{"status.phase"});
   EXPECT_EQ(plan.look_again_at, 5'000'000);
   ASSERT_EQ(plan.events.size(), 1U);
   EXPECT_TRUE(plan.events[0].warning);
@@ -347,9 +347,9 @@ TEST_P(MalformedNeed, is_answered_and_breaches_nothing) {
   plugin.need(need);
   EXPECT_EQ(plugin.breach(), "");
   const auto plan = plugin.plan();
-  ASSERT_EQ(plan.needs.size(), 1U);
-  EXPECT_EQ(plan.needs[0].id, "n");
-  EXPECT_THAT(plan.needs[0].malformed, HasSubstr(GetParam().why));
+  ASSERT_EQ(plan.dependencies.size(), 1U);
+  EXPECT_EQ(plan.dependencies[0].id, "n");
+  EXPECT_THAT(plan.dependencies[0].malformed, HasSubstr(GetParam().why));
 }
 
 const std::string long_name(1025, 'x');

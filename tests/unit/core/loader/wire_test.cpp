@@ -143,7 +143,7 @@ std::string all_members(const Result<core::Plan>& plan) {
   for (const auto& c : plan->conditions)
     text += fmt::format("\n{} {} {} {}", c.type, static_cast<int>(c.status), c.reason, c.message);
   for (const auto& e : plan->events) text += fmt::format("\n{} {} {}", e.warning, e.reason, e.message);
-  for (const auto& n : plan->needs) {
+  for (const auto& n : plan->dependencies) {
     text += fmt::format("\n{} {} {} {} {} {} {} {} {} {} {}", n.id, n.group, n.version, n.plural, n.ns, n.object_name,
                         n.label_selector, fmt::join(n.fields, ","), n.kind, n.malformed, n.owner);
   }

@@ -114,7 +114,7 @@ TEST(Crd, has_a_scale_only_where_the_plugin_declares_one) {
   EXPECT_EQ(status_of(crd)["selector"]["type"], "string");
   check_structural(schema_of(crd), "");
   EXPECT_FALSE(claim_crd(kind)["spec"]["versions"][0]["subresources"].contains("scale"));
-  EXPECT_NE(why_not_served(primitive_crd(lamp()), kind, core::Place::primitive), "");
+  EXPECT_NE(why_not_served(primitive_crd(lamp()), kind, core::ResourceRole::primitive), "");
 }
 
 TEST(Crd, of_a_counted_kind_has_neither_ledger_nor_ttl) {
@@ -168,7 +168,7 @@ TEST(Crd, has_a_lifetime_without_a_default_where_the_host_ends_claims_with_their
   EXPECT_EQ(of_primitive["enum"], json({"Pod", "TTL"})) << "a controller that keeps claims says so on each of them";
   EXPECT_EQ(of_claim["enum"], json({"Pod", "TTL", "UntilReleased"}));
   for (const auto& lifetime : {of_primitive, of_claim}) EXPECT_FALSE(lifetime.contains("default"));
-  kind.claim_lifetime = core::Lifetime::with_primitive;
+  kind.claim_owner = core::ClaimOwner::primitive;
   EXPECT_FALSE(spec_of(primitive_crd(kind)).contains("lifetime"));
   EXPECT_THAT(rules_of(schema_of(claim_crd(kind))), Each(Not(HasSubstr("lifetime"))));
 }
@@ -301,7 +301,7 @@ TEST(Crd, has_the_plugins_rules_and_columns_then_age) {
 
 TEST(Crd, of_a_claim_shows_each_path_in_one_column) {
   auto kind = lamp();
-  kind.columns.push_back({core::Place::claim, 0, "STANDS", "string", ".status.phase", "How it stands"});
+  kind.columns.push_back({core::ResourceRole::claim, 0, "STANDS", "string", ".status.phase", "How it stands"});
   std::vector<std::string> names;
   const auto crd = claim_crd(kind);
   for (const auto& column : crd["spec"]["versions"][0]["additionalPrinterColumns"]) names.push_back(column["name"]);
@@ -327,7 +327,7 @@ TEST(Crd, of_a_claim_shows_the_namespace_of_its_primitive_in_the_last_column) {
 
 TEST(Crd, of_a_primitive_shows_what_keeps_it_from_being_ready_in_place_of_its_phase) {
   auto kind = lamp();
-  kind.columns.push_back({core::Place::primitive, 0, "PHASE", "string", ".status.phase", "How it stands"});
+  kind.columns.push_back({core::ResourceRole::primitive, 0, "PHASE", "string", ".status.phase", "How it stands"});
   const auto path = [&kind] {
     return primitive_crd(kind)["spec"]["versions"][0]["additionalPrinterColumns"][1]["jsonPath"];
   };

@@ -134,9 +134,9 @@ TEST(Claim, asks_inside_the_second_of_its_creation) {
                                           Case{"2030-01-01T00:00:00Z", 999'999}, Case{"nonsense", 999'999}}) {
     auto object = Ticket{.created_s = 2000}.object();
     object["spec"]["requestedAt"] = requested;
-    EXPECT_EQ(parse_claim(object, widgets())->spec.asked_at, 2000 * second + micros) << requested;
+    EXPECT_EQ(parse_claim(object, widgets())->spec.requested_at, 2000 * second + micros) << requested;
   }
-  EXPECT_EQ(parse_claim(Ticket{.created_s = 2000}.object(), widgets())->spec.asked_at, 2000 * second + 999'999);
+  EXPECT_EQ(parse_claim(Ticket{.created_s = 2000}.object(), widgets())->spec.requested_at, 2000 * second + 999'999);
 }
 
 TEST(Claim, that_names_no_primitive_is_an_error_that_names_it) {

@@ -33,7 +33,7 @@ TEST(ClaimWrites, say_by_standard_conditions_how_a_claim_stands) {
             "Granted=False Ready=False");
   EXPECT_EQ(conditions_of(revoke(kind, claim, {"Preempted", "a more urgent one waits", {}}, noon)),
             "Granted=True Ready=True");
-  const Ending denied{Phase::denied, "Unavailable", "nothing is free"};
+  const PhaseChange denied{Phase::denied, "Unavailable", "nothing is free"};
   EXPECT_EQ(conditions_of(end_claim(kind, claim, denied, noon)), "Granted=False Ready=False Stalled=True");
   kind.mode = Mode::counted;
   EXPECT_EQ(conditions_of(end_claim(kind, claim, denied, noon)), "Granted=False Stalled=True");

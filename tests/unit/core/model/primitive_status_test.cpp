@@ -48,7 +48,7 @@ TEST(PrimitiveStatus, written_once_differs_no_more) {
   EXPECT_EQ(stored["detail"], json({{"a", 1}}));
   const auto second = difference(primitive(stored), shown, written_at + std::chrono::hours{1});
   EXPECT_TRUE(second.empty()) << *second.status;
-  EXPECT_FALSE(second.urgent);
+  EXPECT_FALSE(second.is_important);
 }
 
 TEST(PrimitiveStatus, is_urgent_where_a_phase_or_a_condition_changes_and_not_for_counts) {
@@ -58,13 +58,13 @@ TEST(PrimitiveStatus, is_urgent_where_a_phase_or_a_condition_changes_and_not_for
   const auto stored = after(json::object(), *difference(primitive(json::object()), shown, written_at).status);
   auto counts = shown;
   counts.fields = R"({"phase": "Ready", "inUse": 4})";
-  EXPECT_FALSE(difference(primitive(stored), counts, written_at).urgent);
+  EXPECT_FALSE(difference(primitive(stored), counts, written_at).is_important);
   auto phase = shown;
   phase.fields = R"({"phase": "Paused", "inUse": 3})";
-  EXPECT_TRUE(difference(primitive(stored), phase, written_at).urgent);
+  EXPECT_TRUE(difference(primitive(stored), phase, written_at).is_important);
   auto condition = shown;
   condition.conditions[0].status = ConditionStatus::false_;
-  EXPECT_TRUE(difference(primitive(stored), condition, written_at).urgent);
+  EXPECT_TRUE(difference(primitive(stored), condition, written_at).is_important);
 }
 
 TEST(PrimitiveStatus, keeps_other_conditions_and_the_time_of_unchanged_ones) {
@@ -104,7 +104,7 @@ TEST(PrimitiveStatus, shows_the_selector_of_a_scale_once_and_without_haste) {
   const json observed = {{"observedGeneration", 1}, {"conditions", json::array()}};
   const auto differs = difference(primitive(observed), shown, written_at);
   EXPECT_EQ(*differs.status, json({{"selector", "sync.konductor.io/widget=w"}}));
-  EXPECT_FALSE(differs.urgent);
+  EXPECT_FALSE(differs.is_important);
   EXPECT_TRUE(difference(primitive(after(observed, *differs.status)), shown, written_at).empty());
 }
 

@@ -18,12 +18,12 @@ struct ObservedLimits : testing::Test {
   using Kind = kube::ViewEvent::Kind;
   using Name = kube::NamespacedName;
 
-  static Need job(const std::string& name) { return {name, "batch", "v1", "jobs", "", name, "", {"status"}}; }
-  static Need selection(const std::string& selector, const std::string& field = "status") {
+  static Dependency job(const std::string& name) { return {name, "batch", "v1", "jobs", "", name, "", {"status"}}; }
+  static Dependency selection(const std::string& selector, const std::string& field = "status") {
     return {selector + field, "batch", "v1", "jobs", "", "", selector, {field}};
   }
-  static std::vector<Need> repeated(int count, const std::function<Need(const std::string&)>& need) {
-    std::vector<Need> needs;
+  static std::vector<Dependency> repeated(int count, const std::function<Dependency(const std::string&)>& need) {
+    std::vector<Dependency> needs;
     for (int i = 0; i < count; ++i) {
       needs.push_back(need(std::to_string(i)));
       needs.back().id = std::to_string(i);
@@ -139,7 +139,7 @@ TEST_F(ObservedLimits, a_namespace_beyond_its_share_gets_no_new_watch_and_keeps_
 }
 
 TEST_F(ObservedLimits, a_namespace_within_its_share_waits_if_all_watches_are_in_use) {
-  view = ObservedView({.watches = 100, .rule_place = {}});
+  view = ObservedView({.watches = 100, .rbac_hint = {}});
   for (int i = 0; i < 100; ++i) view.want({std::to_string(i), "gate"}, {selection("a=b")});
   view.want(quiet, {job("a")});
   answer_all();

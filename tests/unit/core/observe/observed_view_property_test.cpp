@@ -83,7 +83,7 @@ class World {
   }
 
   void want(const Name& who) {
-    std::vector<Need> needs;
+    std::vector<Dependency> needs;
     std::map<std::string, FieldNames> wanted;
     for (int count = draw(2) == 0 ? draw(3) : draw(name_count); count > 0; --count) {
       const auto name = "o" + std::to_string(draw(name_count));

@@ -23,15 +23,15 @@ using testing::SizeIs;
 const kube::NamespacedName first{"ns", "first"};
 const kube::NamespacedName second{"ns", "second"};
 
-Need one_object(const std::string& name) {
+Dependency one_object(const std::string& name) {
   return {"id-" + name, "", "v1", "configmaps", "", name, "", {"data.open", "metadata.name"}, "", ""};
 }
 
-Need of_kind(const std::string& kind, const std::string& name) {
+Dependency of_kind(const std::string& kind, const std::string& name) {
   return {"id-" + name, "", "", "", "", name, "", {}, kind, ""};
 }
 
-Need selected() {
+Dependency selected() {
   return {"jobs", "batch", "v1", "jobs", "elsewhere", "", "app=x", {"status.succeeded"}, "", ""};
 }
 
@@ -55,7 +55,7 @@ std::vector<std::string> seen_by(const ObservedView& view, const kube::Namespace
                                    "not installed", "too many", "malformed", "deleted"};
   std::vector<std::string> lines;
   for (const auto& shown : view.shown_to(primitive))
-    lines.push_back(shown.need_id + " " + words[static_cast<std::size_t>(shown.state)] + " " + shown.name +
+    lines.push_back(shown.dependency_id + " " + words[static_cast<std::size_t>(shown.state)] + " " + shown.name +
                     (shown.json.empty() ? "" : " " + std::string(shown.json)));
   return lines;
 }
@@ -165,7 +165,7 @@ TEST_F(Observed, owner_shows_only_its_objects) {
 TEST_F(Observed, more_objects_than_the_bound_are_not_shown_until_a_list_finds_fewer) {
   view.want(first, {selected()});
   std::vector<json> many;
-  for (std::size_t i = 0; i <= ObjectWatch::most_objects; ++i) many.push_back(object("o" + std::to_string(i), {}));
+  for (std::size_t i = 0; i <= ObjectWatch::max_objects; ++i) many.push_back(object("o" + std::to_string(i), {}));
   list(many);
   EXPECT_THAT(seen_by(view, first), ElementsAre("jobs too many "));
   EXPECT_THAT(view.shown_to(first)[0].message, HasSubstr("more than 1000"));
@@ -174,7 +174,7 @@ TEST_F(Observed, more_objects_than_the_bound_are_not_shown_until_a_list_finds_fe
   many.pop_back();
   list(many, *view.targets().rbegin());
   EXPECT_THAT(view.targets(), SizeIs(1));
-  EXPECT_THAT(view.shown_to(first), SizeIs(ObjectWatch::most_objects));
+  EXPECT_THAT(view.shown_to(first), SizeIs(ObjectWatch::max_objects));
 }
 
 TEST_F(Observed, selector_that_the_server_cannot_read_is_malformed) {
@@ -283,7 +283,7 @@ TEST_F(Observed, type_without_a_namespace_is_forbidden_unless_it_is_named) {
   EXPECT_THAT(view.targets(), IsEmpty());
 
   ObservedView::Settings settings;
-  settings.reach.cluster_types = {"unknown", "node"};
+  settings.scope.cluster_types = {"unknown", "node"};
   view = ObservedView(settings);
   view.on_types(types(deployments));
   auto elsewhere = of_kind("Node", "b");
@@ -310,7 +310,7 @@ TEST_F(Observed, answer_has_the_type_that_was_found_and_whether_there_is_a_statu
 
 TEST_F(Observed, the_keys_of_a_secret_can_be_allowed_but_not_its_values) {
   ObservedView::Settings settings;
-  settings.reach.secrets = true;
+  settings.scope.secrets = true;
   view = ObservedView(settings);
   auto secret = one_object("password");
   secret.plural = "secrets";
@@ -388,7 +388,7 @@ TEST_F(Gone, object_is_absent_at_once_for_who_comes_later_and_after_a_list_that_
 }
 
 TEST_F(Gone, object_is_absent_at_once_for_plugins_that_know_no_last_states) {
-  view = ObservedView({.watches = 10, .last_states = false, .rule_place = {}});
+  view = ObservedView({.watches = 10, .last_states = false, .rbac_hint = {}});
   SetUp();
   EXPECT_THAT(seen_by(view, first), ElementsAre("id-door absent door"));
 }

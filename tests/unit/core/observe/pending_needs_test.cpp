@@ -11,7 +11,7 @@ namespace {
 using namespace kube;
 
 using std::chrono::seconds;
-using Next = PendingNeeds::Next;
+using Next = PendingDependencies::Next;
 
 struct Decision {
   bool asked, unanswered;
@@ -20,14 +20,14 @@ struct Decision {
 };
 
 void expect_each(const std::vector<Decision>& decisions) {
-  PendingNeeds needs;
+  PendingDependencies needs;
   for (const Decision& one : decisions) {
     EXPECT_EQ(needs.after_decision(one.asked, one.unanswered, MonoTime{seconds{100} + one.at}), one.next)
         << "at " << one.at.count() << " s";
   }
 }
 
-TEST(PendingNeeds, hold_a_decision_until_they_are_known) {
+TEST(PendingDependencies, hold_a_decision_until_they_are_known) {
   expect_each({{false, false, seconds{0}, Next::carry_out}});
   expect_each({{true, false, seconds{0}, Next::decide_again}, {false, false, seconds{0}, Next::carry_out}});
   expect_each({{true, true, seconds{0}, Next::wait},
@@ -35,7 +35,7 @@ TEST(PendingNeeds, hold_a_decision_until_they_are_known) {
                {false, false, seconds{4}, Next::carry_out}});
 }
 
-TEST(PendingNeeds, hold_a_decision_for_five_seconds_at_most) {
+TEST(PendingDependencies, hold_a_decision_for_five_seconds_at_most) {
   expect_each({{true, true, seconds{0}, Next::wait},
                {true, true, seconds{3}, Next::wait},
                {false, true, seconds{7}, Next::wait},
@@ -43,7 +43,7 @@ TEST(PendingNeeds, hold_a_decision_for_five_seconds_at_most) {
                {false, true, seconds{9}, Next::carry_out}});
 }
 
-TEST(PendingNeeds, hold_a_decision_that_always_asks_for_more_three_times) {
+TEST(PendingDependencies, hold_a_decision_that_always_asks_for_more_three_times) {
   const std::vector<Decision> round{{true, false, seconds{0}, Next::decide_again},
                                     {true, false, seconds{0}, Next::decide_again},
                                     {true, false, seconds{0}, Next::decide_again},

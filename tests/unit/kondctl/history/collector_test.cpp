@@ -108,7 +108,7 @@ TEST(History, tells_namesakes_of_two_namespaces_apart) {
   Replica leader("a", true, 100);
   for (const std::string ns : {"ns", "team"}) {
     engine::HistoryEntry grant{core::HistoryEvent::granted, wall(110), {}};
-    core::append_members(
+    core::append_fields(
         grant.members,
         {.object = "ns/w", .claim = ns + "/c", .uid = ns, .holder = "job/deploy", .units = 1, .granted_at = wall(110)});
     leader.pass(110, {grant});

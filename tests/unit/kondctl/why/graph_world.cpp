@@ -27,7 +27,7 @@ Result<core::Plan> serve_in_order(const core::Observation& seen) {
   return plan;
 }
 
-Result<core::Facts> count_tickets(const core::FactsQuestion& asked) {
+Result<core::Facts> count_tickets(const core::FactsInput& asked) {
   core::Facts facts;
   facts.usage = {true, json::parse(asked.primitive.spec)["size"], json::parse(asked.status).value("inUse", 0)};
   for (const auto& claim : asked.primitive.claims)
@@ -39,7 +39,7 @@ Result<core::Plan> look_at_jobs(const core::Observation& seen) {
   core::Plan plan;
   const json spec = json::parse(seen.spec);
   for (const json& thread : spec["threads"])
-    plan.needs.push_back({"n", "batch", "v1", "jobs", {}, thread["name"], {}, {}});
+    plan.dependencies.push_back({"n", "batch", "v1", "jobs", {}, thread["name"], {}, {}});
   return plan;
 }
 
@@ -50,7 +50,7 @@ std::vector<core::KindDeclaration> deciding_kinds() {
   kinds[0].decide = serve_in_order;
   kinds[0].facts.describe = count_tickets;
   kinds[1].decide = look_at_jobs;
-  kinds[1].columns = {{core::Place::primitive, 0, "HOLD", "string", ".status.hold", ""}};
+  kinds[1].columns = {{core::ResourceRole::primitive, 0, "HOLD", "string", ".status.hold", ""}};
   return kinds;
 }
 

@@ -71,10 +71,10 @@ KindDeclaration opening_widgets(Mode mode) {
   kind.wait.failed_phase = "Failed";
   kind.for_job.word = "behind";
   kind.for_job.job_field = "job";
-  kind.facts.describe = [](const FactsQuestion& question) -> Result<Facts> {
+  kind.facts.describe = [](const FactsInput& question) -> Result<Facts> {
     Facts facts;
     if (question.primitive.name == "second")
-      facts.dependencies.push_back({.progress = Dependency::Progress::unmet, .type = "Widget", .name = "first"});
+      facts.dependencies.push_back({.progress = DependencyStatus::Progress::unmet, .type = "Widget", .name = "first"});
     return facts;
   };
   return kind;
@@ -370,7 +370,7 @@ TEST(Statistics, show_totals_as_zero_that_have_begun_since_the_last_scrape) {
 TEST(Statistics, ask_the_plugin_again_only_if_the_object_or_the_time_has_changed_its_facts) {
   auto kind = scaled_widgets();
   std::int64_t calls = 0;
-  kind.facts.describe = [&calls](const FactsQuestion& question) -> Result<Facts> {
+  kind.facts.describe = [&calls](const FactsInput& question) -> Result<Facts> {
     Facts facts;
     facts.usage = {true, 9, ++calls};
     facts.changes_at = question.primitive.now + Duration{seconds{10}}.count();

@@ -17,7 +17,7 @@ using std::chrono::hours;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr auto unsaid = ClaimLifetime::unsaid;
+constexpr auto unsaid = ClaimLifetime::unspecified;
 constexpr auto ttl = ClaimLifetime::ttl;
 constexpr auto holders_pod = ClaimLifetime::pod;
 constexpr auto until_released = ClaimLifetime::until_released;

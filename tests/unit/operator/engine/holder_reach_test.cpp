@@ -24,7 +24,7 @@ using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TEST(HolderReach, a_deletion_is_overdue_one_ttl_after_the_pod_should_be_gone) {
+TEST(HolderLiveness, a_deletion_is_overdue_one_ttl_after_the_pod_should_be_gone) {
   const json pod = {{"metadata", {{"deletionTimestamp", "1970-01-01T00:01:00Z"}}}};
   const auto overdue = [&](const json& of, int now) {
     return !why_overdue(of, seconds{10}, WallTime{seconds{now}}).empty();
@@ -38,7 +38,7 @@ json node(const char* ready, const json& taints = json::array()) {
   return {{"spec", {{"taints", taints}}}, {"status", {{"conditions", {{{"type", "Ready"}, {"status", ready}}}}}}};
 }
 
-TEST(HolderReach, a_node_is_unreachable_by_its_condition_or_its_taint) {
+TEST(HolderLiveness, a_node_is_unreachable_by_its_condition_or_its_taint) {
   EXPECT_FALSE(is_unreachable(node("True")));
   EXPECT_FALSE(is_unreachable(node("False"))) << "its kubelet says so itself";
   EXPECT_TRUE(is_unreachable(node("Unknown")));

@@ -119,7 +119,7 @@ TEST_F(KindMachineOrphan, that_came_later_is_not_judged_by_what_was_asked_before
 
 TEST(KindMachineTtl, holds_too_where_claims_go_with_their_primitive) {
   auto kind = widgets();
-  kind.claim_lifetime = core::Lifetime::with_primitive;
+  kind.claim_owner = core::ClaimOwner::primitive;
   auto bench = held_by(Ticket{.pod = "u", .status = granted(9, 1, "60s")}.object(), {}, kind);
   EXPECT_EQ(news(bench.only_after(seconds{60})), "a Expired TTLExpired")
       << "and nothing before: its Pod does not matter";
@@ -368,7 +368,7 @@ TEST(KindMachineNeighbours, do_not_pay_for_the_annotations_of_a_primitive) {
 core::KindDeclaration counted() {
   auto kind = widgets();
   kind.mode = core::Mode::counted;
-  kind.claim_lifetime = core::Lifetime::with_primitive;
+  kind.claim_owner = core::ClaimOwner::primitive;
   kind.decide = [](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
     plan.status = json{{"arrived", seen.claims.size()}}.dump();

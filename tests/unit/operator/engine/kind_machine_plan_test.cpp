@@ -85,7 +85,7 @@ TEST_F(KindMachineRevocation, gives_a_whole_ttl_where_an_operator_starts_in_the_
 core::KindDeclaration opened() {
   return decided_by([](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
-    plan.needs.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}});
+    plan.dependencies.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}});
     const bool open = seen.observed.size() == 1 && seen.observed[0].json == R"({"data.open":"yes"})";
     for (std::size_t i = 0; i < seen.claims.size(); ++i)
       if (open && seen.claims[i].state == core::ClaimState::waiting)
@@ -142,7 +142,7 @@ TEST(KindMachineNeeds, that_are_others_each_time_do_not_spin) {
   int asked = 0;
   KindBench bench(decided_by([&asked](const core::Observation&) -> Result<core::Plan> {
     core::Plan plan;
-    plan.needs.push_back({"x", "", "v1", "configmaps", "", "x" + std::to_string(++asked % 2), "", {}});
+    plan.dependencies.push_back({"x", "", "v1", "configmaps", "", "x" + std::to_string(++asked % 2), "", {}});
     plan.status = "{}";
     return plan;
   }));
@@ -204,7 +204,7 @@ TEST(KindMachineObserved, decides_on_large_objects_only_at_the_rate_of_its_names
 core::KindDeclaration looking_at_shared() {
   auto kind = decided_by([](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
-    plan.needs.push_back({"w", core::api_group, "v1", "widgets", "shared", "w", "", {"spec.limit"}, "", ""});
+    plan.dependencies.push_back({"w", core::api_group, "v1", "widgets", "shared", "w", "", {"spec.limit"}, "", ""});
     const std::string shown = seen.observed.empty() ? "" : std::string(seen.observed[0].json);
     plan.status = json{{"shown", shown}}.dump();
     return plan;
@@ -248,7 +248,7 @@ TEST(KindMachineObserved, sees_no_object_of_another_namespace_if_its_type_cannot
 core::KindDeclaration following() {
   auto kind = decided_by([](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
-    plan.needs.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}, "", ""});
+    plan.dependencies.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}, "", ""});
     plan.status = "{}";
     for (const auto& object : seen.observed) {
       plan.status = json{{"open", object.state == core::ObservedState::present}}.dump();

@@ -57,7 +57,7 @@ json door(const json& allowed, const char* phase = "Open") {
   return made;
 }
 
-Need a_door() {
+Dependency a_door() {
   return {"id", api_group, api_version, "doors", "team-a", "door", "", {"status.phase"}, "", ""};
 }
 
@@ -65,7 +65,7 @@ Need a_door() {
 struct SharedDoors : testing::Test {
   SharedDoors() {
     ObservedView::Settings settings;
-    settings.reach.shared = &shared;
+    settings.scope.shared = &shared;
     view = ObservedView(settings);
   }
 

@@ -25,7 +25,7 @@ std::vector<std::string> served(const std::vector<std::string>& keys, const std:
     claim.metadata.key = key;
     claim.metadata.name.ns = key.substr(0, key.find('/'));
     claim.spec.priority = key.ends_with('!') ? 1 : 0;
-    claim.spec.asked_at = std::ssize(known);
+    claim.spec.requested_at = std::ssize(known);
     index.add(known.back());
   }
   std::vector<std::string> order;
