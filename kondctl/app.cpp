@@ -55,8 +55,8 @@ std::string variable(const char* name) {
 }
 
 auto folders_for(const FirstLook& look) {
-  return core::plugin_folders(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
-                              kube::executable_path());
+  return core::plugin_directories(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
+                                  kube::executable_path());
 }
 
 Result<core::PluginRegistry> load(const FirstLook& look) {
@@ -281,7 +281,8 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
   }
   auto& invocation = std::get<Invocation>(understood->line);
   invocation.global.words_on_terminal = is_terminal(StandardFile::error);
-  invocation.global.colours = may_paint(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
+  invocation.global.colours =
+      colours_enabled(is_terminal(StandardFile::output), variable("NO_COLOR"), variable("TERM"));
   if (may_become_command(invocation.action)) next = invocation.words;
   if (const auto ok = next.empty() ? Result<void>{} : check_program(next.front()); !ok)
     return report_not_run(ok.error());

@@ -128,7 +128,7 @@ int answer_parent(const std::vector<konductor_kind>& kinds, const MonoClock& clo
   std::vector<char> question;
   std::string buffer;
   InputReader inputs;
-  Recorder recorder;
+  SinkRecorder recorder;
   for (MessageSize size = 0; read_from_parent(&size, sizeof(size));) {
     if (question.size() < size) question.resize(size);
     if (!read_from_parent(question.data(), size)) break;

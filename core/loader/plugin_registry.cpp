@@ -119,8 +119,9 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, co
   return registry;
 }
 
-std::vector<PluginDirectory> plugin_folders(std::span<const std::string> flags, std::span<const std::string> trusted,
-                                            std::string_view environment, const fs::path& executable) {
+std::vector<PluginDirectory> plugin_directories(std::span<const std::string> flags,
+                                                std::span<const std::string> trusted, std::string_view environment,
+                                                const fs::path& executable) {
   std::vector<PluginDirectory> folders;
   for (const auto& flag : flags) folders.push_back({flag});
   while (flags.empty() && !environment.empty()) {

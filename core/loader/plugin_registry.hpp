@@ -38,8 +38,9 @@ Result<PluginRegistry> load_plugins(std::span<const PluginDirectory> folders, co
 /// Returns the plugin directories: those of --plugin-dir, else those of KONDUCTOR_PLUGIN_DIR (with colons between
 /// them), else ../lib/konductor/1, seen from the program's directory. Then come those of --trust-plugin-dir, which may
 /// also name one of the others.
-std::vector<PluginDirectory> plugin_folders(std::span<const std::string> flags, std::span<const std::string> trusted,
-                                            std::string_view environment, const std::filesystem::path& executable);
+std::vector<PluginDirectory> plugin_directories(std::span<const std::string> flags,
+                                                std::span<const std::string> trusted, std::string_view environment,
+                                                const std::filesystem::path& executable);
 
 /// Loads only the plugin that is named for this kind, for programs that need no other kind. Returns nothing if
 /// load_plugins() may find another one for it: there are several directories, or this one has no such plugin for

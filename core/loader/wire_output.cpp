@@ -51,8 +51,8 @@ constexpr std::array texts_of_need{&konductor_need::id,
                                    &konductor_need::value};
 
 /// Begins to record a call. Returns null if there were too many of its sort.
-WireWriter* begin_call(void* context, SinkCall call, std::size_t Recorder::Record::* left) {
-  auto& record = *static_cast<Recorder::Record*>(context);
+WireWriter* begin_call(void* context, SinkCall call, std::size_t SinkRecorder::Record::* left) {
+  auto& record = *static_cast<SinkRecorder::Record*>(context);
   if (record.*left == 0) return nullptr;
   --(record.*left);
   record.bytes.number(call);
@@ -70,7 +70,7 @@ Shape shape_of(const Struct* given) {
 }
 
 void record_verdict(void* context, std::size_t index, const konductor_verdict* given) noexcept {
-  auto* const to = begin_call(context, SinkCall::verdict, &Recorder::Record::verdicts_left);
+  auto* const to = begin_call(context, SinkCall::verdict, &SinkRecorder::Record::verdicts_left);
   if (to == nullptr) return;
   const auto verdict = given == nullptr ? konductor_verdict{} : copy_growing(given);
   to->number(index);
@@ -82,20 +82,20 @@ void record_verdict(void* context, std::size_t index, const konductor_verdict* g
 
 template <SinkCall Call>
 void record_object(void* context, konductor_str text) noexcept {
-  if (auto* const to = begin_call(context, Call, &Recorder::Record::objects_left))
+  if (auto* const to = begin_call(context, Call, &SinkRecorder::Record::objects_left))
     to->text({text.data, std::min(text.size, recorded_object)});
 }
 
 void record_condition(void* context, konductor_str type, konductor_condition_status status, konductor_str reason,
                       konductor_str message) noexcept {
-  auto* const to = begin_call(context, SinkCall::condition, &Recorder::Record::others_left);
+  auto* const to = begin_call(context, SinkCall::condition, &SinkRecorder::Record::others_left);
   if (to == nullptr) return;
   to->number(status);
   record_texts(*to, {type, reason, message});
 }
 
 void record_need(void* context, const konductor_need* given) noexcept {
-  auto* const to = begin_call(context, SinkCall::need, &Recorder::Record::others_left);
+  auto* const to = begin_call(context, SinkCall::need, &SinkRecorder::Record::others_left);
   if (to == nullptr) return;
   const auto need = given == nullptr ? konductor_need{} : copy_growing(given);
   to->number(shape_of(given));
@@ -111,12 +111,12 @@ void record_need(void* context, const konductor_need* given) noexcept {
 }
 
 void record_look(void* context, std::int64_t time) noexcept {
-  auto& earliest = static_cast<Recorder::Record*>(context)->look_again_at;
+  auto& earliest = static_cast<SinkRecorder::Record*>(context)->look_again_at;
   earliest = std::min(time, earliest.value_or(time));
 }
 
 void record_event(void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
-  auto* const to = begin_call(context, SinkCall::event, &Recorder::Record::others_left);
+  auto* const to = begin_call(context, SinkCall::event, &SinkRecorder::Record::others_left);
   if (to == nullptr) return;
   to->number(type);
   record_texts(*to, {reason, message});
@@ -124,7 +124,7 @@ void record_event(void* context, konductor_event_type type, konductor_str reason
 
 template <SinkCall Call>
 void record_amount(void* context, std::int64_t amount) noexcept {
-  if (auto* const to = begin_call(context, Call, &Recorder::Record::amounts_left)) to->number(amount);
+  if (auto* const to = begin_call(context, Call, &SinkRecorder::Record::amounts_left)) to->number(amount);
 }
 
 constexpr konductor_amounts recorded_amounts{record_amount<SinkCall::retry_after>, record_amount<SinkCall::remainder>};
@@ -196,7 +196,7 @@ void replay_event(WireReader& from, const konductor_sink& sink) {
 
 }  // namespace
 
-Recorder::Recorder() {
+SinkRecorder::SinkRecorder() {
   c_sink_.struct_size = sizeof(c_sink_);
   c_sink_.context = &record_;
   c_sink_.verdict = record_verdict;
@@ -209,7 +209,7 @@ Recorder::Recorder() {
   c_sink_.extension = find_sink_extension<&recorded_amounts>;
 }
 
-void Recorder::begin(std::size_t claim_count) {
+void SinkRecorder::begin(std::size_t claim_count) {
   record_.bytes.clear();
   record_.verdicts_left = claim_count + 1;
   record_.amounts_left = claim_count + 1;
@@ -218,7 +218,7 @@ void Recorder::begin(std::size_t claim_count) {
   record_.look_again_at.reset();
 }
 
-std::string_view Recorder::finish(const Returned& returned) {
+std::string_view SinkRecorder::finish(const Returned& returned) {
   auto& to = record_.bytes;
   if (record_.look_again_at) {
     to.number(SinkCall::look_again_at);

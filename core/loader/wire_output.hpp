@@ -13,11 +13,11 @@ namespace konductor::core {
 
 /// A sink that writes down its calls, and judges nothing. To bound its size it cuts texts and drops calls, but only far
 /// behind the limits of Sink. So replay() makes a Sink accept and refuse the same as if the plugin had called it.
-class Recorder {
+class SinkRecorder {
  public:
-  Recorder();
-  Recorder(const Recorder&) = delete;  // the C struct points to its Recorder
-  Recorder& operator=(const Recorder&) = delete;
+  SinkRecorder();
+  SinkRecorder(const SinkRecorder&) = delete;  // the C struct points to its Recorder
+  SinkRecorder& operator=(const SinkRecorder&) = delete;
 
   void begin(std::size_t claim_count);
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }

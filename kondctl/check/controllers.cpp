@@ -45,7 +45,7 @@ CheckLine judge_leader(const Evidence& seen, const Controller& controller) {
   const std::string version = kube::leader_version(lease);
   const std::string leads = fmt::format("{} leads, version {}", kube::text_at(lease, "spec.holderIdentity"),
                                         version.empty() ? "unknown" : version);
-  if (!are_far_apart(version, seen.own_version)) return {controller.check, Grade::ok, leads};
+  if (!exceeds_version_skew(version, seen.own_version)) return {controller.check, Grade::ok, leads};
   return {controller.check, Grade::warning,
           fmt::format("{}; kondctl {} is more than one minor version away", leads, seen.own_version),
           "upgrade the older one"};

@@ -57,9 +57,9 @@ CheckLine check_server(const Evidence& seen) {
   if (!seen.version) return {check, Grade::failed, seen.version.error().detail, fix_for_connection};
   const std::string& release = kube::text_at(**seen.version, "gitVersion");
   const std::string runs = fmt::format("{} at {}", release, seen.server);
-  const auto minor = minor_of(release);
+  const auto minor = parse_major_minor(release);
   if (!minor) return {check, Grade::not_checked, "kondctl cannot read the version " + runs};
-  if (minor >= minor_of(oldest_kubernetes)) return {check, Grade::ok, runs};
+  if (minor >= parse_major_minor(oldest_kubernetes)) return {check, Grade::ok, runs};
   return {check, Grade::failed, runs + " is too old",
           fmt::format("upgrade the cluster to Kubernetes {} or later", oldest_kubernetes)};
 }

@@ -49,7 +49,7 @@ std::string report_text(const CheckLines& lines, bool has_colours) {
   std::string text;
   for (const CheckLine& line : lines) {
     const StatusWords& words = words_for(line);
-    text += painted(fmt::format("{:{}}", words.text, column), has_colours ? words.colour : Colour::none);
+    text += colourize(fmt::format("{:{}}", words.text, column), has_colours ? words.colour : Colour::none);
     text += fmt::format("{:{}}{}\n", line.name, column, kube::visible(line.message));
     if (!line.fix.empty()) text += fmt::format("{:{}}fix: {}\n", "", 2 * column, kube::visible(line.fix));
   }

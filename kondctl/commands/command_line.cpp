@@ -230,7 +230,7 @@ Result<void> take_primitive_flags(Invocation& invocation) {
     invocation.fields.push_back({"spec.lifetime", kube::quoted(lifetime)});
   }
   if (invocation.action == Action::create) {
-    const auto lacked = lacked_flag(*invocation.kind, *invocation.command, invocation.fields);
+    const auto lacked = find_missing_flag(*invocation.kind, *invocation.command, invocation.fields);
     return lacked ? Error{Errc::bad_config, lacked->sentence, 0} : Result<void>{};
   }
   if (!invocation.fields.empty()) return {};

@@ -51,7 +51,7 @@ json compose_change(std::span<const core::FixedValue> fields) {
   return change;
 }
 
-std::string described(std::span<const core::FixedValue> fields) {
+std::string describe_fields(std::span<const core::FixedValue> fields) {
   std::string text;
   const std::string* last_path = nullptr;
   for (const core::FixedValue& field : fields) {
@@ -65,8 +65,8 @@ std::string described(std::span<const core::FixedValue> fields) {
   return text;
 }
 
-std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
-                                      std::span<const core::FixedValue> fields) {
+std::optional<MissingFlag> find_missing_flag(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
+                                             std::span<const core::FixedValue> fields) {
   const json schema = json::parse(kind.spec_schema, nullptr, false);
   const json change = compose_change(fields);
   for (const core::FixedValue& field : fields) {
@@ -82,7 +82,7 @@ std::optional<LackedFlag> lacked_flag(const core::KindDeclaration& kind, const c
       const json* member = field_schema(schema, path);
       if (lacked != nullptr && member != nullptr && !member->contains("default") &&
           kube::find_path(change, path) == nullptr)
-        return LackedFlag{path, "--" + given->name + " needs --" + lacked->name};
+        return MissingFlag{path, "--" + given->name + " needs --" + lacked->name};
     }
   }
   return std::nullopt;
@@ -103,8 +103,8 @@ std::vector<ImpliedObject> implied_objects(const core::CommandDeclaration& comma
   return implied;
 }
 
-std::string warning_on_implied(const core::KindDeclaration& kind, const ImpliedObject& implied, const json& before,
-                               const json& after) {
+std::string implied_object_warning(const core::KindDeclaration& kind, const ImpliedObject& implied, const json& before,
+                                   const json& after) {
   const json* added = kube::find_path(after, implied.path);
   if (added == nullptr || kube::find_path(before, implied.path) != nullptr) return {};
   const json schema = json::parse(kind.spec_schema, nullptr, false);
@@ -124,7 +124,8 @@ std::string how_to_change(const core::KindDeclaration& kind) {
   return "; to change it, use `kondctl " + kind.display_name() + " " + set->verb + "`";
 }
 
-std::string why_in_vain(const core::KindDeclaration& kind, const std::string& subject, const json& object) {
+std::string why_change_has_no_effect(const core::KindDeclaration& kind, const std::string& subject,
+                                     const json& object) {
   using Kind = core::WaitVerdict::Kind;
   // An object that observes others is judged again after a change of its spec.
   if (kind.mode == core::Mode::observed) return {};

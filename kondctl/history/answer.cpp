@@ -89,8 +89,9 @@ std::string end_in_words(const HistoryRow& row) {
 
 std::string table_of_claims(const HistoryAnswer& answer, bool is_wide) {
   const core::KindDeclaration& kind = *answer.query.kind;
-  std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER", title_of(kind.identity_field),
-                          title_of(kind.given_word), "OPTIONS", "UNITS", "TOKEN", "CLAIM", "POD", "END"}};
+  std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER",
+                          column_title(kind.identity_field), column_title(kind.given_word), "OPTIONS", "UNITS", "TOKEN",
+                          "CLAIM", "POD", "END"}};
   const bool has_units =
       is_wide || std::ranges::any_of(answer.rows, [](const auto& row) { return row.line.units != 1; });
   const bool is_shared = std::ranges::any_of(answer.rows, [&answer](const HistoryRow& row) {

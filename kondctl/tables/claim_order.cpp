@@ -24,10 +24,10 @@
 namespace konductor::kondctl {
 namespace {
 
-std::vector<const core::Claim*> live_claims(const ShownClaims& claims) {
+std::vector<const core::Claim*> live_claims(const GroupedClaims& claims) {
   std::vector<const core::Claim*> all;
   for (const auto* group : {&claims.holding, &claims.waiting})
-    for (const ShownClaim& shown : *group) all.push_back(&shown.view.claim);
+    for (const ListedClaim& shown : *group) all.push_back(&shown.view.claim);
   return all;
 }
 
@@ -56,8 +56,8 @@ std::string blockers_in_words(const core::Blockers& blockers, core::AllClaims cl
 
 }  // namespace
 
-std::optional<DryVerdicts> dry_run(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-                                   const core::Primitive& primitive, kube::WallTime now) {
+std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                                      const core::Primitive& primitive, kube::WallTime now) {
   if (!kind.decide) return std::nullopt;
   core::ClaimView view;
   std::map<std::string_view, const core::Claim*> given;
@@ -79,7 +79,7 @@ std::optional<DryVerdicts> dry_run(std::span<const core::Claim* const> claims, c
                                       .may_be_served = [](const core::KnownClaim&) { return true; },
                                       .deadline = [](const core::KnownClaim&) { return std::int64_t{0}; }});
   if (!decision) return std::nullopt;
-  DryVerdicts verdicts;
+  DryRunVerdicts verdicts;
   for (const core::Verdict& verdict : decision->plan.verdicts) {
     const core::KnownClaim* known = decision->claims[verdict.claim];
     if (known != nullptr) verdicts.emplace_back(given.at(known->claim.metadata.key), verdict.kind);
@@ -87,37 +87,37 @@ std::optional<DryVerdicts> dry_run(std::span<const core::Claim* const> claims, c
   return verdicts;
 }
 
-DecidedPlaces::DecidedPlaces(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-                             const core::Primitive& primitive, kube::WallTime now) {
-  for (const auto& [claim, verdict] : dry_run(claims, kind, primitive, now).value_or(DryVerdicts{}))
+QueueOrder::QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+                       const core::Primitive& primitive, kube::WallTime now) {
+  for (const auto& [claim, verdict] : dry_run(claims, kind, primitive, now).value_or(DryRunVerdicts{}))
     places_.emplace(claim->metadata.key, places_.size());
 }
 
-std::size_t DecidedPlaces::of(const core::Claim& claim) const {
+std::size_t QueueOrder::of(const core::Claim& claim) const {
   const auto found = places_.find(claim.metadata.key);
   return found == places_.end() ? std::numeric_limits<std::size_t>::max() : found->second;
 }
 
-void order_as_decided(ShownClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
-                      kube::WallTime now) {
+void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
+                          kube::WallTime now) {
   if (kind.mode != core::Mode::granted || !kind.decide || claims.waiting.empty()) return;
   const auto parsed = core::parse_primitive(std::make_shared<const nlohmann::json>(primitive));
   if (!parsed) return;
-  const DecidedPlaces places(live_claims(claims), kind, *parsed, now);
-  for (ShownClaim& shown : claims.waiting)
+  const QueueOrder places(live_claims(claims), kind, *parsed, now);
+  for (ListedClaim& shown : claims.waiting)
     if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
   std::ranges::stable_sort(claims.waiting, {},
-                           [&places](const ShownClaim& shown) { return places.of(shown.view.claim); });
+                           [&places](const ListedClaim& shown) { return places.of(shown.view.claim); });
 }
 
 std::string place_in_line(const nlohmann::json& list, const core::KindDeclaration& kind,
                           const nlohmann::json& primitive, const std::string& uid, kube::WallTime now) {
   const auto* items = kube::find_path(list, "items");
   if (items == nullptr || !items->is_array() || core::may_be_held_elsewhere(primitive)) return {};
-  ShownClaims claims = sorted_claims({items->begin(), items->end()}, kind, name_of(primitive));
-  order_as_decided(claims, kind, primitive, now);
+  GroupedClaims claims = sorted_claims({items->begin(), items->end()}, kind, name_of(primitive));
+  sort_by_plugin_order(claims, kind, primitive, now);
   const auto ours = std::ranges::find_if(
-      claims.waiting, [&uid](const ShownClaim& shown) { return shown.view.claim.metadata.uid == uid; });
+      claims.waiting, [&uid](const ListedClaim& shown) { return shown.view.claim.metadata.uid == uid; });
   if (ours == claims.waiting.end()) return {};
   const auto ahead = static_cast<std::size_t>(ours - claims.waiting.begin());
   const auto all = live_claims(claims);

@@ -17,19 +17,19 @@
 
 namespace konductor::kondctl {
 
-using DryVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKind>>;
+using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKind>>;
 
 /// Returns what the plugin would decide now if the primitive had just these claims, in the order of its verdicts.
 /// Returns nothing if it cannot decide.
-[[nodiscard]] std::optional<DryVerdicts> dry_run(std::span<const core::Claim* const> claims,
-                                                 const core::KindDeclaration& kind, const core::Primitive& primitive,
-                                                 kube::WallTime now);
+[[nodiscard]] std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims,
+                                                    const core::KindDeclaration& kind, const core::Primitive& primitive,
+                                                    kube::WallTime now);
 
 /// The order of dry_run(), as a key to sort by. Claims that the plugin does not mention come last.
-class DecidedPlaces {
+class QueueOrder {
  public:
-  DecidedPlaces(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
-                const core::Primitive& primitive, kube::WallTime now);
+  QueueOrder(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,
+             const core::Primitive& primitive, kube::WallTime now);
   [[nodiscard]] std::size_t of(const core::Claim& claim) const;
 
  private:
@@ -39,8 +39,8 @@ class DecidedPlaces {
 /// Puts waiting claims into the order in which the plugin would serve them now. It is the same plugin that the operator
 /// loads. Claims that the plugin does not mention keep the host's order: priority, age, name. So do all claims if the
 /// plugin cannot decide.
-void order_as_decided(ShownClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
-                      kube::WallTime now);
+void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
+                          kube::WallTime now);
 
 /// Returns "3 of 12 in line; held by a, b" for the claim with this UID. `list` is the answer to a list of claims.
 /// Returns an empty text if the claim does not wait, or if claims that are not in `list` may wait in other namespaces.

@@ -34,16 +34,17 @@ std::string without_units(std::vector<Row>& rows, const core::KindDeclaration& k
 
 // Adds a column before the last one, if one of the claims has a text for it. `rows` has the title, and then the claims.
 template <class TextOf>
-void add_column(std::vector<Row>& rows, const std::string& title, const std::vector<ShownClaim>& claims,
+void add_column(std::vector<Row>& rows, const std::string& title, const std::vector<ListedClaim>& claims,
                 TextOf text_of) {
-  if (std::ranges::all_of(claims, [&](const ShownClaim& shown) { return text_of(shown.view.claim).empty(); })) return;
-  rows[0].insert(rows[0].end() - 1, title_of(title));
+  if (std::ranges::all_of(claims, [&](const ListedClaim& shown) { return text_of(shown.view.claim).empty(); })) return;
+  rows[0].insert(rows[0].end() - 1, column_title(title));
   for (std::size_t i = 0; i < claims.size(); ++i)
     rows[i + 1].insert(rows[i + 1].end() - 1, kube::one_line(text_of(claims[i].view.claim), longest_reason));
 }
 
 // Adds the texts that claims ask with, and the values that they were granted.
-void add_own_columns(std::vector<Row>& rows, const std::vector<ShownClaim>& claims, const core::KindDeclaration& kind) {
+void add_own_columns(std::vector<Row>& rows, const std::vector<ListedClaim>& claims,
+                     const core::KindDeclaration& kind) {
   for (std::size_t field = 0; field < kind.claim_fields.size(); ++field) {
     const std::string& path = kind.claim_fields[field].path;
     add_column(rows, path.substr(path.rfind('.') + 1), claims,
@@ -57,7 +58,7 @@ std::int64_t round_of(const json& claim, const core::KindDeclaration& kind) {
 }
 
 // Returns a remark on a claim of a kind that counts claims: how it ended, or a problem with its participant.
-std::string remark_on(const ShownClaim& shown, const core::KindDeclaration& kind) {
+std::string remark_on(const ListedClaim& shown, const core::KindDeclaration& kind) {
   const core::Claim& claim = shown.view.claim;
   if (core::is_terminal(claim.status.phase)) {
     return kube::one_line(std::string(to_string(claim.status.phase)) + shown.view.because(), longest_reason);
@@ -69,7 +70,7 @@ std::string remark_on(const ShownClaim& shown, const core::KindDeclaration& kind
 }
 
 // The operator writes these times in one format, so their texts sort by time.
-const std::string& ended_at(const ShownClaim& shown) {
+const std::string& ended_at(const ListedClaim& shown) {
   return text_at(*shown.object, "status.endedAt");
 }
 
@@ -102,9 +103,9 @@ kube::NamespacedName name_of(const json& object) {
   return {text_at(object, "metadata.namespace"), text_at(object, "metadata.name")};
 }
 
-ShownClaims sorted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
-                          const kube::NamespacedName& primitive) {
-  ShownClaims claims;
+GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
+                            const kube::NamespacedName& primitive) {
+  GroupedClaims claims;
   for (json& object : objects) {
     auto view = view_of_claim(object, kind);
     if (!view || view->claim.spec.primitive != primitive || view->claim.is_used_up()) continue;
@@ -112,24 +113,24 @@ ShownClaims sorted_claims(std::vector<json> objects, const core::KindDeclaration
     auto& group = core::is_terminal(phase) ? claims.ended : core::holds(phase) ? claims.holding : claims.waiting;
     group.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
-  std::sort(claims.holding.begin(), claims.holding.end(), [](const ShownClaim& left, const ShownClaim& right) {
+  std::sort(claims.holding.begin(), claims.holding.end(), [](const ListedClaim& left, const ListedClaim& right) {
     return left.view.claim.status.token < right.view.claim.status.token;
   });
-  std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ShownClaim& left, const ShownClaim& right) {
+  std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ListedClaim& left, const ListedClaim& right) {
     return core::served_before(left.view.claim, right.view.claim);
   });
-  std::sort(claims.ended.begin(), claims.ended.end(), [](const ShownClaim& left, const ShownClaim& right) {
+  std::sort(claims.ended.begin(), claims.ended.end(), [](const ListedClaim& left, const ListedClaim& right) {
     return std::tie(ended_at(right), left.view.claim.metadata.key) <
            std::tie(ended_at(left), right.view.claim.metadata.key);
   });
   return claims;
 }
 
-std::string holders_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
+std::string holders_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.holding.empty())
     return kind.consumes() ? "its grants are used at once, and nobody holds them\n" : "nobody holds it\n";
-  std::vector<Row> rows{{"HELD BY", "CLAIM", title_of(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
-  for (const ShownClaim& shown : claims.holding) {
+  std::vector<Row> rows{{"HELD BY", "CLAIM", column_title(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
+  for (const ListedClaim& shown : claims.holding) {
     const core::Claim& claim = shown.view.claim;
     rows.push_back({kube::one_line(claim.spec.holder, longest_holder), shown.view.shown_name(),
                     std::to_string(claim.status.held_units), age(claim.status.granted_at, now), until_when(claim, now),
@@ -140,11 +141,11 @@ std::string holders_of(const ShownClaims& claims, const core::KindDeclaration& k
   return without_units(rows, kind, 2);
 }
 
-std::string queue_of(const ShownClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
+std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.waiting.empty()) return "no claims are waiting\n";
-  std::vector<Row> rows{{"WAITING", "PLACE", "CLAIM", title_of(kind.units_field), "PRIORITY", "AGE", "WHY"}};
+  std::vector<Row> rows{{"WAITING", "PLACE", "CLAIM", column_title(kind.units_field), "PRIORITY", "AGE", "WHY"}};
   std::size_t place = 0;
-  for (const ShownClaim& shown : claims.waiting) {
+  for (const ListedClaim& shown : claims.waiting) {
     const core::Claim& claim = shown.view.claim;
     // This claim is skipped: the claims after it come first.
     const bool in_line = claim.status.reason != core::exceeds_limit;
@@ -158,11 +159,11 @@ std::string queue_of(const ShownClaims& claims, const core::KindDeclaration& kin
   return without_units(rows, kind, 3);
 }
 
-std::string ended_of(const ShownClaims& claims, kube::WallTime now) {
+std::string ended_claims_table(const GroupedClaims& claims, kube::WallTime now) {
   constexpr std::size_t most_ended = 10;
   if (claims.ended.empty()) return {};
   std::vector<Row> rows{{"ENDED", "CLAIM", "PHASE", "REASON", "SINCE"}};
-  for (const ShownClaim& shown : claims.ended) {
+  for (const ListedClaim& shown : claims.ended) {
     if (rows.size() > most_ended) break;
     const core::Claim& claim = shown.view.claim;
     const std::string& since = ended_at(shown);
@@ -174,9 +175,9 @@ std::string ended_of(const ShownClaims& claims, kube::WallTime now) {
   return render_table(rows) + (more == 0 ? "" : "and " + std::to_string(more) + " more\n");
 }
 
-std::vector<ShownClaim> counted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
-                                       const json& primitive) {
-  std::vector<ShownClaim> claims;
+std::vector<ListedClaim> counted_claims(std::vector<json> objects, const core::KindDeclaration& kind,
+                                        const json& primitive) {
+  std::vector<ListedClaim> claims;
   const auto meta = kube::parse_meta(primitive);
   if (!meta) return claims;
   for (json& object : objects) {
@@ -185,25 +186,25 @@ std::vector<ShownClaim> counted_claims(std::vector<json> objects, const core::Ki
     if (!is_of(view->claim, *meta)) continue;
     claims.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
-  const auto order = [&kind](const ShownClaim& shown) {
+  const auto order = [&kind](const ListedClaim& shown) {
     return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.spec.requested_at,
                            shown.view.claim.metadata.key);
   };
   std::sort(claims.begin(), claims.end(),
-            [&order](const ShownClaim& left, const ShownClaim& right) { return order(left) < order(right); });
+            [&order](const ListedClaim& left, const ListedClaim& right) { return order(left) < order(right); });
   return claims;
 }
 
-std::string table_of(const std::vector<ShownClaim>& counted, const core::KindDeclaration& kind, const json& primitive,
-                     kube::WallTime now) {
+std::string counted_claims_table(const std::vector<ListedClaim>& counted, const core::KindDeclaration& kind,
+                                 const json& primitive, kube::WallTime now) {
   if (counted.empty()) return "nobody has joined\n";
   const bool named = !kind.participant_field.empty();
   const bool rounds = has_rounds(primitive, kind.wait);
   std::vector<Row> rows(1);
-  if (named) rows[0].push_back(title_of(kind.participant_field));
-  if (rounds) rows[0].push_back(title_of(kind.wait.round_field));
+  if (named) rows[0].push_back(column_title(kind.participant_field));
+  if (rounds) rows[0].push_back(column_title(kind.wait.round_field));
   rows[0].insert(rows[0].end(), {"CLAIM", "HOLDER", "AGE", ""});
-  for (const ShownClaim& shown : counted) {
+  for (const ListedClaim& shown : counted) {
     Row row;
     if (named) row.push_back(kube::one_line(shown.view.claim.participant, longest_holder));
     const std::int64_t round = round_of(*shown.object, kind);
@@ -217,13 +218,13 @@ std::string table_of(const std::vector<ShownClaim>& counted, const core::KindDec
   return render_table(rows);
 }
 
-std::string first_holders_of(const json& primitive, const core::KindDeclaration& kind, kube::WallTime now) {
+std::string status_holders_table(const json& primitive, const core::KindDeclaration& kind, kube::WallTime now) {
   const json* holders = kube::find_path(primitive, "status.holders");
   if (holders == nullptr || !holders->is_array()) return {};
   if (holders->empty()) return "nobody holds it\n";
   const std::string home = text_at(primitive, "metadata.namespace") + "/";
-  std::vector<Row> rows{{"HELD BY", "CLAIM", title_of(kind.units_field), "SINCE"}};
-  if (!kind.given_word.empty()) rows[0].push_back(title_of(kind.given_word));
+  std::vector<Row> rows{{"HELD BY", "CLAIM", column_title(kind.units_field), "SINCE"}};
+  if (!kind.given_word.empty()) rows[0].push_back(column_title(kind.given_word));
   for (const json& one : *holders) {
     const std::string since = text_at(one, "since");
     std::string name = text_at(one, "name");

@@ -16,13 +16,13 @@ std::string_view sequence(Colour colour) noexcept {
 
 }  // namespace
 
-std::string painted(std::string_view text, Colour colour) {
+std::string colourize(std::string_view text, Colour colour) {
   const std::string_view begin = sequence(colour);
   if (begin.empty() || text.empty()) return std::string(text);
   return std::string(begin) + std::string(text) + "\x1b[0m";
 }
 
-bool may_paint(bool terminal, std::string_view no_color, std::string_view term) noexcept {
+bool colours_enabled(bool terminal, std::string_view no_color, std::string_view term) noexcept {
   return terminal && no_color.empty() && term != "dumb";
 }
 

@@ -13,10 +13,10 @@ enum class Colour {
   bad,        // red
 };
 
-[[nodiscard]] std::string painted(std::string_view text, Colour colour);
+[[nodiscard]] std::string colourize(std::string_view text, Colour colour);
 
 /// Returns whether results may have colours: on a terminal with colours, unless NO_COLOR (no-color.org) is set and not
 /// empty.
-[[nodiscard]] bool may_paint(bool terminal, std::string_view no_color, std::string_view term) noexcept;
+[[nodiscard]] bool colours_enabled(bool terminal, std::string_view no_color, std::string_view term) noexcept;
 
 }  // namespace konductor::kondctl

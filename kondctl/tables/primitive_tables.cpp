@@ -18,7 +18,7 @@ using nlohmann::json;
 
 constexpr std::size_t longest_phase = 128;
 
-std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableShape& shape) {
+std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclaration& kind, const TableOptions& shape) {
   std::vector<const core::ColumnDeclaration*> columns;
   for (const core::ColumnDeclaration& column : kind.columns) {
     if (column.role == core::ResourceRole::primitive && (shape.wide || column.priority == 0))
@@ -34,7 +34,7 @@ const json* condition_with(const json& object, std::string_view type, std::strin
   return condition != nullptr && text_at(*condition, "status") == status ? condition : nullptr;
 }
 
-Row header_of(const core::KindDeclaration& kind, const TableShape& shape) {
+Row header_of(const core::KindDeclaration& kind, const TableOptions& shape) {
   Row header;
   if (shape.with_namespace) header.emplace_back("NAMESPACE");
   header.emplace_back("NAME");
@@ -43,7 +43,7 @@ Row header_of(const core::KindDeclaration& kind, const TableShape& shape) {
   return header;
 }
 
-Row row_of(const json& object, const core::KindDeclaration& kind, const TableShape& shape, kube::WallTime now) {
+Row row_of(const json& object, const core::KindDeclaration& kind, const TableOptions& shape, kube::WallTime now) {
   Row row;
   if (shape.with_namespace) row.push_back(text_at(object, "metadata.namespace"));
   row.push_back((shape.with_kind ? kind.names.singular + "/" : std::string{}) + text_at(object, "metadata.name"));
@@ -52,21 +52,21 @@ Row row_of(const json& object, const core::KindDeclaration& kind, const TableSha
   return row;
 }
 
-std::string table_of_primitives(const std::vector<json>& objects, const core::KindDeclaration& kind,
-                                const TableShape& shape, kube::WallTime now) {
-  return GrowingTable(kind, shape).rows(objects, {}, now, true);
+std::string primitives_table(const std::vector<json>& objects, const core::KindDeclaration& kind,
+                             const TableOptions& shape, kube::WallTime now) {
+  return StreamingTable(kind, shape).rows(objects, {}, now, true);
 }
 
-std::string GrowingTable::rows(const std::vector<json>& objects, const std::string& remark, kube::WallTime now,
-                               bool with_header) {
+std::string StreamingTable::rows(const std::vector<json>& objects, const std::string& remark, kube::WallTime now,
+                                 bool with_header) {
   std::vector<Row> rows;
   if (with_header) rows.push_back(header_of(kind_, shape_));
-  Tints tints;
+  CellColours tints;
   const auto columns = columns_of(kind_, shape_);
   const std::size_t first = shape_.with_namespace ? 2 : 1;
   for (const json& object : objects) {
     for (std::size_t i = 0; shape_.colours && i < columns.size(); ++i) {
-      if (columns[i]->json_path == phase_path) tints[{rows.size(), first + i}] = colour_of(object, kind_);
+      if (columns[i]->json_path == phase_path) tints[{rows.size(), first + i}] = phase_colour(object, kind_);
     }
     Row row = row_of(object, kind_, shape_, now);
     if (!remark.empty()) row.push_back(remark);
@@ -81,7 +81,7 @@ std::string cell_of(const json& primitive, const core::ColumnDeclaration& column
   return kube::one_line(core::phase_column(primitive, kind), longest_phase);
 }
 
-Colour colour_of(const json& primitive, const core::KindDeclaration& kind) {
+Colour phase_colour(const json& primitive, const core::KindDeclaration& kind) {
   const std::string phase = core::phase_column(primitive, kind);
   if (phase.empty()) return Colour::none;
   if (phase == kind.wait.failed_phase) return Colour::bad;

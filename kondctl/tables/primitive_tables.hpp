@@ -15,7 +15,7 @@
 /// The form in which `list` and `status` show primitives.
 namespace konductor::kondctl {
 
-struct TableShape {
+struct TableOptions {
   bool wide = false;
   bool with_namespace = false;
   bool with_kind = false;  // "widget/q", for tables with objects of several kinds
@@ -23,19 +23,19 @@ struct TableShape {
 };
 
 /// Returns the titles: the kind's columns, with the name before and the age after them.
-[[nodiscard]] Row header_of(const core::KindDeclaration& kind, const TableShape& shape);
-[[nodiscard]] Row row_of(const nlohmann::json& object, const core::KindDeclaration& kind, const TableShape& shape,
+[[nodiscard]] Row header_of(const core::KindDeclaration& kind, const TableOptions& shape);
+[[nodiscard]] Row row_of(const nlohmann::json& object, const core::KindDeclaration& kind, const TableOptions& shape,
                          kube::WallTime now);
-[[nodiscard]] std::string table_of_primitives(const std::vector<nlohmann::json>& objects,
-                                              const core::KindDeclaration& kind, const TableShape& shape,
-                                              kube::WallTime now);
+[[nodiscard]] std::string primitives_table(const std::vector<nlohmann::json>& objects,
+                                           const core::KindDeclaration& kind, const TableOptions& shape,
+                                           kube::WallTime now);
 
 inline constexpr std::string_view phase_path = ".status.phase";
 /// A table whose rows are printed as they come. Columns keep the width of earlier rows.
-class GrowingTable {
+class StreamingTable {
  public:
   /// The kind must outlive it.
-  GrowingTable(const core::KindDeclaration& kind, const TableShape& shape) : kind_(kind), shape_(shape) {}
+  StreamingTable(const core::KindDeclaration& kind, const TableOptions& shape) : kind_(kind), shape_(shape) {}
 
   /// `remark` is appended to each row.
   [[nodiscard]] std::string rows(const std::vector<nlohmann::json>& objects, const std::string& remark,
@@ -43,7 +43,7 @@ class GrowingTable {
 
  private:
   const core::KindDeclaration& kind_;
-  TableShape shape_;
+  TableOptions shape_;
   std::vector<std::size_t> widths_;
 };
 
@@ -53,7 +53,7 @@ class GrowingTable {
                                   const core::KindDeclaration& kind, kube::WallTime now);
 
 /// Returns the colour of the phase: good if the primitive serves, bad if it says that it is not ready.
-[[nodiscard]] Colour colour_of(const nlohmann::json& primitive, const core::KindDeclaration& kind);
+[[nodiscard]] Colour phase_colour(const nlohmann::json& primitive, const core::KindDeclaration& kind);
 
 /// Returns a v1 List, which -o json and -o yaml print for several objects.
 [[nodiscard]] nlohmann::json as_list(const std::vector<nlohmann::json>& objects);

@@ -50,7 +50,7 @@ std::string text_of(const json& value, kube::WallTime now) {
 
 std::string table_of_list(const json& list, const std::vector<std::string>& fields, kube::WallTime now) {
   std::vector<Row> rows(1);
-  for (const std::string& field : fields) rows[0].push_back(title_of(field));
+  for (const std::string& field : fields) rows[0].push_back(column_title(field));
   for (const json& object : list) {
     Row row;
     for (const std::string& field : fields) {

@@ -26,12 +26,12 @@ std::string two_units(std::int64_t most, const char* unit, std::int64_t rest, co
 
 }  // namespace
 
-std::string render_table(const std::vector<Row>& rows, const Tints& tints) {
+std::string render_table(const std::vector<Row>& rows, const CellColours& tints) {
   std::vector<std::size_t> widths;
   return render_rows(rows, tints, widths);
 }
 
-std::string render_rows(const std::vector<Row>& raw, const Tints& tints, std::vector<std::size_t>& widths) {
+std::string render_rows(const std::vector<Row>& raw, const CellColours& tints, std::vector<std::size_t>& widths) {
   // Others wrote these texts. Control characters must not reach the terminal.
   std::vector<Row> rows = raw;
   for (Row& row : rows) {
@@ -47,7 +47,7 @@ std::string render_rows(const std::vector<Row>& raw, const Tints& tints, std::ve
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
       const auto tint = tints.find({r, i});
-      line += tint == tints.end() ? row[i] : painted(row[i], tint->second);
+      line += tint == tints.end() ? row[i] : colourize(row[i], tint->second);
       line.append(widths[i] - width(row[i]) + 3, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
@@ -56,7 +56,7 @@ std::string render_rows(const std::vector<Row>& raw, const Tints& tints, std::ve
   return text;
 }
 
-std::string title_of(std::string_view field) {
+std::string column_title(std::string_view field) {
   std::string title(field);
   for (char& c : title) {
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');

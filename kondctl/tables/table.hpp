@@ -17,19 +17,19 @@ namespace konductor::kondctl {
 
 using Row = std::vector<std::string>;
 /// The colours of cells, by row and column.
-using Tints = std::map<std::pair<std::size_t, std::size_t>, Colour>;
+using CellColours = std::map<std::pair<std::size_t, std::size_t>, Colour>;
 
 /// Pads columns to their widest cell, with three spaces between them. Rows may be shorter than the first one. Cells are
 /// made visible().
-[[nodiscard]] std::string render_table(const std::vector<Row>& rows, const Tints& tints = {});
+[[nodiscard]] std::string render_table(const std::vector<Row>& rows, const CellColours& tints = {});
 
 /// Like render_table(), for rows that are printed in several parts. `widths` keeps the widths of the columns between
 /// the calls; they only grow.
-[[nodiscard]] std::string render_rows(const std::vector<Row>& rows, const Tints& tints,
+[[nodiscard]] std::string render_rows(const std::vector<Row>& rows, const CellColours& tints,
                                       std::vector<std::size_t>& widths);
 
 /// Returns a field's name as the title of a column: "SIZE".
-[[nodiscard]] std::string title_of(std::string_view field);
+[[nodiscard]] std::string column_title(std::string_view field);
 
 /// Returns what a printer column shows for `object`. It is empty if there is no value. Dates become ages.
 [[nodiscard]] std::string cell(const nlohmann::json& object, const core::ColumnDeclaration& column, kube::WallTime now);

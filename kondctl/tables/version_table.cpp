@@ -102,7 +102,7 @@ std::vector<VersionMismatch> advice_on(const KindVersions& kind) {
 
 }  // namespace
 
-std::optional<std::pair<int, int>> minor_of(std::string_view version) {
+std::optional<std::pair<int, int>> parse_major_minor(std::string_view version) {
   if (version.starts_with('v')) version.remove_prefix(1);
   std::pair<int, int> read;
   const char* end = version.data() + version.size();
@@ -113,9 +113,9 @@ std::optional<std::pair<int, int>> minor_of(std::string_view version) {
   return read;
 }
 
-bool are_far_apart(std::string_view one, std::string_view other) {
-  const auto left = minor_of(one);
-  const auto right = minor_of(other);
+bool exceeds_version_skew(std::string_view one, std::string_view other) {
+  const auto left = parse_major_minor(one);
+  const auto right = parse_major_minor(other);
   if (!left || !right) return false;
   return left->first != right->first || std::abs(left->second - right->second) > 1;
 }

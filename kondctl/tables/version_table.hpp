@@ -13,9 +13,9 @@
 namespace konductor::kondctl {
 
 /// Returns the major and minor number of "0.5.0", "v1.31.4-gke.100" or "v1.31.4+k3s1", or nothing for another text.
-[[nodiscard]] std::optional<std::pair<int, int>> minor_of(std::string_view version);
+[[nodiscard]] std::optional<std::pair<int, int>> parse_major_minor(std::string_view version);
 /// Returns whether two versions differ by more than one minor version. False if either text is no version.
-[[nodiscard]] bool are_far_apart(std::string_view one, std::string_view other);
+[[nodiscard]] bool exceeds_version_skew(std::string_view one, std::string_view other);
 
 /// Returns the plugins that the holder of an election's Lease has published.
 [[nodiscard]] std::optional<core::PluginOrigins> plugins_of_leader(const Result<nlohmann::json>& lock);

@@ -46,7 +46,7 @@ void print_acceptance(Session& session, std::span<const GrantedClaim> claims) {
   nlohmann::json facts = facts_of_grants(claims);
   facts.erase("units");
   facts["spec"] = compose_change(invocation.fields).value("spec", nlohmann::json::object());
-  const std::string asked = described(invocation.fields);
+  const std::string asked = describe_fields(invocation.fields);
   const std::string subject = invocation.kind->names.singular + " " + kube::to_string(wish.primitive);
   std::string text = "accepted by " + subject + ": " + (asked.empty() ? invocation.command->verb : asked);
   if (grant.remainder > 0) {

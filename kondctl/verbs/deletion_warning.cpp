@@ -27,7 +27,7 @@ std::string has_waiting(std::int64_t count) {
 }
 
 /// Returns "has 5 waiting claims (a, b, c and 2 more)", or an empty text.
-std::string about_waiters(const std::vector<ShownClaim>& waiting) {
+std::string about_waiters(const std::vector<ListedClaim>& waiting) {
   if (waiting.empty()) return {};
   const std::size_t named = std::min(waiting.size(), most_named_waiters);
   std::string names;

@@ -52,7 +52,7 @@ void print(Session& session, const json& object, const std::string& sentence) {
 }
 
 std::string with_fields(const std::string& text, const Invocation& invocation) {
-  const std::string fields = described(invocation.fields);
+  const std::string fields = describe_fields(invocation.fields);
   return fields.empty() ? text : text + ": " + fields;
 }
 
@@ -185,7 +185,7 @@ ExitCode set(Session& session) {
       session.ask(kube::strict(patch), "patch " + resource_text(session), session.limit(Session::for_objects));
   if (!changed) {
     // Only the API server knows whether the object has the field already.
-    const auto lacked = lacked_flag(*invocation.kind, *invocation.command, invocation.fields);
+    const auto lacked = find_missing_flag(*invocation.kind, *invocation.command, invocation.fields);
     if (!lacked || !kube::lacks_required_field(changed.error(), lacked->path))
       return report(session.console, changed.error());
     session.console.error(lacked->sentence + ", because " + subject(session) + " has no " + lacked->path);
@@ -193,11 +193,11 @@ ExitCode set(Session& session) {
   }
   print(session, *changed, with_fields("set " + subject(session), invocation));
   for (const ImpliedObject& one : implied) {
-    const std::string warning = before ? warning_on_implied(*invocation.kind, one, *before, *changed) : "";
+    const std::string warning = before ? implied_object_warning(*invocation.kind, one, *before, *changed) : "";
     if (!warning.empty()) session.console.warning(warning);
   }
   remark_on(session, *changed);
-  const std::string in_vain = why_in_vain(*invocation.kind, subject(session), *changed);
+  const std::string in_vain = why_change_has_no_effect(*invocation.kind, subject(session), *changed);
   if (!in_vain.empty()) session.console.note(in_vain);
   return ExitCode::done;
 }

@@ -103,7 +103,7 @@ class FollowedKind {
   Session& session_;
   const core::KindDeclaration& kind_;
   const core::KindDeclaration*& last_;
-  GrowingTable table_;
+  StreamingTable table_;
   kube::Store<Objects> known_;
 };
 

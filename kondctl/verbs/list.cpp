@@ -38,12 +38,12 @@ void print(Session& session, std::vector<Listed> listed, bool with_kind) {
     }
     return;
   }
-  const TableShape shape{global.output == Format::wide, session.invocation.all_namespaces, with_kind, global.colours};
+  const TableOptions shape{global.output == Format::wide, session.invocation.all_namespaces, with_kind, global.colours};
   const kube::WallTime now = session.client->server_now();
   std::string text;
   for (const Listed& one : listed) {
     if (one.objects.empty()) continue;
-    text += (text.empty() ? "" : "\n") + table_of_primitives(one.objects, *one.kind, shape, now);
+    text += (text.empty() ? "" : "\n") + primitives_table(one.objects, *one.kind, shape, now);
   }
   session.console.print(text);
 }

@@ -33,7 +33,7 @@ Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<co
                                            const core::ChildSettings& settings) {
   const std::size_t slash = file.rfind('/');
   const std::vector<std::string> directory{slash == std::string::npos ? "." : file.substr(0, slash + 1)};
-  auto plugin = core::load_plugin(file, core::plugin_folders(directory, trusted, {}, {}).front(), kube::thread_now);
+  auto plugin = core::load_plugin(file, core::plugin_directories(directory, trusted, {}, {}).front(), kube::thread_now);
   if (!plugin) return plugin.error();
   core::PluginRegistry registry;
   registry.loaded.push_back(std::move(*plugin));
@@ -43,7 +43,7 @@ Result<core::PluginRegistry> load_in_child(const std::string& file, std::span<co
 
 void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport& report, bool has_spec,
                  Verification& result) {
-  std::vector<std::string> faults = verify::faults_of_tables(kind);
+  std::vector<std::string> faults = verify::check_declarations(kind);
   if (!report.fault.empty()) {
     faults.push_back(fmt::format("{} ({})", report.fault, report.input));
   } else if (report.worlds == 0) {

@@ -48,12 +48,12 @@ std::string units_left(const json& object, const core::KindDeclaration& kind, ku
 
 std::string facts_of(const json& object, const core::KindDeclaration& kind, bool colours, kube::WallTime now) {
   std::vector<Row> rows;
-  Tints tints;
+  CellColours tints;
   for (const core::ColumnDeclaration& column : kind.columns) {
     if (column.role != core::ResourceRole::primitive) continue;
     const std::string value = cell_of(object, column, kind, now);
     if (value.empty()) continue;
-    if (colours && column.json_path == phase_path) tints[{rows.size(), 1}] = colour_of(object, kind);
+    if (colours && column.json_path == phase_path) tints[{rows.size(), 1}] = phase_colour(object, kind);
     rows.push_back({"  " + column.name, value});
   }
   if (auto left = units_left(object, kind, now); !left.empty()) rows.push_back({"  NOW", std::move(left)});
@@ -64,9 +64,9 @@ std::string facts_of(const json& object, const core::KindDeclaration& kind, bool
   return render_table(rows, tints) + how_old(object, conditions != nullptr && conditions->is_array());
 }
 
-json objects_of(const std::vector<ShownClaim>& claims) {
+json objects_of(const std::vector<ListedClaim>& claims) {
   json objects = json::array();
-  for (const ShownClaim& claim : claims) {
+  for (const ListedClaim& claim : claims) {
     json& object = objects.emplace_back(*claim.object);
     if (const auto token = kube::integer_at(object, "status.token"))
       object["status"]["tokenString"] = std::to_string(*token);
@@ -91,16 +91,16 @@ json as_json(const json& object, const ObjectClaims& claims, const core::KindDec
 std::string as_text(const json& object, const ObjectClaims& claims, const core::KindDeclaration& kind,
                     kube::WallTime now) {
   if (claims.granted) {
-    const std::string ended = ended_of(*claims.granted, now);
+    const std::string ended = ended_claims_table(*claims.granted, now);
     // The status of the object has the first holders of all namespaces.
     const std::string holders =
-        claims.of_home_only ? first_holders_of(object, kind, now) : holders_of(*claims.granted, kind, now);
+        claims.of_home_only ? status_holders_table(object, kind, now) : holders_table(*claims.granted, kind, now);
     const bool waits = !claims.of_home_only || !claims.granted->waiting.empty();
-    return "\n" + holders + (waits ? "\n" + queue_of(*claims.granted, kind, now) : std::string{}) +
+    return "\n" + holders + (waits ? "\n" + queue_table(*claims.granted, kind, now) : std::string{}) +
            (ended.empty() ? "" : "\n") + ended;
   }
-  if (claims.counted) return "\n" + table_of(*claims.counted, kind, object, now);
-  const std::string first = first_holders_of(object, kind, now);
+  if (claims.counted) return "\n" + counted_claims_table(*claims.counted, kind, object, now);
+  const std::string first = status_holders_table(object, kind, now);
   return first.empty() ? first : "\n" + first;
 }
 
@@ -113,7 +113,7 @@ ObjectClaims claims_of(std::vector<json> listed, const core::KindDeclaration& ki
     claims.counted = counted_claims(std::move(listed), kind, object);
   } else {
     claims.granted = sorted_claims(std::move(listed), kind, name_of(object));
-    order_as_decided(*claims.granted, kind, object, now);
+    sort_by_plugin_order(*claims.granted, kind, object, now);
   }
   return claims;
 }

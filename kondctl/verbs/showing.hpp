@@ -16,8 +16,8 @@ namespace konductor::kondctl {
 
 /// The claims of the shown object. `granted` and `counted` are both absent if the claims are unknown.
 struct ObjectClaims {
-  std::optional<ShownClaims> granted;
-  std::optional<std::vector<ShownClaim>> counted;
+  std::optional<GroupedClaims> granted;
+  std::optional<std::vector<ListedClaim>> counted;
   bool of_home_only = false;  // claims of other namespaces may be missing
 };
 

@@ -78,7 +78,7 @@ ExitCode print_version(const Invocation& invocation, const Build& build, Console
     if (has_kinds) console.print("\n" + version_table(plugins));
   }
   for (const auto& mismatch : version_advice(plugins)) console.note(mismatch.sentence());
-  if (are_far_apart(own, other)) {
+  if (exceeds_version_skew(own, other)) {
     console.note("kondctl " + own + " and operator " + other +
                  " are more than one minor version apart: upgrade the older one");
   }

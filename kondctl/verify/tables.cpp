@@ -76,7 +76,7 @@ bool sets_nothing(Action action) {
 
 }  // namespace
 
-std::vector<std::string> faults_of_tables(const core::KindDeclaration& kind) {
+std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
   const Resource primitive{kind.names.kind, object_schema(kind, core::ResourceRole::primitive)};
   const Resource claim{kind.claim.kind, object_schema(kind, core::ResourceRole::claim)};
   std::vector<std::string> faults;

@@ -55,8 +55,8 @@ int exit_code_of(const Result<void>& done) {
 
 Result<core::PluginRegistry> load(const Options& options, const kube::Environment& environment) {
   const auto folders =
-      core::plugin_folders(options.plugin_dirs, options.trusted_plugin_dirs,
-                           environment.variable("KONDUCTOR_PLUGIN_DIR").value_or(""), kube::executable_path());
+      core::plugin_directories(options.plugin_dirs, options.trusted_plugin_dirs,
+                               environment.variable("KONDUCTOR_PLUGIN_DIR").value_or(""), kube::executable_path());
   auto registry = core::load_plugins(folders, kube::thread_now);
   if (!registry) return registry;
   for (const auto& refused : registry->refused)

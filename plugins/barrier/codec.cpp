@@ -55,7 +55,7 @@ bool read_verdict(const JsonObject& object, State& state) {
 
 bool read_time(const JsonObject& object, const char* name, std::optional<std::int64_t>& time) {
   time = object.integer(name);
-  return time ? *time >= 0 && *time <= latest : object.raw(name).empty();
+  return time ? *time >= 0 && *time <= max_time : object.raw(name).empty();
 }
 
 }  // namespace
@@ -111,16 +111,16 @@ std::string to_json(const State& state, const Roster& roster) {
   return writer.text();
 }
 
-std::string status_json(const State& state, const Standing& stands, std::optional<std::int64_t> deadline) {
+std::string status_json(const State& state, const RoundSummary& summary, std::optional<std::int64_t> deadline) {
   const auto or_null = [](const std::string& text) { return text.empty() ? "null" : JsonWriter::quoted(text); };
   return JsonWriter()
       .string("phase", to_string(state.phase()))
-      .integer("arrived", stands.arrived)
-      .string("progress", std::to_string(stands.arrived) + "/" + std::to_string(stands.expected))
+      .integer("arrived", summary.arrived)
+      .string("progress", std::to_string(summary.arrived) + "/" + std::to_string(summary.expected))
       .integer("round", state.round)
       .integer("openedRound", state.opened)
       .json("deadline", or_null(deadline ? plugin::time_text(*deadline) : ""))
-      .json("missing", or_null(stands.missing))
+      .json("missing", or_null(summary.missing))
       .text();
 }
 

@@ -20,7 +20,7 @@ Roster parse_roster(std::string_view json);
 
 std::string to_json(const State& state, const Roster& roster = {});
 /// Returns the status that people see.
-std::string status_json(const State& state, const Standing& stands, std::optional<std::int64_t> deadline);
+std::string status_json(const State& state, const RoundSummary& summary, std::optional<std::int64_t> deadline);
 
 /// Returns "Waiting", "Open" or "Failed".
 std::string_view to_string(Phase phase);

@@ -18,18 +18,18 @@ constexpr std::string_view round_missing_message =
     "not count for the next round";
 
 /// Returns the round that an arrival is for, or nothing if there can be no such round.
-std::optional<std::int64_t> round_of(const Spec& spec, const ArrivalIn& arrival) {
+std::optional<std::int64_t> round_of(const Spec& spec, const Arrival& arrival) {
   if (spec.reusable) return arrival.round;
   return arrival.round.value_or(1) == 1 ? std::optional<std::int64_t>(1) : std::nullopt;
 }
 
-bool is_for(const Spec& spec, const ArrivalIn& arrival, std::int64_t round) {
+bool is_for(const Spec& spec, const Arrival& arrival, std::int64_t round) {
   return arrival.counts && round_of(spec, arrival) == round;
 }
 
-std::optional<std::int64_t> first_for(const Spec& spec, std::span<const ArrivalIn> arrivals, std::int64_t round) {
+std::optional<std::int64_t> first_for(const Spec& spec, std::span<const Arrival> arrivals, std::int64_t round) {
   std::optional<std::int64_t> first;
-  for (const ArrivalIn& arrival : arrivals) {
+  for (const Arrival& arrival : arrivals) {
     if (is_for(spec, arrival, round)) first = std::min(first.value_or(arrival.created), arrival.created);
   }
   return first;
@@ -37,15 +37,15 @@ std::optional<std::int64_t> first_for(const Spec& spec, std::span<const ArrivalI
 
 /// Returns `now`, or the time of the last arrival if that is later. While the host looks up a participant, it stops the
 /// clock that `now` comes from. But no decision may have an earlier time than its arrivals.
-std::int64_t no_earlier_than_arrivals(std::span<const ArrivalIn> arrivals, std::int64_t now) {
-  for (const ArrivalIn& arrival : arrivals) now = std::max(now, arrival.created);
+std::int64_t no_earlier_than_arrivals(std::span<const Arrival> arrivals, std::int64_t now) {
+  for (const Arrival& arrival : arrivals) now = std::max(now, arrival.created);
   return now;
 }
 
 /// Returns the state with the round that gathers participants now. After a round has opened, the next one begins with
 /// its first arrival. If the spec skips rounds, the first one that it allows begins at once. No timeout starts before
 /// its round can begin, so an early participant takes no time from the others.
-State begun(const Spec& spec, State state, std::span<const ArrivalIn> arrivals, std::int64_t now) {
+State begun(const Spec& spec, State state, std::span<const Arrival> arrivals, std::int64_t now) {
   if (spec.first_round > state.round && state.phase() != Phase::failed) {
     state = {.round = spec.first_round, .opened = state.opened, .first = {}, .since = now, .verdict = {}};
   } else if (spec.reusable && state.phase() == Phase::open && first_for(spec, arrivals, state.round + 1)) {
@@ -65,11 +65,11 @@ std::optional<std::int64_t> deadline_of(const Spec& spec, const State& state) {
 }
 
 /// Returns the participants of the present round. Until the round is decided, only those that arrived in time count.
-Participants gather(const Spec& spec, const State& state, std::span<const ArrivalIn> arrivals) {
-  const std::int64_t until = std::max(deadline_of(spec, state).value_or(latest), state.in_time.value_or(0));
+Participants gather(const Spec& spec, const State& state, std::span<const Arrival> arrivals) {
+  const std::int64_t until = std::max(deadline_of(spec, state).value_or(max_time), state.in_time.value_or(0));
   Participants participants;
   participants.reserve(arrivals.size());
-  for (const ArrivalIn& arrival : arrivals) {
+  for (const Arrival& arrival : arrivals) {
     if (is_for(spec, arrival, state.round) && arrival.created <= until) participants.push_back(arrival.participant);
   }
   std::ranges::sort(participants);
@@ -88,25 +88,25 @@ std::string_view reason_for(const Spec& spec, std::int64_t arrived, bool time_is
 
 /// Returns how the present round stands. A decided round keeps its verdict. Otherwise it is judged as of `now`. Without
 /// `now` it only counts participants, and waits.
-Standing judge(const Spec& spec, const State& state, std::span<const ArrivalIn> arrivals,
-               std::optional<std::int64_t> now) {
+RoundSummary judge(const Spec& spec, const State& state, std::span<const Arrival> arrivals,
+                   std::optional<std::int64_t> now) {
   const Participants here = gather(spec, state, arrivals);
   const auto arrived = static_cast<std::int64_t>(here.size());
   if (state.verdict) {
-    Standing stands = *state.verdict;
+    RoundSummary summary = *state.verdict;
     // Also count participants that arrive after the round has opened.
-    if (state.phase() == Phase::open) stands.arrived = std::max(stands.arrived, arrived);
-    return stands;
+    if (state.phase() == Phase::open) summary.arrived = std::max(summary.arrived, arrived);
+    return summary;
   }
   const auto deadline = deadline_of(spec, state);
   const auto reason = now ? reason_for(spec, arrived, deadline && *now >= *deadline) : waiting;
-  Standing stands{arrived, spec.expected, std::string(reason), {}, missing_of(here, spec.expected)};
-  stands.message = message_of(spec, state.round, stands);
-  return stands;
+  RoundSummary summary{arrived, spec.expected, std::string(reason), {}, missing_of(here, spec.expected)};
+  summary.message = message_of(spec, state.round, summary);
+  return summary;
 }
 
 /// Returns the state after its round has opened or failed, as `verdict` says.
-State ended(const Spec& spec, State state, Standing verdict, std::int64_t now) {
+State ended(const Spec& spec, State state, RoundSummary verdict, std::int64_t now) {
   if (verdict.reason != timed_out) {
     verdict.missing.clear();
     state.opened = state.round;
@@ -118,11 +118,11 @@ State ended(const Spec& spec, State state, Standing verdict, std::int64_t now) {
 
 /// Returns a message if a round waits, nobody has arrived for it, and somebody has for a later one. It may wait for
 /// ever, for example if the rounds are revisions of a release.
-std::string gap_before(const Spec& spec, const State& state, std::span<const ArrivalIn> arrivals) {
+std::string gap_before(const Spec& spec, const State& state, std::span<const Arrival> arrivals) {
   if (!spec.reusable || state.phase() == Phase::failed) return {};
   const std::int64_t next = state.phase() == Phase::open ? state.round + 1 : state.round;
   std::optional<std::int64_t> later;
-  for (const ArrivalIn& arrival : arrivals) {
+  for (const Arrival& arrival : arrivals) {
     if (!arrival.counts || !arrival.round || *arrival.round < next) continue;
     if (*arrival.round == next) return {};
     later = std::min(later.value_or(*arrival.round), *arrival.round);
@@ -130,7 +130,7 @@ std::string gap_before(const Spec& spec, const State& state, std::span<const Arr
   return later ? gap_message(next, *later) : "";
 }
 
-void answer(const Spec& spec, std::span<const ArrivalIn> arrivals, Decision& decision) {
+void answer(const Spec& spec, std::span<const Arrival> arrivals, Decision& decision) {
   for (std::size_t i = 0; i < arrivals.size(); ++i) {
     if (!arrivals[i].counts) continue;
     const auto round = round_of(spec, arrivals[i]);
@@ -145,30 +145,30 @@ void answer(const Spec& spec, std::span<const ArrivalIn> arrivals, Decision& dec
 
 }  // namespace
 
-Decision decide(const Spec& spec, const State& before, std::span<const ArrivalIn> arrivals, std::int64_t now) {
+Decision decide(const Spec& spec, const State& before, std::span<const Arrival> arrivals, std::int64_t now) {
   const std::int64_t decided_at = no_earlier_than_arrivals(arrivals, now);
   Decision decision;
   State& state = decision.state = begun(spec, before, arrivals, decided_at);
-  decision.stands = judge(spec, state, arrivals, now);
-  if (!state.verdict && decision.stands.reason != waiting) {
-    state = ended(spec, state, decision.stands, decided_at);
-    if (state.phase() == Phase::open) decision.opened = decision.stands.message;
+  decision.summary = judge(spec, state, arrivals, now);
+  if (!state.verdict && decision.summary.reason != waiting) {
+    state = ended(spec, state, decision.summary, decided_at);
+    if (state.phase() == Phase::open) decision.opened = decision.summary.message;
     // Early participants of the next round are counted in the same write. That round is judged by the next decision, so
     // that people see each round open.
     state = begun(spec, state, arrivals, decided_at);
-    decision.stands = judge(spec, state, arrivals, std::nullopt);
+    decision.summary = judge(spec, state, arrivals, std::nullopt);
   }
-  decision.stands.message += gap_before(spec, state, arrivals);
+  decision.summary.message += gap_before(spec, state, arrivals);
   decision.deadline = deadline_of(spec, state);
   // While the host stops the clock, no arrival has been judged by a shorter timeout yet.
   const std::int64_t kept = decided_at > now ? state.in_time.value_or(0) : 0;
-  if (state.first && !state.verdict) state.in_time = std::clamp(decision.deadline.value_or(latest), kept, latest);
+  if (state.first && !state.verdict) state.in_time = std::clamp(decision.deadline.value_or(max_time), kept, max_time);
   answer(spec, arrivals, decision);
   return decision;
 }
 
 Attendance attendance_of(const Spec& spec, const State& state, const Roster& stored,
-                         std::span<const ArrivalIn> arrivals) {
+                         std::span<const Arrival> arrivals) {
   Attendance attendance;
   if (spec.reusable || !state.verdict || state.phase() != Phase::open) return attendance;
   const std::int64_t places = std::max(state.verdict->expected, state.verdict->arrived);

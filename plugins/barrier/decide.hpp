@@ -24,7 +24,7 @@ struct Denial {
 
 struct Decision {
   State state;
-  Standing stands;                       // the round in `state`
+  RoundSummary summary;                  // the round in `state`
   std::string opened;                    // the message, if this decision opens a round
   std::optional<std::int64_t> deadline;  // decide again then; absent if no round waits for it
   std::vector<Denial> denials;
@@ -35,7 +35,7 @@ struct Decision {
 /// before spec.first_round are skipped. A decided round stays as it is, whatever is deleted, edited or arrives later.
 /// Only arrivals until the deadline count, even if the decision comes later. An edit cannot make an arrival late that
 /// was in time before. After a failed round there is no other.
-Decision decide(const Spec& spec, const State& state, std::span<const ArrivalIn> arrivals, std::int64_t now);
+Decision decide(const Spec& spec, const State& state, std::span<const Arrival> arrivals, std::int64_t now);
 
 /// Everybody who waits gets the whole state, so no longer roster is stored.
 inline constexpr std::size_t longest_roster = 250;
@@ -48,7 +48,6 @@ struct Attendance {
 /// Tells a second run at an open Barrier without rounds from retries and a quorum's latecomers. The oldest arrivals
 /// fill the `stored` roster up to the expected number. It outlasts them, because the arrival of a Job goes with the
 /// Job.
-Attendance attendance_of(const Spec& spec, const State& state, const Roster& stored,
-                         std::span<const ArrivalIn> arrivals);
+Attendance attendance_of(const Spec& spec, const State& state, const Roster& stored, std::span<const Arrival> arrivals);
 
 }  // namespace konductor::barrier

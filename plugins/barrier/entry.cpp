@@ -122,11 +122,11 @@ constexpr std::string_view surplus_message =
     "--participant, or use an Indexed Job";
 
 void show(const Decision& decision, const Sink& sink) {
-  const std::string& reason = decision.stands.reason;
-  const std::string& message = decision.stands.message;
+  const std::string& reason = decision.summary.reason;
+  const std::string& message = decision.summary.message;
   const Phase phase = decision.state.phase();
   const bool failed = phase == Phase::failed;
-  sink.status(status_json(decision.state, decision.stands, decision.deadline));
+  sink.status(status_json(decision.state, decision.summary, decision.deadline));
   sink.condition("Open", phase == Phase::open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   sink.condition("Failed", failed ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, failed ? reason : "NotFailed",
                  failed ? message : "the Barrier has not failed");
@@ -140,7 +140,7 @@ Answer decide_barrier(const Input& input, const Sink& sink) {
   const auto state = parse_state(input.state());
   if (!spec || !state) return Answer::not_understood;
 
-  std::vector<ArrivalIn> arrivals;
+  std::vector<Arrival> arrivals;
   arrivals.reserve(input.size());
   for (const Claim claim : input) {
     const std::string_view participant = claim.participant();

@@ -13,7 +13,7 @@ inline constexpr std::int64_t most_expected = 10'000;
 inline constexpr std::int64_t most_round = 2'147'483'647;
 inline constexpr std::int64_t shortest_timeout = 1'000'000;
 inline constexpr std::int64_t longest_timeout = 8760LL * 3600 * 1'000'000;
-inline constexpr std::int64_t latest = 1'000'000'000'000'000'000;  // for times, so that a timeout can be added
+inline constexpr std::int64_t max_time = 1'000'000'000'000'000'000;  // for times, so that a timeout can be added
 
 struct Spec {
   std::int64_t expected = 1;
@@ -26,7 +26,7 @@ struct Spec {
 };
 
 /// The parts of an Arrival that a decision needs.
-struct ArrivalIn {
+struct Arrival {
   std::string_view participant;       // several arrivals with the same participant count once
   std::int64_t created = 0;           // when it was created
   std::optional<std::int64_t> round;  // the round that it names
@@ -34,14 +34,14 @@ struct ArrivalIn {
 };
 
 /// The standing of a round, with its message. A decided round keeps it, whatever is edited later.
-struct Standing {
+struct RoundSummary {
   std::int64_t arrived = 0;
   std::int64_t expected = 0;
   std::string reason;
   std::string message;
   std::string missing;  // the missing participants; empty: none, or unknown
 
-  bool operator==(const Standing&) const = default;
+  bool operator==(const RoundSummary&) const = default;
 };
 
 enum class Phase {
@@ -59,8 +59,8 @@ struct State {
   std::int64_t opened = 0;            // the last round that opened: `round` if that is open, else a lower one; or 0
   std::optional<std::int64_t> first;  // when the first arrival of `round` was created; absent: there was none yet
   std::optional<std::int64_t> in_time = {};  // arrivals until then are in time, even if the timeout is shorter now
-  std::optional<std::int64_t> since;  // no timeout starts before: `round` opened then, or earlier rounds were skipped
-  std::optional<Standing> verdict;    // the decision on `round`; absent while it waits
+  std::optional<std::int64_t> since;    // no timeout starts before: `round` opened then, or earlier rounds were skipped
+  std::optional<RoundSummary> verdict;  // the decision on `round`; absent while it waits
 
   [[nodiscard]] Phase phase() const noexcept {
     if (!verdict) return Phase::waiting;

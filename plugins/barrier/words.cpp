@@ -41,19 +41,19 @@ std::string missing_of(const Participants& arrived, std::int64_t expected) {
   return count > most_missing ? text + " and " + std::to_string(count - most_missing) + " more" : text;
 }
 
-std::string message_of(const Spec& spec, std::int64_t round, const Standing& stands) {
-  const bool over = stands.reason == quorum_at_timeout || stands.reason == timed_out;
+std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary& summary) {
+  const bool over = summary.reason == quorum_at_timeout || summary.reason == timed_out;
   const std::string quorum = spec.quorum ? "quorum " + std::to_string(*spec.quorum) : "";
   std::string text = spec.reusable ? "round " + std::to_string(round) + ": " : "";
-  text += std::to_string(stands.arrived) + " of " + std::to_string(spec.expected);
+  text += std::to_string(summary.arrived) + " of " + std::to_string(spec.expected);
   if (over) {
     text += (quorum.empty() ? "" : " (" + quorum + ")") + " had arrived when the timeout of " + spec.timeout_text;
-    return text + " was over" + (stands.missing.empty() ? "" : "; missing: " + stands.missing);
+    return text + " was over" + (summary.missing.empty() ? "" : "; missing: " + summary.missing);
   }
   text += " have arrived";
-  if (!quorum.empty() && stands.reason != all_arrived) text += ", " + quorum;
-  if (stands.reason == waiting && spec.at_timeout) text += " at the timeout";
-  return stands.reason != waiting || stands.missing.empty() ? text : text + "; waiting for " + stands.missing;
+  if (!quorum.empty() && summary.reason != all_arrived) text += ", " + quorum;
+  if (summary.reason == waiting && spec.at_timeout) text += " at the timeout";
+  return summary.reason != waiting || summary.missing.empty() ? text : text + "; waiting for " + summary.missing;
 }
 
 std::string gap_message(std::int64_t next, std::int64_t later) {

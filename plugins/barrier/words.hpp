@@ -18,7 +18,7 @@ using Participants = std::vector<std::string_view>;
 std::string missing_of(const Participants& arrived, std::int64_t expected);
 
 /// Returns the message for a round with this standing. It does not read `stands.message`.
-std::string message_of(const Spec& spec, std::int64_t round, const Standing& stands);
+std::string message_of(const Spec& spec, std::int64_t round, const RoundSummary& summary);
 
 /// Returns a text to append to that message if nobody has arrived for the round `next`, but somebody has for `later`.
 std::string gap_message(std::int64_t next, std::int64_t later);

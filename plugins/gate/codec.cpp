@@ -17,12 +17,12 @@ using nlohmann::json;
 using plugin::one_of;
 
 inline void to_json(json& to, const Finding& finding) {
-  to = {{"standing", finding.standing}, {"why", finding.why}, {"since", finding.since}, {"uid", finding.uid}};
+  to = {{"standing", finding.outcome}, {"why", finding.why}, {"since", finding.since}, {"uid", finding.uid}};
   if (!finding.object.empty()) to["object"] = finding.object;
 }
 
 inline void from_json(const json& from, Finding& finding) {
-  from.at("standing").get_to(finding.standing);
+  from.at("standing").get_to(finding.outcome);
   from.at("why").get_to(finding.why);
   from.at("since").get_to(finding.since);
   from.at("uid").get_to(finding.uid);
@@ -106,7 +106,7 @@ Condition read_condition(const json& entry, const json& spec) {
   if (condition.count > 0) {
     condition.text += " --count " + std::to_string(condition.count);
     if (condition.check.of == Check::Of::deletion)
-      condition.trouble = "Deleted waits until no object has the labels: leave out count";
+      condition.error = "Deleted waits until no object has the labels: leave out count";
   }
   if (auto failure = read_status_check(entry.value("failOn", json::object()))) {
     failure->is_fail_on = true;
@@ -135,7 +135,7 @@ Spec parse_spec(std::string_view text) try {
   const json object = json::parse(text);
   Spec spec;
   for (const json& entry : object.at("conditions")) spec.conditions.push_back(read_condition(entry, object));
-  spec.trouble = why_unused(object, spec.conditions);
+  spec.error = why_unused(object, spec.conditions);
   const std::size_t count = spec.conditions.size();
   const std::string_view policy = one_of("All Any AtLeast", object.value("policy", "All"));
   spec.needed = policy == "Any" ? 1 : object.value("atLeast", count);
@@ -144,20 +144,19 @@ Spec parse_spec(std::string_view text) try {
   spec.since = object.value("since", "");
   spec.is_for_one_job = object.contains("workload");
   spec.forgets_failures = object.value("workload", "").starts_with("pod/");
-  if (!spec.since.empty() && !parse_time(spec.since))
-    spec.trouble = "since must be a time such as 2026-01-15T03:00:00Z";
+  if (!spec.since.empty() && !parse_time(spec.since)) spec.error = "since must be a time such as 2026-01-15T03:00:00Z";
   spec.timeout_text = object.value("timeout", "");
   spec.timeout = plugin::parse_duration(spec.timeout_text.empty() ? "0s" : spec.timeout_text).value_or(-1);
-  if (spec.timeout < 0) spec.trouble = "timeout must be a duration such as 90s, 5m or 1h30m";
-  if (spec.needed < 1 || spec.needed > count) spec.trouble = "atLeast must be from 1 to the number of conditions";
+  if (spec.timeout < 0) spec.error = "timeout must be a duration such as 90s, 5m or 1h30m";
+  if (spec.needed < 1 || spec.needed > count) spec.error = "atLeast must be from 1 to the number of conditions";
   if ((policy == "AtLeast") != object.contains("atLeast"))
-    spec.trouble = "policy AtLeast needs atLeast, and other policies must not have it";
-  if (policy.empty()) spec.trouble = "policy must be All, Any or AtLeast";
-  if (count < 1 || count > 64) spec.trouble = "a Gate has 1 to 64 conditions, not " + std::to_string(count);
+    spec.error = "policy AtLeast needs atLeast, and other policies must not have it";
+  if (policy.empty()) spec.error = "policy must be All, Any or AtLeast";
+  if (count < 1 || count > 64) spec.error = "a Gate has 1 to 64 conditions, not " + std::to_string(count);
   return spec;
 } catch (const json::exception&) {
   Spec none;
-  none.trouble = "this is not a valid spec of a Gate";
+  none.error = "this is not a valid spec of a Gate";
   return none;
 }
 
@@ -187,18 +186,18 @@ std::string status_json(const Spec& spec, const Decision& decision) {
   for (std::size_t i = 0; i < decision.findings.size(); ++i) {
     const Finding& finding = decision.findings[i];
     json result = {{"condition", shown_text(spec.conditions[i])},
-                   {"met", finding.standing == Standing::met},
+                   {"met", finding.outcome == Outcome::met},
                    {"message", finding.why}};
     if (!finding.since.empty()) result["since"] = finding.since;
     if (!finding.object.empty()) result["object"] = finding.object;
-    if (finding.standing == Standing::never) result["failed"] = true;
+    if (finding.outcome == Outcome::never) result["failed"] = true;
     status["results"].push_back(std::move(result));
     for (const auto& chain : finding.waits_for) {
       bytes += chain.size();
       if (bytes < most_chain_bytes) waits_for.push_back(chain);
     }
   }
-  const auto met = std::ranges::count(decision.findings, Standing::met, &Finding::standing);
+  const auto met = std::ranges::count(decision.findings, Outcome::met, &Finding::outcome);
   status["met"] = std::to_string(met) + "/" + std::to_string(decision.findings.size());
   if (decision.verdict.phase != Phase::open) status["message"] = decision.verdict.message;
   status["waitsFor"] = waits_for;

@@ -8,7 +8,7 @@
 /// Only this file knows the JSON of a Gate.
 namespace konductor::gate {
 
-/// Spec::trouble says what is wrong with the whole spec, Condition::trouble what is wrong with one condition.
+/// Spec::error says what is wrong with the whole spec, Condition::error what is wrong with one condition.
 Spec parse_spec(std::string_view json);
 
 /// Returns nothing if to_json() could not have written this JSON.

@@ -27,7 +27,7 @@ State renewed(const Spec& spec, const State& before, const plugin::Input& input)
   if (!spec.latch || spec.since != before.since) return state;
   for (const Condition& condition : spec.conditions) {
     const auto known = before.reached.find(condition.text);
-    if (known != before.reached.end() && known->second.standing == Standing::met) state.reached.insert(*known);
+    if (known != before.reached.end() && known->second.outcome == Outcome::met) state.reached.insert(*known);
     const auto uids = before.uids.find(condition.text);
     if (uids != before.uids.end() && !condition.selector.empty()) state.uids.insert(*uids);
   }
@@ -59,7 +59,7 @@ Finding judge_with_state(const Condition& condition, const std::string& id, cons
                          State& state) {
   auto kept = state.uids.extract(condition.text);
   Uids uids = kept ? std::move(kept.mapped()) : Uids{};
-  Finding finding = judge(condition, id, input, uids);
+  Finding finding = evaluate(condition, id, input, uids);
   std::size_t room = most_uids;
   for (const auto& [text, others] : state.uids) room -= std::min(room, others.size());
   while (uids.size() > room) uids.erase(uids.begin());
@@ -75,9 +75,9 @@ std::string need_id(const State& state, std::size_t index) {
 /// Takes back the failure of another Gate while that one may still be retried. Returns until when, or 0.
 std::int64_t wait_for_retry(const Condition& condition, const State& state, std::int64_t now, Finding& finding) {
   const std::int64_t until = state.changed + retry_time;
-  const bool has_failed = condition.plural == "gates" && finding.standing == Standing::never && finding.trouble.empty();
+  const bool has_failed = condition.plural == "gates" && finding.outcome == Outcome::never && finding.error.empty();
   if (!has_failed || state.changed == 0 || now >= until) return 0;
-  finding.standing = Standing::unmet;
+  finding.outcome = Outcome::unmet;
   finding.why = "waiting briefly for a retry: " + finding.why;
   return until;
 }
@@ -89,7 +89,7 @@ std::int64_t wait_for_successor(const Spec& spec, const Condition& condition, co
   if (!spec.is_for_one_job || finding.uid.empty() || input.now() >= until) return 0;
   const auto ended = parse_time(finding.since);
   if (!ended || *ended >= origin_of(condition, input)) return 0;
-  finding = {Standing::unmet, "waiting briefly for a newer Job: " + finding.why};
+  finding = {Outcome::unmet, "waiting briefly for a newer Job: " + finding.why};
   return until;
 }
 
@@ -102,15 +102,15 @@ Verdict judge_all(const Spec& spec, const Verdict& before, const std::vector<Fin
   const auto count = [&](auto member, auto value) {
     return static_cast<std::size_t>(std::ranges::count(findings, value, member));
   };
-  const std::size_t met = count(&Finding::standing, Standing::met);
-  const std::size_t unknown = count(&Finding::standing, Standing::unknown);
-  const std::size_t possible = findings.size() - count(&Finding::standing, Standing::never);
+  const std::size_t met = count(&Finding::outcome, Outcome::met);
+  const std::size_t unknown = count(&Finding::outcome, Outcome::unknown);
+  const std::size_t possible = findings.size() - count(&Finding::outcome, Outcome::never);
   const std::string progress = std::to_string(met) + " of " + std::to_string(findings.size()) + " conditions ";
   Verdict waits{Phase::waiting, "Waiting", std::ranges::min_element(findings, {}, urgency_of)->why};
   if (met >= spec.needed) return {Phase::open, "ConditionsMet", progress + "are met"};
   if (met + unknown >= spec.needed) return before.phase == Phase::open ? before : waits;
   if (possible < spec.needed && (spec.fail_fast || (spec.latch && possible == met))) {
-    const bool by_ring = possible + count(&Finding::trouble, waits_in_a_ring) >= spec.needed;
+    const bool by_ring = possible + count(&Finding::error, waits_in_a_ring) >= spec.needed;
     return {Phase::failed, by_ring ? std::string(waits_in_a_ring) : "CannotBeMet", waits.message};
   }
   if (!over) return waits;
@@ -121,15 +121,15 @@ Verdict judge_all(const Spec& spec, const Verdict& before, const std::vector<Fin
 /// Makes the verdict the same, whether an operator decides at the deadline or only later. After the deadline a met
 /// condition counts only if it was met before: by the time that its object states, or because an operator saw it.
 void count_in_time(std::size_t index, std::int64_t deadline, bool over, State& state, Finding& finding) {
-  const bool met = finding.standing == Standing::met;
+  const bool met = finding.outcome == Outcome::met;
   if (!over) {
     if (met && finding.since.empty()) state.met_in_time.insert(index);
-    if (!met && finding.standing != Standing::unknown) state.met_in_time.erase(index);
+    if (!met && finding.outcome != Outcome::unknown) state.met_in_time.erase(index);
   } else if (met && finding.since.empty() && !state.met_in_time.contains(index)) {
-    finding.standing = Standing::unmet;
+    finding.outcome = Outcome::unmet;
     finding.why += ", but no operator saw this before the timeout";
   } else if (met && finding.since >= plugin::time_text(deadline)) {
-    finding.standing = Standing::unmet;
+    finding.outcome = Outcome::unmet;
     finding.why += ", but too late";
   }
 }
@@ -137,7 +137,7 @@ void count_in_time(std::size_t index, std::int64_t deadline, bool over, State& s
 std::string guesses_in(const std::vector<Finding>& findings) {
   std::string all;
   for (const Finding& finding : findings)
-    if (finding.is_guess && finding.standing == Standing::met) all += (all.empty() ? "" : ". ") + finding.why;
+    if (finding.is_guess && finding.outcome == Outcome::met) all += (all.empty() ? "" : ". ") + finding.why;
   return plugin::one_line(std::move(all), 1000);
 }
 
@@ -174,7 +174,7 @@ void doubt_memory(const Spec& spec, const plugin::Input& input, Decision& decisi
 
 void shorten(Finding& finding) {
   // A trouble comes with its cure, which people need whole.
-  finding.why = plugin::one_line(std::move(finding.why), finding.trouble.empty() ? 200 : 600);
+  finding.why = plugin::one_line(std::move(finding.why), finding.error.empty() ? 200 : 600);
   finding.why += after(". ", plugin::one_line(finding.advice, 400));
   finding.since = plugin::one_line(std::move(finding.since), 32);
 }
@@ -199,8 +199,8 @@ Decision judge_conditions(const Spec& spec, const State& before, const plugin::I
     decision.deadline = earlier(decision.deadline, wait_for_retry(condition, state, input.now(), finding));
     decision.deadline = earlier(decision.deadline, wait_for_successor(spec, condition, input, finding));
     shorten(finding);
-    if (known == reached.end() && condition.trouble.empty()) decision.needs.emplace(id, &condition);
-    const bool is_kept = spec.latch && (!spec.forgets_failures || finding.standing == Standing::met);
+    if (known == reached.end() && condition.error.empty()) decision.needs.emplace(id, &condition);
+    const bool is_kept = spec.latch && (!spec.forgets_failures || finding.outcome == Outcome::met);
     if (is_kept && !finding.uid.empty() && !is_read_elsewhere(condition, spec))
       state.reached.emplace(condition.text, finding);
     if (deadline != 0) count_in_time(i, deadline, over, state, finding);

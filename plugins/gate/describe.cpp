@@ -31,7 +31,7 @@ void state_dependency(const Condition& condition, const JsonObject& result, cons
   konductor_dependency dependency{};
   dependency.progress = progress_of(result);
   dependency.group = str(condition.group);
-  if (condition.trouble.empty()) dependency.type = str(condition.plural.empty() ? condition.kind : condition.plural);
+  if (condition.error.empty()) dependency.type = str(condition.plural.empty() ? condition.kind : condition.plural);
   dependency.namespace_name = str(condition.ns);
   dependency.object_name = str(name);
   dependency.label_selector = str(condition.selector);
@@ -47,7 +47,7 @@ void state_dependency(const Condition& condition, const JsonObject& result, cons
 
 plugin::Answer describe(const plugin::Question& question, const plugin::Facts& facts) {
   const Spec spec = parse_spec(question.input().spec());
-  if (!spec.trouble.empty()) return plugin::Answer::not_understood;
+  if (!spec.error.empty()) return plugin::Answer::not_understood;
   auto results = question.status().objects("results").value_or(std::vector<JsonObject>{});
   results.resize(spec.conditions.size());
   for (std::size_t i = 0; i < results.size(); ++i) {

@@ -63,11 +63,11 @@ Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugi
   if (!wanted.check.may_mean_ready()) return;
   for (const konductor_observed* seen : answers_to(endpoints_id(id), input)) {
     if (auto finding = why_not_shown(*seen)) {
-      if (finding->standing == Standing::unknown) finding->why = ": its endpoints are not known yet";
+      if (finding->outcome == Outcome::unknown) finding->why = ": its endpoints are not known yet";
       otherwise_ = std::move(*finding);
       return;
     }
-    otherwise_ = {Standing::unmet, " has no ready endpoint"};
+    otherwise_ = {Outcome::unmet, " has no ready endpoint"};
     if (seen->state != KONDUCTOR_PRESENT) continue;
     const Object slice(*seen, wanted, false);
     if (std::ranges::none_of(slice.list(endpoint_conditions_path), is_ready_endpoint)) continue;
@@ -77,12 +77,12 @@ Endpoints::Endpoints(const Condition& wanted, const std::string& id, const plugi
   }
 }
 
-Finding Endpoints::judge(const Object& service) const {
-  if (is_external_name(service)) return {Standing::met, " needs no endpoint"};
+Finding Endpoints::evaluate(const Object& service) const {
+  if (is_external_name(service)) return {Outcome::met, " needs no endpoint"};
   // A Service that was created again must not count the slices of the former one.
   const std::string name(plugin::view(service.seen().object_name));
   const std::string uid(plugin::view(service.seen().object_uid));
-  if (ready_.contains({name, uid}) || ready_.contains({name, ""})) return {Standing::met, " has a ready endpoint"};
+  if (ready_.contains({name, uid}) || ready_.contains({name, ""})) return {Outcome::met, " has a ready endpoint"};
   return otherwise_;
 }
 

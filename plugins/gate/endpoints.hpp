@@ -22,12 +22,12 @@ class Endpoints {
   Endpoints(const Condition& wanted, const std::string& id, const plugin::Input& input);
 
   /// Judges whether a Service has a ready endpoint. The `why` follows the name of the Service.
-  [[nodiscard]] Finding judge(const Object& service) const;
+  [[nodiscard]] Finding evaluate(const Object& service) const;
 
  private:
   // The name of the Service and its UID. The UID is empty for a slice that no Service owns.
   std::set<std::pair<std::string, std::string>> ready_;
-  Finding otherwise_{Standing::unknown, ": its endpoints are not known yet"};
+  Finding otherwise_{Outcome::unknown, ": its endpoints are not known yet"};
 };
 
 }  // namespace konductor::gate

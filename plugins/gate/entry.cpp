@@ -102,14 +102,14 @@ void show(const Spec& spec, const Decision& decision, const Sink& sink) {
   const auto& [phase, reason, message] = decision.verdict;
   const bool open = phase == Phase::open;
   const bool failed = phase == Phase::failed;
-  const auto trouble = std::ranges::find_if(decision.findings, [](const Finding& one) { return !one.trouble.empty(); });
+  const auto error = std::ranges::find_if(decision.findings, [](const Finding& one) { return !one.error.empty(); });
   sink.status(status_json(spec, decision));
   sink.condition("Open", open ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, reason, message);
   sink.condition("Failed", failed ? KONDUCTOR_TRUE : KONDUCTOR_FALSE, failed ? reason : "NotFailed",
                  failed ? message : "the Gate has not failed");
-  if (phase == Phase::waiting && trouble != decision.findings.end()) {
-    sink.condition("Ready", KONDUCTOR_FALSE, trouble->trouble, trouble->why);
-    sink.condition("Stalled", KONDUCTOR_TRUE, trouble->trouble, trouble->why);
+  if (phase == Phase::waiting && error != decision.findings.end()) {
+    sink.condition("Ready", KONDUCTOR_FALSE, error->error, error->why);
+    sink.condition("Stalled", KONDUCTOR_TRUE, error->error, error->why);
   } else {
     sink.condition("Ready", failed ? KONDUCTOR_FALSE : KONDUCTOR_TRUE, failed ? reason : "Watching",
                    failed ? message : "the Gate watches its conditions");
@@ -122,13 +122,13 @@ void show(const Spec& spec, const Decision& decision, const Sink& sink) {
 Answer decide_gate(const Input& input, const Sink& sink) {
   const Spec spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
-  std::string trouble = spec.trouble;
+  std::string error = spec.error;
   // A Gate that exists only on a command line has no name, and nobody can correct its spec while it waits.
   for (const Condition& condition : spec.conditions)
-    if (trouble.empty() && input.name().empty() && !condition.trouble.empty())
-      trouble = condition.text + ": " + condition.trouble;
-  if (!trouble.empty()) sink.condition("Ready", KONDUCTOR_FALSE, "InvalidSpec", trouble);
-  if (!trouble.empty() || !state) return Answer::not_understood;
+    if (error.empty() && input.name().empty() && !condition.error.empty())
+      error = condition.text + ": " + condition.error;
+  if (!error.empty()) sink.condition("Ready", KONDUCTOR_FALSE, "InvalidSpec", error);
+  if (!error.empty() || !state) return Answer::not_understood;
   const Decision decision = decide(spec, *state, input);
   const auto refused = std::ranges::find_if(decision.findings, &Finding::is_wrong_value);
   if (input.name().empty() && refused != decision.findings.end()) {

@@ -49,13 +49,13 @@ class ObjectJudge {
 
   [[nodiscard]] Finding operator()(const Object& object) const {
     if (object.row() != nullptr && wanted_.reads_status()) {
-      if (!has_row_fields(object)) return {Standing::unknown, name_of(object.seen()) + " is not known yet"};
+      if (!has_row_fields(object)) return {Outcome::unknown, name_of(object.seen()) + " is not known yet"};
       if (const auto old = why_status_is_old(*object.row(), object))
-        return {Standing::unmet, name_of(object.seen()) + old->why};
+        return {Outcome::unmet, name_of(object.seen()) + old->why};
     }
     Finding finding = by_check(wanted_.check, object);
     doubt_without_kind(wanted_.check, object, !input_.name().empty(), finding);
-    if (finding.standing == Standing::unmet && finding.trouble.empty()) note_final(object, finding);
+    if (finding.outcome == Outcome::unmet && finding.error.empty()) note_final(object, finding);
     if (auto failure = by_fail_on(object)) finding = std::move(*failure);
     finding.why = name_of(object.seen()) + finding.why;
     if (wanted_.is_selection()) finding.object = plugin::view(object.seen().object_name);
@@ -74,7 +74,7 @@ class ObjectJudge {
     if (means_readiness(check, object)) {
       if (is_job) return judge_job("Complete", object);
       if (object.is(own_group, "Barrier Gate")) return judge_primitive(wanted_, object, input_);
-      if (object.is("", "Service")) return object.is_deleting() ? being_deleted() : endpoints_.judge(object);
+      if (object.is("", "Service")) return object.is_deleting() ? being_deleted() : endpoints_.evaluate(object);
       return with_advice(judge_readiness(object), object);
     }
     if (check.of == Check::Of::phase && object.row() != nullptr && same_word(check.value, object.row()->recovered))
@@ -87,11 +87,11 @@ class ObjectJudge {
       case Check::Of::field: return judge_field(check, object);
       case Check::Of::availability:
         return {
-            Standing::unmet, " takes no value: no plugin says when a wait for this type ends", {}, invalid_condition};
+            Outcome::unmet, " takes no value: no plugin says when a wait for this type ends", {}, invalid_condition};
       case Check::Of::deletion:
-        if (same_word(object.text("status.phase"), "Deleted")) return {Standing::met, ": its phase is Deleted"};
-        return object.is_deleting() ? being_deleted() : Finding{Standing::unmet, " still exists"};
-      default: return {Standing::met, " exists"};
+        if (same_word(object.text("status.phase"), "Deleted")) return {Outcome::met, ": its phase is Deleted"};
+        return object.is_deleting() ? being_deleted() : Finding{Outcome::unmet, " still exists"};
+      default: return {Outcome::met, " exists"};
     }
   }
 
@@ -100,17 +100,15 @@ class ObjectJudge {
     if (object.is_deleting()) return std::nullopt;  // it may be of a previous run
     for (const Check& check : wanted_.fail_on) {
       Finding failure = by_check(check, object);
-      if (!failure.trouble.empty()) return failure;
-      if (failure.standing == Standing::met)
-        return Finding{Standing::never, " has failed" + failure.why, failure.since};
+      if (!failure.error.empty()) return failure;
+      if (failure.outcome == Outcome::met) return Finding{Outcome::never, " has failed" + failure.why, failure.since};
     }
     return std::nullopt;
   }
 
   /// Ordinary rollouts of some types pass through a state that fails a Gate.
   [[nodiscard]] Finding with_advice(Finding finding, const Object& object) const {
-    if (finding.standing != Standing::never || object.row() == nullptr || object.row()->recovered.empty())
-      return finding;
+    if (finding.outcome != Outcome::never || object.row() == nullptr || object.row()->recovered.empty()) return finding;
     finding.advice = "To wait until it recovers, write " + wanted_.kind + after(".", wanted_.group) +
                      (wanted_.is_selection() ? "" : "/" + wanted_.full_name()) + after("=", object.row()->recovered);
     return finding;
@@ -121,14 +119,14 @@ class ObjectJudge {
     const Check& check = wanted_.check;
     if (!check.reads_status()) return;
     if (is_ended_run(object)) return note_end_of_run(object, finding);
-    const bool is_finished_job = object.is("batch", "Job") && judge_job("Finished", object).standing == Standing::met;
+    const bool is_finished_job = object.is("batch", "Job") && judge_job("Finished", object).outcome == Outcome::met;
     if (!is_finished_job && !object.is_finished_pod()) return;
     // Another Pod with this name may follow: a StatefulSet creates it, or the user who deletes this one.
     const bool is_replaced = std::ranges::count(object.texts(controller_kind_path), "StatefulSet") > 0 ||
                              (object.is_deleting() && !check.asks_for_an_end());
     if (is_replaced) return;
     const bool has_failed = object.text("status.phase") == "Failed" || object.condition("Failed").is_true();
-    finding.standing = Standing::never;
+    finding.outcome = Outcome::never;
     finding.why = (has_failed ? " has failed" : " has finished") +
                   (check.of == Check::Of::field ? finding.why : ", and cannot meet the condition any more");
   }
@@ -137,11 +135,11 @@ class ObjectJudge {
   void note_end_of_run(const Object& run, Finding& finding) const {
     const Check& check = wanted_.check;
     const Finding end = judge_by_row(*run.row(), run);
-    const bool may_follow = check.is_negative() || (end.standing == Standing::met && check.of == Check::Of::field);
+    const bool may_follow = check.is_negative() || (end.outcome == Outcome::met && check.of == Check::Of::field);
     if (may_follow && !check.asks_for_an_end()) return;
-    finding = {Standing::never, end.why + (end.standing == Standing::met
-                                               ? ", but" + finding.why.substr(finding.why.starts_with(':') ? 1 : 0)
-                                               : "")};
+    finding = {Outcome::never, end.why + (end.outcome == Outcome::met
+                                              ? ", but" + finding.why.substr(finding.why.starts_with(':') ? 1 : 0)
+                                              : "")};
   }
 
   const Condition& wanted_;
@@ -157,8 +155,8 @@ Finding judge_absence(const Condition& wanted, const Answers& answers, const std
   if (wanted.check.of == Check::Of::deletion) return {met_if(message.empty()), why};
   if (same_word(wanted.check.type, "Deleted") || same_word(wanted.check.value, "delete"))
     why += "; to wait until it is gone, write =Deleted";
-  if (wanted.missing == "Pass") return {Standing::met, why + ", which is enough"};
-  return {.standing = wanted.missing == "Fail" ? Standing::never : Standing::unmet, .why = why, .is_absent = true};
+  if (wanted.missing == "Pass") return {Outcome::met, why + ", which is enough"};
+  return {.outcome = wanted.missing == "Fail" ? Outcome::never : Outcome::unmet, .why = why, .is_absent = true};
 }
 
 Finding judge_named(const Condition& wanted, const Answers& answers, const ObjectJudge& judge_one, Uids& remembered) {
@@ -168,7 +166,7 @@ Finding judge_named(const Condition& wanted, const Answers& answers, const Objec
     if (wanted.check.of == Check::Of::deletion && seen->state == KONDUCTOR_PRESENT) {
       if (remembered.empty()) remembered.insert(short_uid(*seen));
       if (!remembered.contains(short_uid(*seen)))
-        return {Standing::met, judge_one.name_of(*seen) + " was deleted, and a new one has its name"};
+        return {Outcome::met, judge_one.name_of(*seen) + " was deleted, and a new one has its name"};
     }
     const Object object = judge_one.read(*seen);
     if (!judge_one.counts(object)) {
@@ -218,7 +216,7 @@ Tally tally_of(const Condition& wanted, const Answers& answers, const ObjectJudg
     if (!is_present && finding.uid.empty()) continue;
     deleted.erase(short_uid(**seen));
     tally.may_grow = tally.may_grow || !object.texts(controller_kind_path).empty();
-    const bool met = finding.standing == Standing::met;
+    const bool met = finding.outcome == Outcome::met;
     if (met && !finding.uid.empty() && remembered.size() < std::max<std::size_t>(wanted.count, 1))
       remembered.insert(short_uid(**seen));
     (met ? tally.met : tally.others).push_back(std::move(finding));
@@ -233,7 +231,7 @@ Finding judge_selection(const Condition& wanted, const Answers& answers, Tally t
   const std::size_t met = tally.met.size() + tally.deleted;
   const std::size_t all = met + tally.others.size();
   if (all == 0 && tally.left_out == 0) return judge_absence(wanted, answers, what);
-  if (all == 0) return {Standing::unmet, "each " + what + " has finished or is terminating"};
+  if (all == 0) return {Outcome::unmet, "each " + what + " has finished or is terminating"};
 
   const std::size_t needed = wanted.count == 0 ? all : wanted.count;
   const std::string progress =
@@ -241,7 +239,7 @@ Finding judge_selection(const Condition& wanted, const Answers& answers, Tally t
   if (met >= needed) {
     // The selection has met the condition since the last of the needed objects has. It has no UID: it may grow.
     std::ranges::sort(tally.met, {}, &Finding::since);
-    if (needed <= tally.deleted) return {Standing::met, what + " met the condition before it was deleted"};
+    if (needed <= tally.deleted) return {Outcome::met, what + " met the condition before it was deleted"};
     Finding last = tally.met[needed - tally.deleted - 1];
     const auto guess = std::ranges::find_if(tally.met, &Finding::is_guess);
     if (guess != tally.met.end()) {
@@ -252,23 +250,23 @@ Finding judge_selection(const Condition& wanted, const Answers& answers, Tally t
     last.uid.clear();
     return last;
   }
-  if (tally.others.empty()) return {Standing::unmet, progress};
+  if (tally.others.empty()) return {Outcome::unmet, progress};
   Finding finding = std::move(*std::ranges::min_element(tally.others, {}, urgency_of));
   if (wanted.count == 0) return finding;
-  const auto lost = static_cast<std::size_t>(std::ranges::count(tally.others, Standing::never, &Finding::standing));
+  const auto lost = static_cast<std::size_t>(std::ranges::count(tally.others, Outcome::never, &Finding::outcome));
   const bool is_hopeless = all >= needed && all - lost < needed && !tally.may_grow;
-  if (finding.standing == Standing::never && !is_hopeless)
-    finding = {.standing = Standing::unmet, .why = finding.why, .object = finding.object};
+  if (finding.outcome == Outcome::never && !is_hopeless)
+    finding = {.outcome = Outcome::unmet, .why = finding.why, .object = finding.object};
   finding.why = progress + "; " + finding.why;
   return finding;
 }
 
 }  // namespace
 
-Finding judge(const Condition& wanted, const std::string& id, const plugin::Input& input, Uids& remembered) {
-  if (!wanted.trouble.empty()) return {Standing::unmet, wanted.text + ": " + wanted.trouble, {}, invalid_condition};
+Finding evaluate(const Condition& wanted, const std::string& id, const plugin::Input& input, Uids& remembered) {
+  if (!wanted.error.empty()) return {Outcome::unmet, wanted.text + ": " + wanted.error, {}, invalid_condition};
   const Answers answers = answers_to(id, input);
-  if (answers.empty()) return {Standing::unknown, wanted.text + " is not known yet"};
+  if (answers.empty()) return {Outcome::unknown, wanted.text + " is not known yet"};
   for (const konductor_observed* answer : answers) {
     auto finding = why_not_shown(*answer);
     if (!finding) continue;

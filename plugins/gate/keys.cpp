@@ -57,16 +57,15 @@ void refuse_secret_values(Condition& condition) {
     const bool compares =
         check.op != "Exists" && check.op != "DoesNotExist" && (check.op != "!=" || !check.value.empty());
     if (compares) {
-      condition.trouble =
-          "a Gate compares no value of a Secret: write the path alone, to wait until that key is filled";
+      condition.error = "a Gate compares no value of a Secret: write the path alone, to wait until that key is filled";
     } else if (plain.starts_with(".stringData.")) {
-      condition.trouble = "the API server stores stringData as data: write {.data.KEY}";
+      condition.error = "the API server stores stringData as data: write {.data.KEY}";
     }
     if (compares || path.empty()) path = check.path;
   };
   refuse(condition.check);
   std::ranges::for_each(condition.fail_on, refuse);
-  if (!condition.trouble.empty() && !path.empty())
+  if (!condition.error.empty() && !path.empty())
     condition.text = condition.kind + after("/", condition.full_name()) + ":" + path;
 }
 

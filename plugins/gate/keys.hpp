@@ -9,7 +9,7 @@ namespace konductor::gate {
 /// condition, which would match nothing.
 void join_dotted_keys(Condition& condition);
 
-/// The host shows only which keys of a Secret are filled. Gives a condition that compares a value its `trouble`, and
+/// The host shows only which keys of a Secret are filled. Gives a condition that compares a value its `error`, and
 /// takes that value out of its text.
 void refuse_secret_values(Condition& condition);
 

@@ -39,9 +39,9 @@ void follow(const std::string& self, const std::string& next, const std::vector<
     const auto back = (then + chain + then).find(then + self + then);
     if (back != std::string::npos) {
       chain.resize(back == 0 ? 0 : back - then.size());
-      finding.standing = Standing::never;
+      finding.outcome = Outcome::never;
       finding.why = " waits for this Gate: " + self + then + chain + (chain.empty() ? "" : then) + self;
-      finding.trouble = waits_in_a_ring;
+      finding.error = waits_in_a_ring;
     }
     if (!chain.empty() && std::ranges::find(finding.waits_for, chain) == finding.waits_for.end())
       finding.waits_for.push_back(std::move(chain));
@@ -70,10 +70,10 @@ Finding judge_opening(const Condition& wanted, const Object& object, const plugi
   const std::string phase = object.text("status.phase");
   const StatusCondition open = object.condition("Open");
   const StatusCondition failed = object.condition("Failed");
-  if (phase == "Open") return {Standing::met, " is open", open.since};
+  if (phase == "Open") return {Outcome::met, " is open", open.since};
   if (phase == "Failed" && failed.reason != waits_in_a_ring)
-    return {Standing::never, " has failed" + after(": ", failed.message)};
-  Finding finding{Standing::unmet, " is not open" + after(": ", open.message)};
+    return {Outcome::never, " has failed" + after(": ", failed.message)};
+  Finding finding{Outcome::unmet, " is not open" + after(": ", open.message)};
   // With a count the Gate may open without this one.
   if (object.kind() != "Gate" || wanted.count > 0) return finding;
   const std::string ours(input.namespace_name());
@@ -95,22 +95,22 @@ bool lacks_plugin(const Object& object) {
 
 Finding judge_job(std::string_view wanted, const Object& job) {
   const std::string uid(plugin::view(job.seen().object_uid));
-  if (wanted == "Exists") return {Standing::met, " exists", {}, {}, uid};
+  if (wanted == "Exists") return {Outcome::met, " exists", {}, {}, uid};
   for (const std::string_view end : {"Complete", "Failed"}) {
     const StatusCondition reached = job.condition(end);
     if (!reached.is_true()) continue;
     const std::string why = after(": ", reached.reason) + after(": ", reached.message);
-    return {same_word(wanted, end) || wanted == "Finished" ? Standing::met : Standing::never,
+    return {same_word(wanted, end) || wanted == "Finished" ? Outcome::met : Outcome::never,
             end == "Complete" ? " is complete" : " failed" + why,
             reached.since,
             {},
             uid};
   }
-  if (job.is_true("spec.suspend")) return {Standing::unmet, " is suspended"};
+  if (job.is_true("spec.suspend")) return {Outcome::unmet, " is suspended"};
   const auto failed = job.number("status.failed").value_or(0);
-  return {Standing::unmet, ": " + std::to_string(job.number("status.succeeded").value_or(0)) + " of " +
-                               std::to_string(job.number("spec.completions").value_or(1)) + " completions" +
-                               (failed == 0 ? "" : ", " + std::to_string(failed) + " pods failed")};
+  return {Outcome::unmet, ": " + std::to_string(job.number("status.succeeded").value_or(0)) + " of " +
+                              std::to_string(job.number("spec.completions").value_or(1)) + " completions" +
+                              (failed == 0 ? "" : ", " + std::to_string(failed) + " pods failed")};
 }
 
 Finding judge_primitive(const Condition& wanted, const Object& object, const plugin::Input& input) {
@@ -118,7 +118,7 @@ Finding judge_primitive(const Condition& wanted, const Object& object, const plu
   if (object.is_stale()) return of_a_former_spec(object);
   // The numbers in its status are those of the last decision.
   if (const auto stalled = object.condition("Stalled"); stalled.is_true() && object.is(own_group, "Semaphore Lease"))
-    return {Standing::unmet, ": it is not ready: " + stalled.reason};
+    return {Outcome::unmet, ": it is not ready: " + stalled.reason};
   if (object.kind() == "Semaphore") return judge_semaphore(wanted.check.value, object);
   if (object.kind() == "Lease") return judge_lease(wanted.check.value, object);
   return judge_opening(wanted, object, input);
@@ -136,12 +136,12 @@ std::optional<Finding> judge_by_kind(const Check& check, const Object& object) {
     const bool is_word =
         may_be_phase && std::ranges::all_of(check.value, [](unsigned char c) { return std::isalpha(c) != 0; });
     if (is_word) why += after("; its phases are ", phases);
-    return Finding{.standing = Standing::unmet, .why = why, .trouble = invalid_condition, .is_wrong_value = true};
+    return Finding{.outcome = Outcome::unmet, .why = why, .error = invalid_condition, .is_wrong_value = true};
   }
-  if (seen.availability == KONDUCTOR_NO_ANSWER) return Finding{Standing::unmet, why, {}, "PluginFailed"};
+  if (seen.availability == KONDUCTOR_NO_ANSWER) return Finding{Outcome::unmet, why, {}, "PluginFailed"};
   if (object.is_deleting()) return being_deleted();
   if (object.is_stale() || !object.number("status.observedGeneration")) return of_a_former_spec(object);
-  if (seen.availability == KONDUCTOR_NEVER) return Finding{Standing::never, why};
+  if (seen.availability == KONDUCTOR_NEVER) return Finding{Outcome::never, why};
   return Finding{met_if(seen.availability == KONDUCTOR_AVAILABLE), why,
                  std::string(plugin::view(seen.available_since))};
 }
@@ -152,10 +152,10 @@ void doubt_without_kind(const Check& check, const Object& object, bool is_stored
   const char* lack = is_stored ? "the operator lacks its plugin" : "this kondctl lacks its plugin";
   const std::string cause = is_missing ? lack : "its plugin does not say when a wait ends";
   if (check.of == Check::Of::phase) {
-    if (finding.standing == Standing::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
+    if (finding.outcome == Outcome::unmet) finding.why = " takes only a phase, because " + cause + finding.why;
   } else if (is_missing) {
-    finding = {Standing::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, "PluginMissing"};
-  } else if (finding.standing == Standing::met) {
+    finding = {Outcome::unmet, ": " + cause + ". Install it, or name a phase or a field", {}, "PluginMissing"};
+  } else if (finding.outcome == Outcome::met) {
     finding.why = " counts as available only because it is ready: " + cause + ". Name a phase or a field";
     finding.is_guess = true;
   }

@@ -120,7 +120,7 @@ std::vector<const konductor_observed*> answers_to(const std::string& id, const p
 
 std::optional<Finding> why_not_shown(const konductor_observed& answer) {
   const auto needs_help = [&](std::string_view reason, std::string_view more = {}) {
-    return Finding{Standing::unmet, after(": ", plugin::view(answer.message)).append(more), {}, reason};
+    return Finding{Outcome::unmet, after(": ", plugin::view(answer.message)).append(more), {}, reason};
   };
   switch (answer.state) {
     case KONDUCTOR_PRESENT:
@@ -130,7 +130,7 @@ std::optional<Finding> why_not_shown(const konductor_observed& answer) {
     case KONDUCTOR_NOT_INSTALLED: return needs_help("NotInstalled", "; this type is not installed yet");
     case KONDUCTOR_TOO_MANY: return needs_help("TooManyObjects");
     case KONDUCTOR_MALFORMED: return needs_help(invalid_condition);
-    default: return Finding{Standing::unknown, " is not known yet"};
+    default: return Finding{Outcome::unknown, " is not known yet"};
   }
 }
 

@@ -141,17 +141,17 @@ const nlohmann::json& member_of(const nlohmann::json& object, std::string_view n
 
 Finding of_a_former_spec(const Object& object) {
   if (object.number("status.observedGeneration") == 0) {
-    return {Standing::unmet,
+    return {Outcome::unmet,
             ": its controller has not seen the last change, or keeps no observedGeneration; if it stays 0, wait for a "
             "field: :{PATH}=VALUE"};
   }
   const std::string generation = std::to_string(object.number("metadata.generation").value_or(0));
-  return {Standing::unmet,
+  return {Outcome::unmet,
           ": its controller has not seen the last change" + object.if_shown(" (generation " + generation + ")")};
 }
 
 Finding being_deleted() {
-  return {Standing::unmet, " is being deleted"};
+  return {Outcome::unmet, " is being deleted"};
 }
 
 }  // namespace konductor::gate

@@ -34,7 +34,7 @@ std::optional<Finding> first_unfinished(const Object& workload, std::initializer
   for (const auto& [field, wanted, word] : stages) {
     const std::int64_t reached = workload.number(field).value_or(0);
     if (reached >= wanted) continue;
-    return Finding{Standing::unmet,
+    return Finding{Outcome::unmet,
                    ": not all Pods are " + std::string(word) +
                        workload.if_shown(" (" + std::to_string(reached) + " of " + std::to_string(wanted) + ")")};
   }
@@ -48,21 +48,21 @@ std::int64_t replicas_of(const Object& workload) {
 /// The end of each rollout whose Pods are all there and ready.
 Finding rolled_out(const Object& workload) {
   if (workload.number("status.replicas").value_or(0) > replicas_of(workload))
-    return {Standing::unmet, ": old Pods are still there"};
-  return {Standing::met, " is rolled out"};
+    return {Outcome::unmet, ": old Pods are still there"};
+  return {Outcome::met, " is rolled out"};
 }
 
 Finding judge_deployment(const Object& deployment) {
   const StatusCondition progressing = deployment.condition("Progressing");
   if (progressing.reason == "ProgressDeadlineExceeded")
-    return {Standing::never, " has failed" + deployment.because(progressing)};
+    return {Outcome::never, " has failed" + deployment.because(progressing)};
   const auto all = replicas_of(deployment);
   const auto unfinished = first_unfinished(deployment, {{"status.replicas", all, "created"},
                                                         {"status.updatedReplicas", all, "updated"},
                                                         {"status.readyReplicas", all, "ready"},
                                                         {"status.availableReplicas", all, "available"}});
   Finding finding = unfinished.value_or(rolled_out(deployment));
-  if (finding.standing != Standing::met) {
+  if (finding.outcome != Outcome::met) {
     // Such a rollout does not go on by itself.
     const StatusCondition failure = deployment.condition("ReplicaFailure");
     if (progressing.reason == "DeploymentPaused") finding.why += ", and it is paused";
@@ -74,7 +74,7 @@ Finding judge_deployment(const Object& deployment) {
   const bool is_over = deployment.number("spec.progressDeadlineSeconds").value_or(no_deadline) == no_deadline ||
                        (progressing.is_true() && progressing.reason == "NewReplicaSetAvailable");
   if (is_over && deployment.condition("Available").is_true()) return finding;
-  return {Standing::unmet, ": its rollout is not over" + deployment.because(progressing)};
+  return {Outcome::unmet, ": its rollout is not over" + deployment.because(progressing)};
 }
 
 Finding judge_stateful_set(const Object& set) {
@@ -86,7 +86,7 @@ Finding judge_stateful_set(const Object& set) {
   if (const auto partition = set.number("spec.updateStrategy.rollingUpdate.partition"))
     return first_unfinished(set, {{"status.updatedReplicas", all - *partition, "updated"}}).value_or(rolled_out(set));
   if (set.text("status.currentRevision") != set.text("status.updateRevision"))
-    return {Standing::unmet, ": not all Pods are updated"};
+    return {Outcome::unmet, ": not all Pods are updated"};
   return first_unfinished(set, {{"status.currentReplicas", all, "updated"}}).value_or(rolled_out(set));
 }
 
@@ -96,12 +96,12 @@ Finding judge_daemon_set(const Object& set) {
                                 {"status.updatedNumberScheduled", all, "updated"},
                                 {"status.numberReady", all, "ready"},
                                 {"status.numberAvailable", all, "available"}})
-      .value_or(Finding{Standing::met, " is rolled out"});
+      .value_or(Finding{Outcome::met, " is rolled out"});
 }
 
 Finding judge_replica_set(const Object& set) {
   if (const StatusCondition failure = set.condition("ReplicaFailure"); failure.is_true())
-    return {Standing::unmet, " cannot create or delete Pods" + set.because(failure)};
+    return {Outcome::unmet, " cannot create or delete Pods" + set.because(failure)};
   const auto all = replicas_of(set);
   return first_unfinished(set, {{"status.fullyLabeledReplicas", all, "created"},
                                 {"status.readyReplicas", all, "ready"},
@@ -112,11 +112,11 @@ Finding judge_replica_set(const Object& set) {
 Finding judge_definition(const Object& definition) {
   for (const StatusCondition& one : definition.conditions()) {
     const bool is_established = one.type == "Established";
-    if (is_established && one.is_true()) return {Standing::met, " is established", one.since};
+    if (is_established && one.is_true()) return {Outcome::met, " is established", one.since};
     const bool is_decisive = one.type == "NamesAccepted" || (is_established && one.reason != "Installing");
-    if (is_decisive && one.status == "False") return {Standing::never, " has failed" + definition.because(one)};
+    if (is_decisive && one.status == "False") return {Outcome::never, " has failed" + definition.because(one)};
   }
-  return {Standing::unmet, " is not established yet"};
+  return {Outcome::unmet, " is not established yet"};
 }
 
 bool is_built_in(const Object& object) {
@@ -146,31 +146,30 @@ bool denies_readiness(std::string_view state) {
 std::optional<Finding> why_not_ready(const Object& object) {
   for (const char* type : {"NotReady", "Failed", "Error"})
     if (const StatusCondition one = object.condition(type); one.is_true())
-      return Finding{Standing::unmet, ": " + one.type + " is True" + object.because(one)};
+      return Finding{Outcome::unmet, ": " + one.type + " is True" + object.because(one)};
   for (const char* type : {"Available", "Healthy", "Succeeded", "Complete", "Completed", "Accepted", "Programmed"}) {
     const Check check{.of = Check::Of::condition, .type = type, .value = "True"};
     const StatusCondition one = object.condition(type);
     if (one.is_stale) return of_a_former_spec(object);
     if (!one.type.empty() && !one.is_true())
-      return Finding{Standing::unmet, ": " + one.type + " is " + one.status + object.because(one)};
+      return Finding{Outcome::unmet, ": " + one.type + " is " + one.status + object.because(one)};
     auto parts = one.type.empty() ? judge_parts(check, object) : std::nullopt;
-    if (parts && parts->standing != Standing::met) return parts;
+    if (parts && parts->outcome != Outcome::met) return parts;
   }
   if (is_built_in(object)) return std::nullopt;
   for (const std::string_view field : state_fields)
     if (const std::string state = object.text(field); denies_readiness(state))
-      return Finding{Standing::unmet,
-                     after(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
+      return Finding{Outcome::unmet, after(": ", field) + " says that it is not ready" + object.if_shown(": " + state)};
   return std::nullopt;
 }
 
 /// kstatus calls each such object ready.
 Finding judge_without_ready(const Object& object) {
   const bool has_status = object.seen().has_status != 0;
-  if (object.seen().type_has_status != 0 && !has_status) return {Standing::unmet, " has no status yet"};
+  if (object.seen().type_has_status != 0 && !has_status) return {Outcome::unmet, " has no status yet"};
   if (auto finding = why_not_ready(object)) return std::move(*finding);
-  if (is_built_in(object)) return {Standing::met, " is ready"};
-  Finding finding{Standing::met, " counts as ready only because it exists: write =Exists, or name what you mean"};
+  if (is_built_in(object)) return {Outcome::met, " is ready"};
+  Finding finding{Outcome::met, " counts as ready only because it exists: write =Exists, or name what you mean"};
   if (has_status) {
     finding.why =
         " counts as ready only because it has a status and no condition Ready: name the condition or field "
@@ -189,12 +188,12 @@ std::optional<Finding> judge_in_general(const Object& object) {
   if (generation && observed && *generation != *observed) return of_a_former_spec(object);
   for (const StatusCondition& one : object.conditions()) {
     if (!one.is_true()) continue;
-    if (one.type == "Reconciling") return Finding{Standing::unmet, " is being reconciled" + object.because(one)};
+    if (one.type == "Reconciling") return Finding{Outcome::unmet, " is being reconciled" + object.because(one)};
     if (one.type != "Stalled") continue;
     // These pass with the upgrade or the return of a plugin.
     if (one.reason == "UnknownField" || one.reason == "NoPlugin")
-      return Finding{Standing::unmet, " is stalled" + object.because(one)};
-    return one.is_stale ? of_a_former_spec(object) : Finding{Standing::never, " is stalled" + object.because(one)};
+      return Finding{Outcome::unmet, " is stalled" + object.because(one)};
+    return one.is_stale ? of_a_former_spec(object) : Finding{Outcome::never, " is stalled" + object.because(one)};
   }
   return std::nullopt;
 }
@@ -213,7 +212,7 @@ bool means_readiness(const Check& check, const Object& object) {
 
 Finding judge_readiness(const Object& object) {
   const Check ready{.of = Check::Of::condition, .type = "Ready", .value = "True"};
-  if (object.is("batch", "CronJob")) return {Standing::unmet, after(": ", cron_job_never_ends), {}, invalid_condition};
+  if (object.is("batch", "CronJob")) return {Outcome::unmet, after(": ", cron_job_never_ends), {}, invalid_condition};
   if (object.is("", "Pod Node")) return judge_status_condition(ready, object);
   if (object.row() != nullptr) return judge_by_row(*object.row(), object);
   if (auto finding = judge_in_general(object)) return std::move(*finding);
@@ -227,8 +226,8 @@ Finding judge_readiness(const Object& object) {
   if (object.is("apps", "DaemonSet")) return judge_daemon_set(object);
   if (object.is("apiextensions.k8s.io", "CustomResourceDefinition")) return judge_definition(object);
   if (object.is("", "PersistentVolumeClaim"))
-    return object.text("status.phase") == "Bound" ? Finding{Standing::met, " is bound"}
-                                                  : Finding{Standing::unmet, " is not bound"};
+    return object.text("status.phase") == "Bound" ? Finding{Outcome::met, " is bound"}
+                                                  : Finding{Outcome::unmet, " is not bound"};
 
   return object.condition("Ready").type.empty() ? judge_without_ready(object) : judge_status_condition(ready, object);
 }

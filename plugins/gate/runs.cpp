@@ -74,7 +74,7 @@ const konductor_observed* newest_job(const Condition& wanted, const std::vector<
     if (seen->state != KONDUCTOR_PRESENT && seen->state != KONDUCTOR_DELETED) continue;
     const Object job(*seen, wanted, false);
     if (is_of_a_former_run(wanted, job, input)) continue;
-    if (seen->state == KONDUCTOR_DELETED && judge_job("Finished", job).standing != Standing::met) continue;
+    if (seen->state == KONDUCTOR_DELETED && judge_job("Finished", job).outcome != Outcome::met) continue;
     const std::tuple rank(time_of(job), creation_of(job), plugin::view(seen->object_name));
     if (newest != nullptr && rank < newest_rank) continue;
     newest = seen;

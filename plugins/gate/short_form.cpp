@@ -124,11 +124,11 @@ void read_known(const Known& type, std::string_view text, Condition& condition) 
   condition.check = {.of = Check::Of::state, .value = std::string(state)};
   condition.text = type.names.substr(0, type.names.find(' '));
   condition.text += after("/", condition.full_name()) + "=" + std::string(state.empty() ? wanted : state);
-  condition.trouble.clear();
+  condition.error.clear();
   if (!state.empty()) return;
-  condition.trouble =
+  condition.error =
       "for a " + condition.kind + " write " + (type.states.empty() ? "how many permits must be free" : "one of ");
-  for (const char c : type.states) condition.trouble += c == ' ' ? ", " : std::string(1, c);
+  for (const char c : type.states) condition.error += c == ' ' ? ", " : std::string(1, c);
 }
 
 /// Returns what is wrong with a text as a whole, or an empty text. `head` is the part before ":" or "=".
@@ -150,9 +150,9 @@ std::string take_within(Condition& condition) {
   condition.of_cron_job = names_type(condition.kind, cron_job_names, "batch");
   if (condition.of_cron_job) condition.kind = "job";
   if (!names_type(condition.kind, "job jobs", "batch")) {
-    condition.trouble = "only a Job or a CronJob takes @ and a duration";
+    condition.error = "only a Job or a CronJob takes @ and a duration";
   } else if (condition.within <= 0) {
-    condition.trouble = "after @ write a duration such as 90m, 2h or 1d";
+    condition.error = "after @ write a duration such as 90m, 2h or 1d";
   }
   return typed;
 }
@@ -162,7 +162,7 @@ void note_within(const std::string& typed, std::string_view check, Condition& co
   const bool has_state = condition.check.of == Check::Of::state;
   condition.text = (condition.of_cron_job ? "cronjob/" : "job/") + condition.full_name() + "@" + typed +
                    (has_state ? "=" + condition.check.value : std::string(check));
-  if (condition.check.of == Check::Of::deletion) condition.trouble = "=Deleted takes no duration: leave out @" + typed;
+  if (condition.check.of == Check::Of::deletion) condition.error = "=Deleted takes no duration: leave out @" + typed;
 }
 
 /// Returns the position of the first "+failOn" in any letter case, or the size of `text`.
@@ -213,19 +213,19 @@ Condition parse_condition(std::string_view text, std::string_view selector) {
   if (const auto slash = name.find('/'); slash != nowhere && slash > 0) condition.ns = take_until('/', name);
   condition.name = name;
   const std::string within = take_within(condition);
-  if (condition.trouble.empty()) condition.trouble = why_no_form(text, head, condition);
-  if (!condition.trouble.empty()) return condition;
+  if (condition.error.empty()) condition.error = why_no_form(text, head, condition);
+  if (!condition.error.empty()) return condition;
 
   text.remove_prefix(head.size());
-  condition.trouble = read_check(text, condition.check);
+  condition.error = read_check(text, condition.check);
   const auto* known = std::ranges::find_if(
       known_types, [&](const Known& one) { return names_type(condition.kind, one.names, one.group); });
   if (known != std::end(known_types)) read_known(*known, text, condition);
   if (!within.empty()) note_within(within, text, condition);
   const Check& check = condition.check;
   const bool means_its_job = check.may_mean_ready() || check.may_mean_job_end() || check.of == Check::Of::phase;
-  if (means_its_job && names_type(condition.kind, cron_job_names, "batch")) condition.trouble = cron_job_never_ends;
-  if (std::string error = read_failures(failures, condition); !error.empty()) condition.trouble = std::move(error);
+  if (means_its_job && names_type(condition.kind, cron_job_names, "batch")) condition.error = cron_job_never_ends;
+  if (std::string error = read_failures(failures, condition); !error.empty()) condition.error = std::move(error);
   condition.text += std::string(failures) + after(" -l ", condition.selector);
   return condition;
 }

@@ -9,7 +9,7 @@ namespace konductor::gate {
 /// Parses "job/data-loader=Complete", "cronjob/load@2h", "deployment/db", "pod/db-0:Ready=False",
 /// "service/edge:{.spec.type}=NodePort" or, of another namespace, "semaphore/team-a/api-quota=2". A text without a
 /// name, "pod:Ready", takes `selector`. Failures may follow: "widget/w=Done+failOn=Lost+failOn:Broken". Any other text
-/// gives a condition with a `trouble`.
+/// gives a condition with a `error`.
 Condition parse_condition(std::string_view text, std::string_view selector = {});
 
 /// Returns whether `typed` is one of `names`, alone or as kubectl writes it: NAME.GROUP or NAME.v1.GROUP.

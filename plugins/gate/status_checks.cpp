@@ -92,7 +92,7 @@ std::string or_quotes(const std::string& text) {
 /// Each of the `found` values must compare so. The list is not empty.
 Finding compare_all(const nlohmann::json& found, const Check& check, const Object& object) {
   if (std::ranges::any_of(found, [](const nlohmann::json& one) { return one.is_structured(); }))
-    return {Standing::unmet, "is a list or an object, not a single value", {}, invalid_condition};
+    return {Outcome::unmet, "is a list or an object, not a single value", {}, invalid_condition};
   const std::string comparison = check.op + " " + or_quotes(check.value);
   for (const nlohmann::json& one : found) {
     const std::string text = one.is_string() ? one.get<std::string>() : one.dump();
@@ -100,9 +100,9 @@ Finding compare_all(const nlohmann::json& found, const Check& check, const Objec
     if (result == Comparison::holds) continue;
     std::string why = comparison + " does not hold";
     if (result == Comparison::has_no_order) why += ": < and > compare only two numbers, quantities or versions";
-    return {Standing::unmet, why + object.if_shown("; it is " + or_quotes(text))};
+    return {Outcome::unmet, why + object.if_shown("; it is " + or_quotes(text))};
   }
-  return {Standing::met, comparison + " holds"};
+  return {Outcome::met, comparison + " holds"};
 }
 
 Finding judge_matches(const Check& check, const Object& object) {
@@ -112,7 +112,7 @@ Finding judge_matches(const Check& check, const Object& object) {
     return compare_all(nlohmann::json::array({0}), check, object);
   if (found.empty()) return {met_if(check.op == "DoesNotExist"), "matches nothing"};
   if (check.op != "DoesNotExist" && !check.is_fail_on && has_lacking_element(check.path, object))
-    return {Standing::unmet, "is missing in some elements"};
+    return {Outcome::unmet, "is missing in some elements"};
   return compares ? compare_all(found, check, object) : Finding{met_if(check.op == "Exists"), "exists"};
 }
 
@@ -143,16 +143,16 @@ Finding judge_phase(const Check& check, const Object& object) {
   if (fixed != std::end(fixed_phases) && plugin::one_of(fixed->words, check.value).empty()) {
     std::string why = " has no phase " + check.value + ", only ";
     for (const char c : fixed->words) why += c == ' ' ? ", " : std::string(1, c);
-    return {Standing::unmet, why + conditions(), {}, invalid_condition};
+    return {Outcome::unmet, why + conditions(), {}, invalid_condition};
   }
   if (auto finding = why_status_is_void(check, object)) return std::move(*finding);
   std::string phase = object.row() == nullptr ? "" : object.text(object.row()->phase);
   for (const std::string_view field : state_fields)
     if (object.row() == nullptr && phase.empty()) phase = object.text(field);
-  if (same_word(phase, check.value)) return {Standing::met, ": its phase is " + check.value};
-  if (phase.empty()) return {Standing::unmet, " has no phase" + conditions()};
+  if (same_word(phase, check.value)) return {Outcome::met, ": its phase is " + check.value};
+  if (phase.empty()) return {Outcome::unmet, " has no phase" + conditions()};
   const std::string why = ": its phase is not " + check.value + object.if_shown(" but " + phase);
-  return {Standing::unmet, fixed == std::end(fixed_phases) ? why + conditions() : why};
+  return {Outcome::unmet, fixed == std::end(fixed_phases) ? why + conditions() : why};
 }
 
 Finding judge_field(const Check& check, const Object& object) {
@@ -163,7 +163,7 @@ Finding judge_field(const Check& check, const Object& object) {
   const std::string_view cut = plugin::view(object.seen().message);
   if (cut.empty() || check.op == "DoesNotExist" || (check.op == "Exists" && starts_of(check.path).empty()))
     return finding;
-  return {Standing::unmet, after(": ", cut), {}, invalid_condition};
+  return {Outcome::unmet, after(": ", cut), {}, invalid_condition};
 }
 
 }  // namespace konductor::gate

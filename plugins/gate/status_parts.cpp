@@ -122,23 +122,23 @@ std::optional<Finding> judge_parts(const Check& check, const Object& object) {
     const StatusCondition found = condition_in(part, check.type);
     if (found.is_stale) return of_a_former_spec(object);
     if (!same_word(found.status, check.value)) {
-      return Finding{Standing::unmet,
+      return Finding{Outcome::unmet,
                      ": " + check.type + " is not " + check.value + " for " + part.name +
                          (part.conditions.empty() ? ", which has not answered" : object.because(found))};
     }
     since = std::max(since, found.since);
   }
-  return Finding{Standing::met, ": " + check.type + " is " + check.value, since};
+  return Finding{Outcome::met, ": " + check.type + " is " + check.value, since};
 }
 
 Finding judge_any_part(std::string_view type, std::string_view statuses, const Object& object) {
   for (const StatusPart& part : parts_of(object)) {
     const StatusCondition found = condition_in(part, type);
     if (found.is_stale || plugin::one_of(statuses, found.status).empty()) continue;
-    return {Standing::met, ": " + found.type + " is " + found.status + " for " + part.name + object.because(found),
+    return {Outcome::met, ": " + found.type + " is " + found.status + " for " + part.name + object.because(found),
             found.since};
   }
-  return {Standing::unmet, ": " + std::string(type) + " is not " + std::string(statuses)};
+  return {Outcome::unmet, ": " + std::string(type) + " is not " + std::string(statuses)};
 }
 
 }  // namespace konductor::gate

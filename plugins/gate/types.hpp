@@ -34,7 +34,7 @@ struct Condition {
   Check check;
   std::vector<Check> fail_on;    // if an object meets one of these, it never meets the condition
   std::string missing = "Wait";  // Wait, Fail or Pass: the meaning of an absent object
-  std::string trouble;           // why nobody can judge it; empty: it can be judged
+  std::string error;             // why nobody can judge it; empty: it can be judged
   bool of_cron_job = false;      // `name` is that of a CronJob, and its newest Job is judged
   std::int64_t within = 0;       // a Job counts only if its time is at most so long before `since`; 0: any Job counts
   std::int64_t since = 0;        // spec.since; 0: the creation of the Gate
@@ -57,18 +57,18 @@ struct Spec {
   std::string since;         // as the spec has it
   bool is_for_one_job = false;
   bool forgets_failures = false;  // it is for one Pod, which cannot fail and so waits for the next attempt
-  std::string trouble;            // why the spec is refused; empty: it is not
+  std::string error;              // why the spec is refused; empty: it is not
 };
 
 /// `unknown`: not known yet, which changes no verdict. `never`: final, as far as the object can tell.
-enum class Standing { unknown, unmet, met, never };
+enum class Outcome { unknown, unmet, met, never };
 
 /// The result of judging one condition. In a stored Gate `why` shows fields only of Jobs and Konductor's kinds.
 struct Finding {
-  Standing standing = Standing::unknown;
+  Outcome outcome = Outcome::unknown;
   std::string why;
   std::string since = {};                   // the object's own time, RFC 3339; empty: it has none
-  std::string_view trouble = {};            // a reason, if this stays so until somebody acts
+  std::string_view error = {};              // a reason, if this stays so until somebody acts
   std::string uid = {};                     // of a Job with a final result
   std::vector<std::string> waits_for = {};  // only for a Gate that is not open: see follow() in known_kinds.cpp
   bool is_guess = false;                    // it is met, but people may have meant more; `why` warns them
@@ -79,14 +79,14 @@ struct Finding {
   bool operator==(const Finding&) const = default;
 };
 
-[[nodiscard]] inline Standing met_if(bool met) {
-  return met ? Standing::met : Standing::unmet;
+[[nodiscard]] inline Outcome met_if(bool met) {
+  return met ? Outcome::met : Outcome::unmet;
 }
 
 /// Orders findings by how much people need to hear of them, the most urgent first.
 [[nodiscard]] inline int urgency_of(const Finding& finding) {
-  if (finding.standing == Standing::met) return 3;
-  return finding.standing == Standing::never ? 0 : finding.trouble.empty() ? 2 : 1;
+  if (finding.outcome == Outcome::met) return 3;
+  return finding.outcome == Outcome::never ? 0 : finding.error.empty() ? 2 : 1;
 }
 
 /// Returns `text` with `words` before it, or nothing if `text` is empty.

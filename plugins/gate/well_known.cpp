@@ -27,21 +27,21 @@ Finding judge_sign(const Sign& sign, const Object& object) {
     case Sign::Is::reason: {
       const StatusCondition found = object.condition(subject);
       if (plugin::one_of(words, found.reason).empty())
-        return {Standing::unmet, ": the reason of " + subject + " is not " + words};
-      return {Standing::met, ": " + subject + " is " + found.status + object.because(found), found.since};
+        return {Outcome::unmet, ": the reason of " + subject + " is not " + words};
+      return {Outcome::met, ": " + subject + " is " + found.status + object.because(found), found.since};
     }
     case Sign::Is::value: break;
   }
   const nlohmann::json& value = object.value(subject);
   const std::string text = value.is_string() ? value.get<std::string>() : "";
-  if (!plugin::one_of(words, text).empty()) return {Standing::met, ": " + subject + " is " + text};
-  return {Standing::unmet, ": " + subject + " is not " + words + object.if_shown(after(" but ", text))};
+  if (!plugin::one_of(words, text).empty()) return {Outcome::met, ": " + subject + " is " + text};
+  return {Outcome::unmet, ": " + subject + " is not " + words + object.if_shown(after(" but ", text))};
 }
 
 /// Returns the finding of the first sign that has this standing. Its standing is `unknown` if there is none.
-Finding first_sign(const std::vector<Sign>& signs, Standing standing, const Object& object) {
+Finding first_sign(const std::vector<Sign>& signs, Outcome outcome, const Object& object) {
   for (const Sign& sign : signs)
-    if (Finding finding = judge_sign(sign, object); finding.standing == standing) return finding;
+    if (Finding finding = judge_sign(sign, object); finding.outcome == outcome) return finding;
   return {};
 }
 
@@ -63,7 +63,7 @@ bool has_row_fields(const Object& object) {
 std::optional<Finding> why_status_is_old(const TypeRow& row, const Object& object) {
   const std::string why = row.why_old == nullptr ? "" : row.why_old(object);
   if (why.empty()) return std::nullopt;
-  return Finding{Standing::unmet, ": its controller has not seen the last change: " + why};
+  return Finding{Outcome::unmet, ": its controller has not seen the last change: " + why};
 }
 
 Finding judge_by_row(const TypeRow& row, const Object& object, bool may_fail) {
@@ -71,23 +71,23 @@ Finding judge_by_row(const TypeRow& row, const Object& object, bool may_fail) {
   if (object.is_stale()) return of_a_former_spec(object);
   if (auto old = why_status_is_old(row, object)) return std::move(*old);
   if (const std::string why = row.why_busy == nullptr ? "" : row.why_busy(object); !why.empty())
-    return {Standing::unmet, ": " + why};
+    return {Outcome::unmet, ": " + why};
   const std::string message = object.if_shown(after(": ", object.text(row.message)));
-  if (const Finding busy = first_sign(row.busy, Standing::met, object); busy.standing == Standing::met)
-    return {Standing::unmet, busy.why + message};
-  const Finding lacking = first_sign(row.ready, Standing::unmet, object);
-  const Finding failure = first_sign(row.failed, Standing::met, object);
-  const bool has_failed = may_fail && failure.standing == Standing::met;
-  if (lacking.standing == Standing::unknown && !(has_failed && row.failure_wins)) {
-    return {Standing::met, row.is_run ? " has succeeded" : " is ready",
+  if (const Finding busy = first_sign(row.busy, Outcome::met, object); busy.outcome == Outcome::met)
+    return {Outcome::unmet, busy.why + message};
+  const Finding lacking = first_sign(row.ready, Outcome::unmet, object);
+  const Finding failure = first_sign(row.failed, Outcome::met, object);
+  const bool has_failed = may_fail && failure.outcome == Outcome::met;
+  if (lacking.outcome == Outcome::unknown && !(has_failed && row.failure_wins)) {
+    return {Outcome::met, row.is_run ? " has succeeded" : " is ready",
             row.ready.empty() ? "" : judge_sign(row.ready.back(), object).since};
   }
-  if (has_failed) return {Standing::never, " has failed" + failure.why + message, failure.since};
-  return {Standing::unmet, lacking.why + message};
+  if (has_failed) return {Outcome::never, " has failed" + failure.why + message, failure.since};
+  return {Outcome::unmet, lacking.why + message};
 }
 
 bool is_ended_run(const Object& object) {
-  return object.is_run() && judge_by_row(*object.row(), object).standing != Standing::unmet;
+  return object.is_run() && judge_by_row(*object.row(), object).outcome != Outcome::unmet;
 }
 
 }  // namespace konductor::gate

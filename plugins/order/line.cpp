@@ -69,7 +69,7 @@ struct TurnsBy {
 
 /// Changes the order within each level: one claim of each queue in turn. The queue that was served the longest ago
 /// comes first, or else the one whose first claim came first. `places` are ordered by level.
-void take_turns(std::vector<Place>& places, std::span<const Claim> claims, TurnsBy by, std::int64_t most_units) {
+void take_turns(std::vector<Place>& places, std::span<const Claim> claims, TurnsBy by, std::int64_t max_units) {
   struct Queue {
     std::size_t first = 0;
     std::size_t turns = 0;
@@ -83,7 +83,7 @@ void take_turns(std::vector<Place>& places, std::span<const Claim> claims, Turns
     place.last_served = claim.*by.last_served;
     place.first = i;
     // Otherwise this claim would take each turn of its queue, and the claims behind it would never be served.
-    if (units_of(claim) > most_units || claim.misses_turn) continue;
+    if (units_of(claim) > max_units || claim.misses_turn) continue;
     Queue& queue = queues.try_emplace(claim.*by.name, Queue{i, 0}).first->second;
     place.first = queue.first;
     place.round = queue.turns++;
@@ -148,7 +148,7 @@ std::int64_t asked_priority(const Rules& rules, const Claim& claim) {
   return rules.max_priority ? std::min<std::int64_t>(priority, *rules.max_priority) : priority;
 }
 
-Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t most_units)
+Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t max_units)
     : as_given_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns && !rules.keys_take_turns),
       count_(claims.size()) {
   if (as_given_) return;
@@ -162,8 +162,8 @@ Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, 
   std::sort(places.begin(), places.end(), [](const Place& left, const Place& right) {
     return std::tie(right.level, left.created, left.index) < std::tie(left.level, right.created, right.index);
   });
-  if (rules.keys_take_turns) take_turns(places, claims, {&Claim::key, &Claim::key_last_served}, most_units);
-  if (rules.takes_turns) take_turns(places, claims, {&Claim::ns, &Claim::last_served}, most_units);
+  if (rules.keys_take_turns) take_turns(places, claims, {&Claim::key, &Claim::key_last_served}, max_units);
+  if (rules.takes_turns) take_turns(places, claims, {&Claim::ns, &Claim::last_served}, max_units);
   order_.reserve(places.size());
   for (const Place& place : places) order_.push_back(place.index);
 }

@@ -20,9 +20,9 @@ std::int64_t asked_priority(const Rules& rules, const Claim& claim);
 /// fields, the order is that of the input. Then nothing is copied or sorted.
 class Line {
  public:
-  /// A claim that asks for more than `most_units` cannot be granted, so it does not count as a turn of its namespace.
+  /// A claim that asks for more than `max_units` cannot be granted, so it does not count as a turn of its namespace.
   Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now,
-       std::int64_t most_units = std::numeric_limits<std::int64_t>::max());
+       std::int64_t max_units = std::numeric_limits<std::int64_t>::max());
 
   /// Returns whether the order is that of the input. Then no claim is served before an earlier one of the input.
   [[nodiscard]] bool is_as_given() const noexcept { return as_given_; }

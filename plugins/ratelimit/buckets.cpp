@@ -6,9 +6,9 @@
 namespace konductor::ratelimit {
 namespace {
 
-/// No version of this plugin reads a level above most_units.
+/// No version of this plugin reads a level above max_units.
 Wide most_used(const Rate& rate, std::int64_t max_debt) {
-  return rate.parts(std::min(rate.burst + max_debt, most_units));
+  return rate.parts(std::min(rate.burst + max_debt, max_units));
 }
 
 }  // namespace

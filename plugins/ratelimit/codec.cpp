@@ -23,7 +23,7 @@ std::int64_t integer_or(const JsonObject& object, std::string_view name, std::in
 
 std::optional<Rate> parse_rate(const JsonObject& object, std::int64_t per, std::int64_t least_limit) {
   const Rate rate{integer_or(object, "limit", invalid), per, integer_or(object, "burst", 1)};
-  if (!is_within(rate.limit, least_limit, most_units) || !is_within(rate.burst, 1, most_units)) return std::nullopt;
+  if (!is_within(rate.limit, least_limit, max_units) || !is_within(rate.burst, 1, max_units)) return std::nullopt;
   return rate;
 }
 
@@ -36,7 +36,7 @@ bool parse_keys(std::string_view text, State& state) {
     const auto digest = plugin::parse_hex<KeyDigest>(head.substr(0, digest_digits));
     const auto used = plugin::parse_hex<Wide>(head.substr(digest_digits));
     const auto until = word.empty() ? 0 : plugin::parse_hex<std::int64_t>(word).value_or(invalid);
-    if (!digest || !used || *used > Wide{most_units} * state.per || until < 0) return false;
+    if (!digest || !used || *used > Wide{max_units} * state.per || until < 0) return false;
     if (!state.keys.emplace(*digest, Level{*used, until}).second) return false;
   }
   return true;
@@ -81,7 +81,7 @@ std::optional<Spec> parse_spec(std::string_view json) {
   }
   if (!object->raw("maxDebt").empty()) {
     spec.max_debt = integer_or(*object, "maxDebt", invalid);
-    if (!is_within(*spec.max_debt, 0, most_units)) return std::nullopt;
+    if (!is_within(*spec.max_debt, 0, max_units)) return std::nullopt;
   }
   return spec;
 }
@@ -96,11 +96,11 @@ std::optional<State> parse_state(std::string_view json) {
   state.per = member("per");
   const std::int64_t used = member("used");
   const std::int64_t part = member("part");
-  if (state.at < 0 || !is_within(used, 0, most_units)) return std::nullopt;
+  if (state.at < 0 || !is_within(used, 0, max_units)) return std::nullopt;
   if (!is_within(state.per, second, longest_per) || !is_within(part, 0, state.per - 1)) return std::nullopt;
   state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", 0)};
   state.max_debt = integer_or(*object, "maxDebt", 0);
-  if (state.total.paused_until < 0 || !is_within(state.max_debt, 0, most_units)) return std::nullopt;
+  if (state.total.paused_until < 0 || !is_within(state.max_debt, 0, max_units)) return std::nullopt;
   if (object->raw("keys").empty()) return state;
   const auto keys = object->string("keys");
   if (!keys || !parse_keys(*keys, state)) return std::nullopt;

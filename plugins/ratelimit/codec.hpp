@@ -15,7 +15,7 @@
 /// The spec, the state and the claims of a RateLimit, and their JSON. Times and durations are in microseconds.
 namespace konductor::ratelimit {
 
-inline constexpr std::int64_t most_units = 1'000'000'000;  // of a limit, a charge, and a burst with its debt
+inline constexpr std::int64_t max_units = 1'000'000'000;  // of a limit, a charge, and a burst with its debt
 inline constexpr std::int64_t longest_per = second * 3600 * 744;
 inline constexpr std::int64_t shortest_pause = 1000;
 inline constexpr std::int64_t longest_pause = longest_per;

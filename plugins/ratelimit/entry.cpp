@@ -30,7 +30,7 @@ constexpr konductor_column columns[] = {
 };
 
 constexpr konductor_flag claim_flags[] = {
-    integer_flag("count", "N", "Number of units to take, at most the burst (default 1)", "spec.count", 1, most_units),
+    integer_flag("count", "N", "Number of units to take, at most the burst (default 1)", "spec.count", 1, max_units),
     string_flag("key", "KEY", "Key of the claim, such as a customer; only for a rate limit with --per-key", "spec.key"),
 };
 constexpr konductor_flag pause_flags[] = {
@@ -43,27 +43,27 @@ constexpr konductor_flag pause_flags[] = {
 };
 constexpr konductor_flag charge_flags[] = {
     required(integer_flag("count", "N", "Number of units that the work has used; 0 does nothing", "spec.charge", 0,
-                          most_units)),
+                          max_units)),
     string_flag("key", "KEY", "Key to charge beside the total; required for a rate limit with --per-key", "spec.key"),
 };
 constexpr konductor_flag limit_flag = integer_flag(
-    "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, most_units);
+    "limit", "N", "Number of units to grant in each period; 0 pauses the rate limit", "spec.limit", 0, max_units);
 constexpr konductor_flag per_flag =
     duration_flag("per", "DURATION", "The period, from 1s to 744h (default 1s)", "spec.per", second, longest_per);
 constexpr konductor_flag burst_flag =
-    integer_flag("burst", "N", "Number of units that may be granted at once (default 1)", "spec.burst", 1, most_units);
+    integer_flag("burst", "N", "Number of units that may be granted at once (default 1)", "spec.burst", 1, max_units);
 constexpr konductor_flag per_key_flag =
     integer_flag("per-key", "N", "Number of units for each key in each period; every new claim then needs --key",
-                 "spec.perKey.limit", 1, most_units);
+                 "spec.perKey.limit", 1, max_units);
 constexpr konductor_flag key_burst_flag =
     integer_flag("per-key-burst", "N", "Number of units that one key may be granted at once (default 1)",
-                 "spec.perKey.burst", 1, most_units);
+                 "spec.perKey.burst", 1, max_units);
 constexpr konductor_flag max_pause_flag =
     duration_flag("max-pause", "DURATION", "Longest pause that a claim may ask for (default: none is allowed)",
                   "spec.maxPause", second, longest_pause);
 constexpr konductor_flag max_debt_flag =
     integer_flag("max-debt", "N", "Largest debt that charges may cause (default: no charge is allowed)", "spec.maxDebt",
-                 0, most_units);
+                 0, max_units);
 constexpr konductor_flag create_flags[] = {required(limit_flag), per_flag,       burst_flag,   per_key_flag,
                                            key_burst_flag,       max_pause_flag, max_debt_flag};
 constexpr konductor_flag set_flags[] = {limit_flag,     per_flag,       burst_flag,   per_key_flag,

@@ -15,7 +15,7 @@ using fuzz::expect;
 
 // No API server's clock goes beyond.
 static std::int64_t time_of(std::string_view text) {
-  return std::clamp<std::int64_t>(std::strtoll(std::string(text).c_str(), nullptr, 10), 0, barrier::latest);
+  return std::clamp<std::int64_t>(std::strtoll(std::string(text).c_str(), nullptr, 10), 0, barrier::max_time);
 }
 
 /// The spec and the state of a barrier, the present, and its arrivals, each a line "PARTICIPANT CREATED ROUND": what is
@@ -34,10 +34,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   std::vector<std::vector<std::string>> words;
   while (!lines.done() && words.size() < 64) words.push_back(fuzz::split(std::string(lines.next()), ' '));
-  std::vector<barrier::ArrivalIn> arrivals;
+  std::vector<barrier::Arrival> arrivals;
   for (auto& word : words) {
     word.resize(3);
-    barrier::ArrivalIn arrival{.participant = word[0], .created = time_of(word[1]), .round = {}};
+    barrier::Arrival arrival{.participant = word[0], .created = time_of(word[1]), .round = {}};
     if (!word[2].empty()) arrival.round = std::strtoll(word[2].c_str(), nullptr, 10);
     arrivals.push_back(arrival);
   }
@@ -45,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto decision = barrier::decide(*spec, *state, arrivals, now);
   expect(barrier::parse_state(barrier::to_json(decision.state)) == decision.state,
          "what is committed can be read again");
-  expect(nlohmann::json::accept(barrier::status_json(decision.state, decision.stands, decision.deadline)),
+  expect(nlohmann::json::accept(barrier::status_json(decision.state, decision.summary, decision.deadline)),
          "a status is JSON");
   expect((decision.state.opened > state->opened) == !decision.opened.empty(), "it is said if a round opens");
   expect(decision.state.opened <= std::max(state->round + 1, spec->first_round), "at most one round opens");

@@ -90,7 +90,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
          "a claim that is asked for is one");
 
   const auto shown = kondctl::sorted_claims({object}, kind, view->claim.spec.primitive);
-  for (const std::string& table : {kondctl::holders_of(shown, kind, noon), kondctl::queue_of(shown, kind, noon)}) {
+  for (const std::string& table :
+       {kondctl::holders_table(shown, kind, noon), kondctl::queue_table(shown, kind, noon)}) {
     for (const std::string& line : fuzz::split(table)) expect(kube::visible(line) == line, "a table can be shown");
   }
   return 0;

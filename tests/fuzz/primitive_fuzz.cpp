@@ -79,7 +79,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   expect(primitive->ttl >= 0, "no time is negative");
   check_ledger(*primitive);
   check_status(object, *primitive);
-  for (const std::string& line : fuzz::split(kondctl::first_holders_of(*object, fuzz::semaphore_kind(), noon))) {
+  for (const std::string& line : fuzz::split(kondctl::status_holders_table(*object, fuzz::semaphore_kind(), noon))) {
     expect(kube::visible(line) == line, "a table can be shown");
   }
   static_cast<void>(kondctl::why_not_ready(*object));

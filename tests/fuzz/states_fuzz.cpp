@@ -20,8 +20,8 @@ static void take_from_rate(std::string_view spec_text, std::string_view state_te
   const auto key = spec->per_key ? std::optional<ratelimit::KeyDigest>(1) : std::nullopt;
   if (buckets.total().has(1) && (!key || buckets.of(*key).has(1))) buckets.take(key, 1);
   if (spec->max_debt) {
-    const std::int64_t rest = buckets.charge(key, ratelimit::most_units);
-    expect(rest >= 0 && rest <= ratelimit::most_units, "the remainder is a part of the charge");
+    const std::int64_t rest = buckets.charge(key, ratelimit::max_units);
+    expect(rest >= 0 && rest <= ratelimit::max_units, "the remainder is a part of the charge");
     expect(buckets.debt(key) <= *spec->max_debt, "no debt is above maxDebt");
   }
   const std::string written = ratelimit::to_json(buckets.state());

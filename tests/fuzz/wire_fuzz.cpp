@@ -42,7 +42,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto returned = core::replay(bytes, direct.c_sink());
   if (!returned) return 0;
 
-  core::Recorder recorder;
+  core::SinkRecorder recorder;
   recorder.begin(claims.size());
   core::replay(bytes, recorder.c_sink());
   core::Sink replayed(kind);

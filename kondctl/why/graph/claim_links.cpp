@@ -48,7 +48,7 @@ void order_as_served(std::vector<const ClaimRecord*>& waiting, const std::vector
   std::vector<const Claim*> claims;
   for (const auto& group : {holding, waiting})
     for (const ClaimRecord* known : group) claims.push_back(&known->view.claim);
-  const DecidedPlaces places(claims, kind, facts->primitive, now);
+  const QueueOrder places(claims, kind, facts->primitive, now);
   std::ranges::stable_sort(waiting, {}, [&places](const ClaimRecord* one) { return places.of(one->view.claim); });
 }
 

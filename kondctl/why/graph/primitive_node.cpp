@@ -94,7 +94,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     const std::string phase = kube::one_line(core::shown_phase(object, kind));
     node.presence = Node::Presence::exists;
     node.state = phase.empty() ? "has no status yet" : phase;
-    node.tone = colour_of(object, kind);
+    node.tone = phase_colour(object, kind);
     node.cause = cause_in_status(cluster, node, object);
     node.is_done = kind.mode != core::Mode::granted && lets_pass(cluster, node, 0);
   } else if (const auto* others =

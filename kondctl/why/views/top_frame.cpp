@@ -111,7 +111,7 @@ class Frame {
     const std::size_t page = std::max<std::size_t>(height, 2) - 1;
     const std::size_t first = chosen_ / page * page;
     std::vector<Row> rows = {{"  NAME", "USE", "WAITING", "LONGEST", "STATE"}};
-    Tints tints;
+    CellColours tints;
     for (std::size_t i = first; i < listed_.size() && i - first < page; ++i) {
       const Node& node = graph_.nodes[listed_[i]];
       if (colours_) tints[{rows.size(), 1}] = node.is_deadlocked ? Colour::bad : node.tone;
@@ -161,7 +161,7 @@ class Frame {
 
  private:
   [[nodiscard]] std::string in(Colour colour, const std::string& text) const {
-    return colours_ ? painted(text, colour) : text;
+    return colours_ ? colourize(text, colour) : text;
   }
 
   [[nodiscard]] std::string short_label(NodeId id) const {

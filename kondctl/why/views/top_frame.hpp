@@ -20,7 +20,7 @@ struct Window {
 [[nodiscard]] std::vector<std::string> top_frame(const Picture& picture, const TopState& state,
                                                  const std::optional<Window>& window, bool colours);
 
-/// Cuts a line to a width, and marks the cut. The line may have the sequences of painted().
+/// Cuts a line to a width, and marks the cut. The line may have the sequences of colourize().
 [[nodiscard]] std::string clipped(std::string_view line, std::size_t columns);
 
 }  // namespace konductor::kondctl

@@ -202,7 +202,7 @@ std::string paragraphs_of(const std::vector<Finding>& findings, const Graph& gra
   for (const Finding& finding : findings) {
     const Cause& cause = finding.cause;
     const Colour colour = !colours || is_harmless(cause) ? Colour::none : Colour::bad;
-    text += "\n" + painted(as_sentence(cause.message), colour) + "\n" + about_stopped(cause, graph);
+    text += "\n" + colourize(as_sentence(cause.message), colour) + "\n" + about_stopped(cause, graph);
     for (const Cure& cure : cause.cures) text += "  " + line_of(cure) + "\n";
   }
   for (const std::string& hidden : graph.hidden) text += "\nThe answer may be incomplete: " + hidden + ".\n";

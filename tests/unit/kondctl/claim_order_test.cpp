@@ -35,13 +35,13 @@ const json widget = {{"metadata",
                        {"creationTimestamp", "2024-01-15T10:00:00Z"}}},
                      {"spec", {{"size", 1}}}};
 
-ShownClaims waiting(const core::KindDeclaration& kind) {
+GroupedClaims waiting(const core::KindDeclaration& kind) {
   return sorted_claims({ticket("a", 3), ticket("b", 2), ticket("c", 1), ticket("d", 0)}, kind, {"team", "q"});
 }
 
-std::vector<std::string> names(const ShownClaims& claims) {
+std::vector<std::string> names(const GroupedClaims& claims) {
   std::vector<std::string> all;
-  for (const ShownClaim& shown : claims.waiting) all.push_back(shown.view.claim.metadata.name.name);
+  for (const ListedClaim& shown : claims.waiting) all.push_back(shown.view.claim.metadata.name.name);
   return all;
 }
 
@@ -64,26 +64,26 @@ TEST(ClaimOrder, is_that_in_which_the_plugin_speaks_of_them) {
   const auto kind = speaking_of({3, 0, 2, 1});
   auto claims = waiting(kind);
   EXPECT_THAT(names(claims), ElementsAre("a", "b", "c", "d"));
-  order_as_decided(claims, kind, widget, now);
+  sort_by_plugin_order(claims, kind, widget, now);
   EXPECT_THAT(names(claims), ElementsAre("d", "a", "c", "b"));
 }
 
 TEST(ClaimOrder, puts_those_of_whom_the_plugin_says_nothing_behind_the_others) {
   const auto kind = speaking_of({2});
   auto claims = waiting(kind);
-  order_as_decided(claims, kind, widget, now);
+  sort_by_plugin_order(claims, kind, widget, now);
   EXPECT_THAT(names(claims), ElementsAre("c", "a", "b", "d"));
 }
 
 TEST(ClaimOrder, stays_as_it_is_where_the_plugin_cannot_decide) {
   auto kind = speaking_of({17});
   auto claims = waiting(kind);
-  order_as_decided(claims, kind, widget, now);
+  sort_by_plugin_order(claims, kind, widget, now);
   EXPECT_THAT(names(claims), ElementsAre("a", "b", "c", "d"));
-  order_as_decided(claims, speaking_of({3}), json::object(), now);
+  sort_by_plugin_order(claims, speaking_of({3}), json::object(), now);
   EXPECT_THAT(names(claims), ElementsAre("a", "b", "c", "d")) << "a primitive that can't be read";
   kind.decide = nullptr;
-  order_as_decided(claims, kind, widget, now);
+  sort_by_plugin_order(claims, kind, widget, now);
   EXPECT_THAT(names(claims), ElementsAre("a", "b", "c", "d"));
 }
 
@@ -99,7 +99,7 @@ TEST(ClaimOrder, shows_the_plugin_who_holds_and_what_time_it_is) {
   auto held = ticket("held", 9);
   held["status"] = {{"phase", "Granted"}, {"token", 4}, {"units", 1}};
   auto claims = sorted_claims({held, ticket("a", 0)}, kind, {"team", "q"});
-  order_as_decided(claims, kind, widget, now);
+  sort_by_plugin_order(claims, kind, widget, now);
   EXPECT_EQ(holding, 1U);
   EXPECT_EQ(time, now.time_since_epoch().count());
 }

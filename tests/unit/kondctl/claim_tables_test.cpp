@@ -26,13 +26,13 @@ TEST(ClaimTables, show_the_place_of_each_waiter_as_it_is_now) {
       sorted_claims({ticket("late", 0, "Waiting", "9 ahead"), ticket("huge", 5, "ExceedsLimit", "too much"),
                      ticket("first", 3, "Waiting", "12 ahead"), ticket("new", -1, "", "")},
                     kind, {"team", "q"});
-  EXPECT_EQ(queue_of(claims, kind, now),
+  EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM   SIZE   PRIORITY   AGE   WHY\n"
             "h-huge    -       huge    2      5          45s   too much\n"
             "h-first   1       first   2      3          45s   12 ahead\n"
             "h-late    2       late    2      0          45s   9 ahead\n"
             "h-new     3       new     2      -1         45s   no operator has answered yet\n");
-  EXPECT_EQ(holders_of(claims, kind, now), "nobody holds it\n");
+  EXPECT_EQ(holders_table(claims, kind, now), "nobody holds it\n");
 }
 
 TEST(ClaimTables, show_holders_in_the_order_of_their_grants) {
@@ -49,12 +49,12 @@ TEST(ClaimTables, show_holders_in_the_order_of_their_grants) {
   objects.push_back(ticket("over", 0, "", ""));
   objects.back()["status"] = {{"phase", "Denied"}};
   const auto claims = sorted_claims(std::move(objects), kind, {"team", "q"});
-  EXPECT_EQ(holders_of(claims, kind, now),
+  EXPECT_EQ(holders_table(claims, kind, now),
             "HELD BY   CLAIM   SIZE   SINCE   EXPIRES      TTL   TOKEN\n"
             "h-t3      t3      2      15s     in 4m45s     5m    3\n"
             "h-t12     t12     2      15s     in 4m55s     5m    12\n"
             "h-t20     t20     2      21m     any moment   5m    20\n");
-  EXPECT_EQ(queue_of(claims, kind, now), "no claims are waiting\n");
+  EXPECT_EQ(queue_table(claims, kind, now), "no claims are waiting\n");
 }
 
 TEST(ClaimTables, show_why_the_last_claims_ended) {
@@ -66,14 +66,14 @@ TEST(ClaimTables, show_why_the_last_claims_ended) {
     claim["status"]["endedAt"] = "2024-01-15T10:29:" + std::to_string(i) + ".000000Z";
     objects.push_back(std::move(claim));
   }
-  const auto text = ended_of(sorted_claims(objects, kind, {"team", "q"}), now);
+  const auto text = ended_claims_table(sorted_claims(objects, kind, {"team", "q"}), now);
   EXPECT_TRUE(
       text.starts_with("ENDED   CLAIM   PHASE     REASON       SINCE\n"
                        "h-t21   t21     Expired   TTLExpired   39s\n"
                        "h-t20   t20     Expired   PodEnded     40s\n"))
       << text;
   EXPECT_TRUE(text.ends_with("h-t12   t12     Expired   PodEnded     48s\nand 2 more\n")) << text;
-  EXPECT_EQ(ended_of(sorted_claims({ticket("a", 0, "", "")}, kind, {"team", "q"}), now), "");
+  EXPECT_EQ(ended_claims_table(sorted_claims({ticket("a", 0, "", "")}, kind, {"team", "q"}), now), "");
 }
 
 TEST(ClaimTables, show_claims_of_other_namespaces_and_not_those_of_other_primitives) {
@@ -86,7 +86,7 @@ TEST(ClaimTables, show_claims_of_other_namespaces_and_not_those_of_other_primiti
   leaving["spec"]["namespace"] = "team-b";
   const auto claims =
       sorted_claims({away, other, leaving, ticket("home", 0, "Waiting", "2 ahead")}, kind, {"team", "q"});
-  EXPECT_EQ(queue_of(claims, kind, now),
+  EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM         SIZE   PRIORITY   AGE   WHY\n"
             "h-away    1       team-b/away   2      3          45s   1 ahead\n"
             "h-home    2       home          2      0          45s   2 ahead\n");
@@ -97,15 +97,15 @@ TEST(ClaimTables, have_no_column_for_units_where_each_claim_is_one) {
   kind.units_field.clear();
   json holder = ticket("a", 0, "", "");
   holder["status"] = {{"phase", "Granted"}, {"token", 3}, {"ttl", "5m"}, {"grantedAt", "2024-01-15T10:29:45Z"}};
-  const ShownClaims claims = sorted_claims({holder, ticket("b", 7, "Pending", "a holds it")}, kind, {"team", "q"});
-  EXPECT_EQ(holders_of(claims, kind, now),
+  const GroupedClaims claims = sorted_claims({holder, ticket("b", 7, "Pending", "a holds it")}, kind, {"team", "q"});
+  EXPECT_EQ(holders_table(claims, kind, now),
             "HELD BY   CLAIM   SINCE   EXPIRES    TTL   TOKEN\n"
             "h-a       a       15s     in 4m45s   5m    3\n");
-  EXPECT_EQ(queue_of(claims, kind, now),
+  EXPECT_EQ(queue_table(claims, kind, now),
             "WAITING   PLACE   CLAIM   PRIORITY   AGE   WHY\n"
             "h-b       1       b       7          45s   a holds it\n");
   const json widget = {{"status", {{"holders", {{{"name", "team/a"}, {"holder", "h-a"}, {"units", 1}}}}}}};
-  EXPECT_EQ(first_holders_of(widget, kind, now), "HELD BY   CLAIM    SINCE\nh-a       team/a\n");
+  EXPECT_EQ(status_holders_table(widget, kind, now), "HELD BY   CLAIM    SINCE\nh-a       team/a\n");
 }
 
 TEST(ClaimTables, show_the_first_holders_of_the_status_where_claims_may_not_be_listed) {
@@ -114,14 +114,14 @@ TEST(ClaimTables, show_the_first_holders_of_the_status_where_claims_may_not_be_l
                   {{"holders",
                     {{{"name", "team/a"}, {"holder", "job\n7"}, {"units", 3}, {"since", "2024-01-15T10:29:45Z"}},
                      {{"name", "team/b"}}}}}}};
-  EXPECT_EQ(first_holders_of(widget, kind, now),
+  EXPECT_EQ(status_holders_table(widget, kind, now),
             "HELD BY   CLAIM    SIZE   SINCE\n"
             "job 7     team/a   3      15s\n"
             "          team/b   1\n");
   widget["status"]["holders"] = json::array();
-  EXPECT_EQ(first_holders_of(widget, kind, now), "nobody holds it\n");
-  EXPECT_EQ(first_holders_of({{"status", {{"holders", 5}}}}, kind, now), "");
-  EXPECT_EQ(first_holders_of(json::object(), kind, now), "");
+  EXPECT_EQ(status_holders_table(widget, kind, now), "nobody holds it\n");
+  EXPECT_EQ(status_holders_table({{"status", {{"holders", 5}}}}, kind, now), "");
+  EXPECT_EQ(status_holders_table(json::object(), kind, now), "");
 }
 
 // ---- of claims that are only counted
@@ -161,7 +161,7 @@ TEST(ClaimTables, show_counted_claims_by_participant_round_and_age) {
       {denied, guest("b", {{"seat", "7"}, {"evening", 2}}), found,
        guest("former", {{"seat", "5"}, {"evening", 1}}, "u-former"), guest("other", {{"party", "o"}, {"evening", 1}})},
       kind, party(true));
-  EXPECT_EQ(table_of(claims, kind, party(true), now),
+  EXPECT_EQ(counted_claims_table(claims, kind, party(true), now),
             "SEAT      EVENING   CLAIM   HOLDER   AGE\n"
             "u-job/3   1         f       h-f      45s\n"
             "7         2         b       h-b      45s\n"
@@ -174,12 +174,12 @@ TEST(ClaimTables, show_no_rounds_where_there_are_none_and_who_is_not_known_for_c
   json doubtful = with_condition(guest("a", pod), "Participant", "PodIsParticipant", "a retry would count twice");
   doubtful["status"]["participant"] = "u-x";
   const auto claims = counted_claims({doubtful, guest("b", json::object(), ""), guest("c", pod)}, kind, party(false));
-  EXPECT_EQ(table_of(claims, kind, party(false), now),
+  EXPECT_EQ(counted_claims_table(claims, kind, party(false), now),
             "SEAT   CLAIM   HOLDER   AGE\n"
             "u-x    a       h-a      45s   a retry would count twice\n"
             "u-b    b       h-b      45s\n"
             "       c       h-c      45s   the operator has not identified the participant yet\n");
-  EXPECT_EQ(table_of({}, kind, party(false), now), "nobody has joined\n");
+  EXPECT_EQ(counted_claims_table({}, kind, party(false), now), "nobody has joined\n");
 }
 
 }  // namespace

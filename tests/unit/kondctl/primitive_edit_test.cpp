@@ -135,18 +135,18 @@ TEST(PrimitiveEdit, names_the_flag_that_a_nested_object_requires) {
       {{"lid", "", "", "spec.lid.width"}, {"knob", "", "", "spec.lid.knob"}, {"tint", "", "", "spec.lid.tint"}},
       {}};
   std::vector<core::FixedValue> fields{{"spec.lid.knob", "1"}};
-  EXPECT_EQ(lacked_flag(kind, make, fields).value_or(LackedFlag{}).sentence, "--knob needs --lid");
+  EXPECT_EQ(find_missing_flag(kind, make, fields).value_or(MissingFlag{}).sentence, "--knob needs --lid");
   fields.push_back({"spec.lid.width", "1"});
-  EXPECT_FALSE(lacked_flag(kind, make, fields));
+  EXPECT_FALSE(find_missing_flag(kind, make, fields));
 }
 
 TEST(PrimitiveEdit, says_what_was_set) {
   const std::vector<core::FixedValue> fields{{"spec.size", "6"}, {"spec.ttl", "\"5m\""}, {"spec.texts.note", "true"}};
-  EXPECT_EQ(described(fields), "size 6, ttl 5m, texts.note true");
-  EXPECT_EQ(described({}), "");
+  EXPECT_EQ(describe_fields(fields), "size 6, ttl 5m, texts.note true");
+  EXPECT_EQ(describe_fields({}), "");
   const std::vector<core::FixedValue> elements{
       {"spec.parts[].weight", "3"}, {"spec.parts[].weight", "1"}, {"spec.names[]", "\"x\""}};
-  EXPECT_EQ(described(elements), "weight 3, weight 1, names x");
+  EXPECT_EQ(describe_fields(elements), "weight 3, weight 1, names x");
 }
 
 TEST(PrimitiveEdit, names_the_command_that_changes_an_object) {
@@ -158,7 +158,7 @@ TEST(PrimitiveEdit, says_when_a_change_comes_too_late) {
   const auto note = [](const core::KindDeclaration& kind, const std::string& phase, bool weekly = false) {
     const json conditions = json::array({{{"type", phase}, {"status", "True"}, {"message", "2 of 3 came"}}});
     const json object = {{"spec", {{"weekly", weekly}}}, {"status", {{"phase", phase}, {"conditions", conditions}}}};
-    return why_in_vain(kind, "party team/p", object);
+    return why_change_has_no_effect(kind, "party team/p", object);
   };
   const std::string failed =
       "party team/p is CalledOff, which is final, so this change has no effect: 2 of 3 came. To try again, delete it "
@@ -172,7 +172,7 @@ TEST(PrimitiveEdit, says_when_a_change_comes_too_late) {
   EXPECT_EQ(note(party_kind(), "Gathering"), "");
   EXPECT_EQ(note(mobile_kind(), "Fallen"), "") << "it is judged again";
   EXPECT_EQ(note(widget_kind(), "Ready"), "");
-  EXPECT_EQ(why_in_vain(party_kind(), "party team/p", json::object()), "") << "no operator has seen it";
+  EXPECT_EQ(why_change_has_no_effect(party_kind(), "party team/p", json::object()), "") << "no operator has seen it";
 }
 
 }  // namespace

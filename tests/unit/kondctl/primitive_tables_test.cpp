@@ -26,23 +26,23 @@ json party(const std::string& phase) {
 
 TEST(PrimitiveTables, have_the_columns_of_the_kind) {
   const std::vector<json> objects{widget("q", 5), widget("longer", 10)};
-  EXPECT_EQ(table_of_primitives(objects, widget_kind(), {}, now),
+  EXPECT_EQ(primitives_table(objects, widget_kind(), {}, now),
             "NAME     SIZE   AGE\n"
             "q        5      2d5h\n"
             "longer   10     2d5h\n");
 }
 
 TEST(PrimitiveTables, show_more_when_wide_and_say_where_and_what_it_is) {
-  EXPECT_EQ(table_of_primitives({widget("q", 5)}, widget_kind(), {true, true, true, false}, now),
+  EXPECT_EQ(primitives_table({widget("q", 5)}, widget_kind(), {true, true, true, false}, now),
             "NAMESPACE   NAME       SIZE   NOTE    AGE\n"
             "team        widget/q   5      hello   2d5h\n");
 }
 
 TEST(PrimitiveTables, paint_phases_only_where_colours_are_wanted) {
-  EXPECT_EQ(table_of_primitives({party("Begun")}, party_kind(), {}, now),
+  EXPECT_EQ(primitives_table({party("Begun")}, party_kind(), {}, now),
             "NAME   PHASE   AGE\n"
             "p      Begun   45s\n");
-  EXPECT_EQ(table_of_primitives({party("Begun")}, party_kind(), {false, false, false, true}, now),
+  EXPECT_EQ(primitives_table({party("Begun")}, party_kind(), {false, false, false, true}, now),
             "NAME   PHASE   AGE\n"
             "p      \x1b[32mBegun\x1b[0m   45s\n");
 }
@@ -51,20 +51,20 @@ TEST(PrimitiveTables, show_what_keeps_one_from_being_ready_in_place_of_its_phase
   json refused = party("Waiting");
   refused["status"]["notReady"] = "InvalidSpec";
   refused["status"]["conditions"] = {{{"type", "Ready"}, {"status", "False"}}};
-  EXPECT_EQ(table_of_primitives({refused}, party_kind(), {false, false, false, true}, now),
+  EXPECT_EQ(primitives_table({refused}, party_kind(), {false, false, false, true}, now),
             "NAME   PHASE         AGE\n"
             "p      \x1b[31mInvalidSpec\x1b[0m   45s\n");
 }
 
 TEST(PrimitiveTables, know_good_phases_from_bad_ones) {
-  EXPECT_EQ(colour_of(party("Begun"), party_kind()), Colour::good);
-  EXPECT_EQ(colour_of(party("CalledOff"), party_kind()), Colour::bad);
-  EXPECT_EQ(colour_of(party("Waiting"), party_kind()), Colour::attention);
-  EXPECT_EQ(colour_of(party(""), party_kind()), Colour::none);
-  EXPECT_EQ(colour_of(party("Ready"), widget_kind()), Colour::good);
+  EXPECT_EQ(phase_colour(party("Begun"), party_kind()), Colour::good);
+  EXPECT_EQ(phase_colour(party("CalledOff"), party_kind()), Colour::bad);
+  EXPECT_EQ(phase_colour(party("Waiting"), party_kind()), Colour::attention);
+  EXPECT_EQ(phase_colour(party(""), party_kind()), Colour::none);
+  EXPECT_EQ(phase_colour(party("Ready"), widget_kind()), Colour::good);
   json invalid = party("Ready");
   invalid["status"]["conditions"] = json::array({{{"type", "Ready"}, {"status", "False"}}});
-  EXPECT_EQ(colour_of(invalid, widget_kind()), Colour::bad);
+  EXPECT_EQ(phase_colour(invalid, widget_kind()), Colour::bad);
 }
 
 TEST(PrimitiveTables, paint_all_phases_green_in_which_a_kind_serves_that_never_opens) {
@@ -73,13 +73,13 @@ TEST(PrimitiveTables, paint_all_phases_green_in_which_a_kind_serves_that_never_o
     json object = party(phase);
     object["status"]["conditions"] = json::array(
         {{{"type", "Ready"}, {"status", "True"}, {"reason", reason}}, {{"type", true_condition}, {"status", "True"}}});
-    return colour_of(object, kind);
+    return phase_colour(object, kind);
   };
   EXPECT_EQ(colour(widget_kind(), "Lent", "Serving", "Clean"), Colour::good);
   EXPECT_EQ(colour(widget_kind(), "Closed", "Closed", "Clean"), Colour::attention) << "Ready says why it lends nothing";
   EXPECT_EQ(colour(widget_kind(), "Recalled", "Serving", "Recalled"), Colour::attention);
   EXPECT_EQ(colour(party_kind(), "Waiting", "Counting", "Clean"), Colour::attention) << "it has not begun";
-  EXPECT_EQ(colour_of(party("Lent"), widget_kind()), Colour::attention) << "it does not say that it is ready";
+  EXPECT_EQ(phase_colour(party("Lent"), widget_kind()), Colour::attention) << "it does not say that it is ready";
 }
 
 TEST(PrimitiveTables, make_a_list_of_objects) {
@@ -90,12 +90,12 @@ TEST(PrimitiveTables, make_a_list_of_objects) {
 }
 
 TEST(Colours, only_on_a_terminal_that_has_them_and_whose_user_does_not_mind) {
-  EXPECT_TRUE(may_paint(true, "", "xterm-256color"));
-  EXPECT_FALSE(may_paint(false, "", "xterm"));
-  EXPECT_FALSE(may_paint(true, "1", "xterm"));
-  EXPECT_FALSE(may_paint(true, "", "dumb"));
-  EXPECT_EQ(painted("x", Colour::none), "x");
-  EXPECT_EQ(painted("", Colour::bad), "");
+  EXPECT_TRUE(colours_enabled(true, "", "xterm-256color"));
+  EXPECT_FALSE(colours_enabled(false, "", "xterm"));
+  EXPECT_FALSE(colours_enabled(true, "1", "xterm"));
+  EXPECT_FALSE(colours_enabled(true, "", "dumb"));
+  EXPECT_EQ(colourize("x", Colour::none), "x");
+  EXPECT_EQ(colourize("", Colour::bad), "");
 }
 
 }  // namespace

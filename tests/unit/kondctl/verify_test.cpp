@@ -65,7 +65,7 @@ std::vector<std::string> faults_with_flag(Action action, const std::string& name
                                           ValueType type) {
   KindDeclaration kind = bench();
   kind.commands = {{action, "do", "Do", {{name, "", "help", path, type}}, {}}};
-  return faults_of_tables(kind);
+  return check_declarations(kind);
 }
 
 TEST(VerifyTables, accepts_flags_of_the_primitive_of_the_claim_and_of_an_enum) {
@@ -97,12 +97,12 @@ TEST(VerifyTables, finds_wrong_names_fixed_values_columns_and_claim_fields) {
                   {ResourceRole::primitive, 0, "LOST", "string", ".status.lost", ""},
                   {ResourceRole::claim, 0, "POSE", "integer", ".spec.pose", ""}};
   kind.claim_fields = {{"spec.pose", ValueType::integer}};
-  EXPECT_THAT(faults_of_tables(kind), ElementsAre(HasSubstr("the name status is a command of kondctl"),
-                                                  HasSubstr("spec.pose is 1, but the schema wants the type string"),
-                                                  HasSubstr("a fixed value of `do` names spec.hat"),
-                                                  HasSubstr("column LOST names .status.lost"),
-                                                  HasSubstr("column POSE needs a field of the type integer"),
-                                                  HasSubstr("a claim field needs a field of the type integer")));
+  EXPECT_THAT(check_declarations(kind), ElementsAre(HasSubstr("the name status is a command of kondctl"),
+                                                    HasSubstr("spec.pose is 1, but the schema wants the type string"),
+                                                    HasSubstr("a fixed value of `do` names spec.hat"),
+                                                    HasSubstr("column LOST names .status.lost"),
+                                                    HasSubstr("column POSE needs a field of the type integer"),
+                                                    HasSubstr("a claim field needs a field of the type integer")));
 }
 
 TEST(VerifySchema, generated_values_fit_their_schema) {

@@ -78,8 +78,8 @@ TEST(Version, is_far_from_another_if_more_than_one_minor_version_is_between_them
   for (const Case& one : {Case{"0.1.0", "0.1.9", false}, Case{"0.2.0", "0.1.0", false}, Case{"0.3.0", "0.1.0", true},
                           Case{"0.9.0", "0.11.0-rc.1", true}, Case{"1.0.0", "0.1.0", true}, Case{"0.1.0", "", false},
                           Case{"0.1.0", "unknown", false}}) {
-    EXPECT_EQ(are_far_apart(one.one, one.other), one.far) << one.one << " and " << one.other;
-    EXPECT_EQ(are_far_apart(one.other, one.one), one.far) << one.other << " and " << one.one;
+    EXPECT_EQ(exceeds_version_skew(one.one, one.other), one.far) << one.one << " and " << one.other;
+    EXPECT_EQ(exceeds_version_skew(one.other, one.one), one.far) << one.other << " and " << one.one;
   }
 }
 

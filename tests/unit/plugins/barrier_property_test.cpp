@@ -33,7 +33,7 @@ const std::vector<std::string> names = {"a1/0", "a1/1", "a1/2", "a1/3", "b2/0", 
 struct World {
   Spec spec;
   State state;
-  std::vector<ArrivalIn> arrivals;
+  std::vector<Arrival> arrivals;
   std::int64_t now = start;
 };
 
@@ -84,7 +84,7 @@ struct History {
 
 std::set<std::string_view> present(const World& world, std::int64_t round, std::optional<std::int64_t> until = {}) {
   std::set<std::string_view> who;
-  for (const ArrivalIn& arrival : world.arrivals) {
+  for (const Arrival& arrival : world.arrivals) {
     const bool meant = world.spec.reusable ? arrival.round == round : arrival.round.value_or(1) == round;
     if (arrival.counts && meant && (!until || arrival.created <= *until)) who.insert(arrival.participant);
   }
@@ -126,7 +126,7 @@ TEST_F(BarrierProperty, opens_only_when_enough_distinct_participants_are_there_a
     const std::int64_t round = decision.state.opened;
     // Recounted from nothing: those of that round, made until its deadline.
     std::optional<std::int64_t> first;
-    for (const ArrivalIn& arrival : world.arrivals) {
+    for (const Arrival& arrival : world.arrivals) {
       const bool meant = world.spec.reusable ? arrival.round == round : arrival.round.value_or(1) == 1;
       if (arrival.counts && meant) first = std::min(first.value_or(arrival.created), arrival.created);
     }
@@ -159,7 +159,7 @@ TEST_F(BarrierProperty, opens_as_soon_as_enough_are_there) {
     if (decision.deadline) {
       ASSERT_LT(world.now, *decision.deadline);
     }
-    ASSERT_EQ(decision.stands.arrived, arrived);
+    ASSERT_EQ(decision.summary.arrived, arrived);
   });
 }
 
@@ -193,7 +193,7 @@ TEST_F(BarrierProperty, rounds_open_one_by_one_and_what_was_decided_stays) {
     }
     if (before.phase() == Phase::open && after.round == before.round) {
       ASSERT_EQ(after, before);
-      ASSERT_GE(decision.stands.arrived, before.verdict->arrived);
+      ASSERT_GE(decision.summary.arrived, before.verdict->arrived);
     }
     if (before.verdict && after.round != before.round) {
       ASSERT_EQ(before.phase(), Phase::open);
@@ -209,7 +209,7 @@ TEST_F(BarrierProperty, each_round_has_one_verdict) {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     History history(seed);
-    std::map<std::int64_t, Standing> verdicts;
+    std::map<std::int64_t, RoundSummary> verdicts;
     for (int step = 0; step < 60; ++step) {
       history.disturb();
       const std::int64_t opened = history.world.state.opened;
@@ -232,7 +232,7 @@ TEST_F(BarrierProperty, the_same_input_gives_the_same_decision) {
   for_histories([](const World& world, const Decision& decision) {
     const Decision again = decide(world.spec, world.state, world.arrivals, world.now);
     ASSERT_EQ(again.state, decision.state);
-    ASSERT_EQ(again.stands, decision.stands);
+    ASSERT_EQ(again.summary, decision.summary);
     ASSERT_EQ(again.deadline, decision.deadline);
     ASSERT_EQ(again.discards, decision.discards);
   });
@@ -244,7 +244,7 @@ TEST_F(BarrierProperty, the_order_of_arrivals_does_not_matter) {
     std::reverse(turned.begin(), turned.end());
     const Decision again = decide(world.spec, world.state, turned, world.now);
     ASSERT_EQ(again.state, decision.state);
-    ASSERT_EQ(again.stands, decision.stands);
+    ASSERT_EQ(again.summary, decision.summary);
   });
 }
 
@@ -256,7 +256,7 @@ TEST_F(BarrierProperty, deciding_after_its_own_output_changes_nothing_but_opens_
       ASSERT_LE(step, world.arrivals.size());
       const Decision next = decide(world.spec, last.state, world.arrivals, world.now);
       if (next.state == last.state) {
-        ASSERT_EQ(next.stands, last.stands);
+        ASSERT_EQ(next.summary, last.summary);
         ASSERT_EQ(next.deadline, last.deadline);
         ASSERT_EQ(next.discards, last.discards);
         return;
@@ -273,7 +273,7 @@ TEST_F(BarrierProperty, every_arrival_for_an_opened_round_is_discarded_and_no_ot
     std::vector<std::size_t> passed;
     std::set<std::size_t> denied;
     for (std::size_t i = 0; i < world.arrivals.size(); ++i) {
-      const ArrivalIn& arrival = world.arrivals[i];
+      const Arrival& arrival = world.arrivals[i];
       if (!arrival.counts) continue;
       if (world.spec.reusable ? !arrival.round : arrival.round.value_or(1) != 1) denied.insert(i);
       if (world.spec.reusable && arrival.round && *arrival.round <= decision.state.opened) passed.push_back(i);
@@ -287,7 +287,7 @@ TEST_F(BarrierProperty, every_arrival_for_an_opened_round_is_discarded_and_no_ot
 /// Discarded arrivals may be deleted: they were counted, and are not needed any more.
 TEST_F(BarrierProperty, deleting_what_was_discarded_changes_no_verdict) {
   for_histories([](const World& world, const Decision& decision) {
-    std::vector<ArrivalIn> left;
+    std::vector<Arrival> left;
     for (std::size_t i = 0; i < world.arrivals.size(); ++i) {
       if (!std::binary_search(decision.discards.begin(), decision.discards.end(), i)) left.push_back(world.arrivals[i]);
     }

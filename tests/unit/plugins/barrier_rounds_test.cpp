@@ -14,14 +14,14 @@ using testing::IsEmpty;
 
 TEST(BarrierDecide, rounds_open_one_after_another) {
   Told told{reusable(waits_for(2))};
-  EXPECT_EQ(told(indexes({0, 1}, 2) + indexes({0}, 1)).stands.message, "round 1: 1 of 2 have arrived; waiting for 1");
+  EXPECT_EQ(told(indexes({0, 1}, 2) + indexes({0}, 1)).summary.message, "round 1: 1 of 2 have arrived; waiting for 1");
   const auto both = indexes({0, 1}, 2) + indexes({0, 1}, 1);
   const Decision first = told(both);
   EXPECT_EQ(first.opened, "round 1: 2 of 2 have arrived");
   EXPECT_EQ(first.state,
-            (State{.round = 2, .opened = 1, .first = minute, .in_time = latest, .since = {}, .verdict = {}}));
-  EXPECT_EQ(first.stands.message, "round 2: 2 of 2 have arrived") << "counted, and judged by the next decision";
-  EXPECT_EQ(first.stands.reason, "Waiting");
+            (State{.round = 2, .opened = 1, .first = minute, .in_time = max_time, .since = {}, .verdict = {}}));
+  EXPECT_EQ(first.summary.message, "round 2: 2 of 2 have arrived") << "counted, and judged by the next decision";
+  EXPECT_EQ(first.summary.reason, "Waiting");
   EXPECT_THAT(first.discards, ElementsAre(2, 3));
   const Decision next = told(both);
   EXPECT_EQ(next.opened, "round 2: 2 of 2 have arrived");
@@ -35,11 +35,11 @@ TEST(BarrierDecide, a_round_stays_open_until_somebody_arrives_for_the_next) {
   const auto done = indexes({0, 1}, 1);
   told(done);
   EXPECT_EQ(told(done + indexes({0}, 3)).state.phase(), Phase::open) << "for the one after the next";
-  EXPECT_EQ(told({}).stands, (Standing{2, 2, "AllArrived", "round 1: 2 of 2 have arrived", ""}));
+  EXPECT_EQ(told({}).summary, (RoundSummary{2, 2, "AllArrived", "round 1: 2 of 2 have arrived", ""}));
   const Decision next = told(done + indexes({1}, 2, 5 * minute), 5 * minute);
   EXPECT_EQ(next.state,
-            (State{.round = 2, .opened = 1, .first = 5 * minute, .in_time = latest, .since = {}, .verdict = {}}));
-  EXPECT_EQ(next.stands.message, "round 2: 1 of 2 have arrived; waiting for 0");
+            (State{.round = 2, .opened = 1, .first = 5 * minute, .in_time = max_time, .since = {}, .verdict = {}}));
+  EXPECT_EQ(next.summary.message, "round 2: 1 of 2 have arrived; waiting for 0");
   EXPECT_THAT(next.discards, ElementsAre(0, 1));
 }
 
@@ -82,7 +82,7 @@ TEST(BarrierDecide, each_round_has_its_own_deadline_and_a_failed_one_is_the_last
   const Decision over = told(second_round + indexes({0, 1}, 3, 31 * minute), 40 * minute);
   EXPECT_EQ(over.state.phase(), Phase::failed);
   EXPECT_EQ(over.state.opened, 1) << "round 1 stays served";
-  EXPECT_EQ(over.stands.message, "round 2: 1 of 2 had arrived when the timeout of 10m was over; missing: 1");
+  EXPECT_EQ(over.summary.message, "round 2: 1 of 2 had arrived when the timeout of 10m was over; missing: 1");
   const Decision later = told(indexes({0, 1}, 2, 41 * minute) + indexes({0, 1}, 3, 31 * minute), 50 * minute);
   EXPECT_EQ(later.state, over.state);
   EXPECT_THAT(later.discards, IsEmpty());
@@ -95,13 +95,14 @@ struct BarrierFirstRound : testing::Test {
     return spec;
   }
   static State open(std::int64_t round) {
-    return {.round = round, .opened = round, .first = 0, .since = 0, .verdict = Standing{2, 2, "AllArrived", "", ""}};
+    return {
+        .round = round, .opened = round, .first = 0, .since = 0, .verdict = RoundSummary{2, 2, "AllArrived", "", ""}};
   }
   static State gathers(std::int64_t round, std::int64_t last) {
     return {.round = round, .opened = last, .first = 0, .since = {}, .verdict = {}};
   }
   static State failed(std::int64_t round) {
-    return {.round = round, .opened = 0, .first = 0, .since = {}, .verdict = Standing{1, 2, "TimedOut", "", ""}};
+    return {.round = round, .opened = 0, .first = 0, .since = {}, .verdict = RoundSummary{1, 2, "TimedOut", "", ""}};
   }
 };
 
@@ -110,7 +111,7 @@ TEST_F(BarrierFirstRound, skips_what_is_before_it_and_takes_nothing_back) {
     const char* what;
     State before;
     std::int64_t first_round;
-    std::vector<ArrivalIn> arrivals;
+    std::vector<Arrival> arrivals;
     std::int64_t round;
     std::int64_t opened;
     Phase phase;
@@ -140,10 +141,10 @@ TEST_F(BarrierFirstRound, skips_what_is_before_it_and_takes_nothing_back) {
 
 TEST_F(BarrierFirstRound, waits_for_each_release_in_turn) {
   Told told{begins_with(7, waits_for(1))};
-  EXPECT_EQ(told({}).stands.message, "round 7: 0 of 1 have arrived");
+  EXPECT_EQ(told({}).summary.message, "round 7: 0 of 1 have arrived");
   EXPECT_EQ(told(indexes({0}, 7)).opened, "round 7: 1 of 1 have arrived");
   told.spec.first_round = 8;
-  EXPECT_EQ(told(indexes({0}, 7)).stands.message, "round 8: 0 of 1 have arrived");
+  EXPECT_EQ(told(indexes({0}, 7)).summary.message, "round 8: 0 of 1 have arrived");
   EXPECT_EQ(told.state.opened, 7) << "restarted Pods of release 7 pass";
   EXPECT_EQ(told(indexes({0}, 8)).opened, "round 8: 1 of 1 have arrived");
 }
@@ -174,16 +175,16 @@ TEST_F(BarrierFirstRound, is_proposed_if_a_round_waits_for_one_that_nobody_arriv
   Told told{reusable(waits_for(1))};
   const auto seventh = indexes({0}, 7) + indexes({0}, 9);
   EXPECT_EQ(
-      told(seventh).stands.message,
+      told(seventh).summary.message,
       "round 1: 0 of 1 have arrived; round 7 waits for round 1 (if there is no round 1, set spec.firstRound to 7)");
   told.spec.first_round = 7;
   EXPECT_EQ(told(seventh).opened, "round 7: 1 of 1 have arrived");
   EXPECT_EQ(
-      told(seventh).stands.message,
+      told(seventh).summary.message,
       "round 7: 1 of 1 have arrived; round 9 waits for round 8 (if there is no round 8, set spec.firstRound to 9)");
   EXPECT_EQ(told.state.verdict->message, "round 7: 1 of 1 have arrived");
   told(seventh + indexes({0}, 8));
-  EXPECT_EQ(told(seventh).stands.message, "round 9: 1 of 1 have arrived");
+  EXPECT_EQ(told(seventh).summary.message, "round 9: 1 of 1 have arrived");
 }
 
 }  // namespace

@@ -34,14 +34,14 @@ inline Spec reusable(Spec spec) {
 }
 
 /// Numbered participants of one Indexed Job, one a second from `since` on.
-inline std::vector<ArrivalIn> indexes(const std::vector<int>& numbers, std::optional<std::int64_t> round = {},
-                                      std::int64_t since = 0) {
+inline std::vector<Arrival> indexes(const std::vector<int>& numbers, std::optional<std::int64_t> round = {},
+                                    std::int64_t since = 0) {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> made;
     for (int i = 0; i < 100; ++i) made.push_back("5c1f/" + std::to_string(i));
     return made;
   }();
-  std::vector<ArrivalIn> arrivals;
+  std::vector<Arrival> arrivals;
   for (const int number : numbers) {
     arrivals.push_back({names.at(static_cast<std::size_t>(number)), since, round});
     since += second;
@@ -49,7 +49,7 @@ inline std::vector<ArrivalIn> indexes(const std::vector<int>& numbers, std::opti
   return arrivals;
 }
 
-inline std::vector<ArrivalIn> operator+(std::vector<ArrivalIn> left, const std::vector<ArrivalIn>& right) {
+inline std::vector<Arrival> operator+(std::vector<Arrival> left, const std::vector<Arrival>& right) {
   left.insert(left.end(), right.begin(), right.end());
   return left;
 }
@@ -59,7 +59,7 @@ struct Told {
   Spec spec;
   State state = {};
 
-  Decision operator()(const std::vector<ArrivalIn>& arrivals, std::int64_t now = minute) {
+  Decision operator()(const std::vector<Arrival>& arrivals, std::int64_t now = minute) {
     Decision decision = decide(spec, state, arrivals, now);
     state = decision.state;
     return decision;

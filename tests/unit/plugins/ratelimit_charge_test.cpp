@@ -120,8 +120,8 @@ TEST_F(RateLimitCharge, counts_at_a_limit_of_0) {
 
 TEST_F(RateLimitCharge, the_largest_debt_at_the_slowest_rate_leaves_a_state_that_can_be_read) {
   world_.spec = R"({"limit":1,"per":"744h","perKey":{"limit":1},"maxDebt":1000000000})";
-  EXPECT_EQ(charge(ratelimit::most_units, "a").remainder, 0);
-  EXPECT_EQ(charge(ratelimit::most_units, "a").remainder, ratelimit::most_units);
+  EXPECT_EQ(charge(ratelimit::max_units, "a").remainder, 0);
+  EXPECT_EQ(charge(ratelimit::max_units, "a").remainder, ratelimit::max_units);
   EXPECT_GT(take(1, "a").retry_after, ratelimit::longest_per);
   EXPECT_TRUE(world_.describe().is_understood);
 }

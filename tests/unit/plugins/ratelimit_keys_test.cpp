@@ -69,7 +69,7 @@ TEST_F(RateLimitKeys, denies_what_does_not_fit_the_spec_but_not_a_claim_that_wai
 }
 
 TEST_F(RateLimitKeys, the_most_keys_fit_a_state_and_a_new_one_gets_the_room_of_a_busy_one) {
-  constexpr std::int64_t most = ratelimit::most_units;
+  constexpr std::int64_t most = ratelimit::max_units;
   ratelimit::State state{world_.now, ratelimit::longest_per, {}, {}};
   for (std::size_t key = 0; key < ratelimit::most_keys; ++key)
     state.keys[key] = {ratelimit::Wide{most} * state.per, world_.now};

@@ -61,7 +61,7 @@ class Amounts : public ::testing::Test {
   KindDeclaration kind_ = test::widgets();
   KnownClaim known_;
   Decision decision_;
-  Recorder recorder_;
+  SinkRecorder recorder_;
   plugin::Sink plugin_{recorder_.c_sink()};
 };
 

@@ -111,7 +111,7 @@ TEST(PluginRegistry, prefers_an_installed_plugin_to_one_of_a_trusted_folder) {
   installed.copy_bad("garbage");
   third_party.copy_bad("lamp");
   const std::vector<std::string> installed_flag = {installed.path()}, trusted = {third_party.path()};
-  const auto registry = load_plugins(plugin_folders(installed_flag, trusted, "", ""), still);
+  const auto registry = load_plugins(plugin_directories(installed_flag, trusted, "", ""), still);
   ASSERT_TRUE(registry) << registry.error().detail;
   EXPECT_THAT(names(*registry), ElementsAre("garbage"));
   ASSERT_EQ(registry->refused.size(), 1U);
@@ -157,11 +157,11 @@ TEST(PluginRegistry, finds_its_folders) {
   };
   for (const auto& test : cases) {
     Words found;
-    for (const auto& folder : plugin_folders(test.flags, test.trusted, test.environment, "/usr/bin/x"))
+    for (const auto& folder : plugin_directories(test.flags, test.trusted, test.environment, "/usr/bin/x"))
       found.push_back((folder.trusted ? "!" : "") + folder.path.string());
     EXPECT_EQ(found, test.expected);
   }
-  EXPECT_EQ(plugin_folders({}, {}, "", "/src/build/bin/x").front().path, "/src/build/lib/konductor/1");
+  EXPECT_EQ(plugin_directories({}, {}, "", "/src/build/bin/x").front().path, "/src/build/lib/konductor/1");
 }
 
 }  // namespace

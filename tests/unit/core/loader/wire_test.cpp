@@ -216,7 +216,7 @@ std::vector<Script> wire_scripts() {
 
 TEST(WireOutput, gives_the_same_plan_or_breach_as_a_direct_call) {
   const FullObservation full;
-  Recorder recorder;
+  SinkRecorder recorder;
   for (const auto& script : wire_scripts()) {
     const auto direct = full.decide([&](const konductor_input&, const konductor_sink& sink) {
       script(sink);
@@ -234,8 +234,8 @@ TEST(WireOutput, gives_the_same_plan_or_breach_as_a_direct_call) {
 }
 
 TEST(WireOutput, keeps_how_decide_returned_and_refuses_what_is_cut) {
-  Recorder recorder;
-  Recorder target;
+  SinkRecorder recorder;
+  SinkRecorder target;
   recorder.begin(2);
   gives_verdict(1, KONDUCTOR_WAIT, str("soon"))(recorder.c_sink());
   const auto record = recorder.finish({-7, kube::Duration{1'500'000}});
