@@ -87,19 +87,19 @@ std::string end_in_words(const HistoryRow& row) {
   return row.line.reason.empty() ? row.line.end : fmt::format("{} ({})", row.line.end, row.line.reason);
 }
 
-std::string table_of_claims(const HistoryAnswer& answer, bool is_wide) {
-  const core::KindDeclaration& kind = *answer.query.kind;
+std::string table_of_claims(const HistoryReport& report, bool is_wide) {
+  const core::KindDeclaration& kind = *report.query.kind;
   std::vector<Row> table{{"GRANTED", "ENDED", "HELD", "WAITED", "NAMESPACE", "HOLDER",
                           column_title(kind.identity_field), column_title(kind.given_word), "OPTIONS", "UNITS", "TOKEN",
                           "CLAIM", "POD", "END"}};
   const bool has_units =
-      is_wide || std::ranges::any_of(answer.rows, [](const auto& row) { return row.line.units != 1; });
-  const bool is_shared = std::ranges::any_of(answer.rows, [&answer](const HistoryRow& row) {
-    return !row.line.claim.empty() && namespace_of_claim(row.line) != answer.query.object.ns;
+      is_wide || std::ranges::any_of(report.rows, [](const auto& row) { return row.line.units != 1; });
+  const bool is_shared = std::ranges::any_of(report.rows, [&report](const HistoryRow& row) {
+    return !row.line.claim.empty() && namespace_of_claim(row.line) != report.query.object.ns;
   });
   const auto shown = [](bool is_shown, std::string text) { return is_shown ? std::move(text) : std::string{}; };
   const auto duration = [](std::optional<kube::Duration> time) { return time ? human_duration(*time) : "-"; };
-  for (const HistoryRow& row : answer.rows) {
+  for (const HistoryRow& row : report.rows) {
     const core::HistoryLine& line = row.line;
     const char* const no_end = row.state == RowState::unknown ? "?" : "-";
     table.push_back({line.granted_at ? kube::to_rfc3339(*line.granted_at) : "-",
@@ -133,22 +133,22 @@ std::string table_of_changes(const std::vector<core::HistoryLine>& changes) {
   return render_table(table);
 }
 
-std::string nothing_found(const HistoryAnswer& answer) {
-  const HistoryQuery& query = answer.query;
+std::string nothing_found(const HistoryReport& report) {
+  const HistoryQuery& query = report.query;
   const std::string object = query.kind->display_name() + " " + kube::to_string(query.object);
   const std::string who = query.holder.empty() ? "" : " " + kube::quoted(query.holder);
   const std::string when =
       query.has_start() ? fmt::format(" {} {}", query.is_moment() ? "at" : "since", kube::to_rfc3339(query.from)) : "";
-  if (!answer.is_mentioned && !answer.namesakes.empty())
-    return fmt::format("The log does not mention {}, but {}: select it with -n.", object, joined(answer.namesakes));
+  if (!report.is_mentioned && !report.namesakes.empty())
+    return fmt::format("The log does not mention {}, but {}: select it with -n.", object, joined(report.namesakes));
   if (query.kind->mode != core::Mode::granted)
     return fmt::format("The log shows no opening or failure of {}{}.", object, when);
-  if (answer.is_complete() && query.has_start()) return fmt::format("No holder{} had {}{}.", who, object, when);
+  if (report.is_complete() && query.has_start()) return fmt::format("No holder{} had {}{}.", who, object, when);
   return fmt::format("The log shows no holder{} of {}{}, but it does not cover all time.", who, object, when);
 }
 
-void add_waits(std::vector<std::string>& lines, const HistoryAnswer& answer) {
-  const WaitSummary summary(answer.rows);
+void add_waits(std::vector<std::string>& lines, const HistoryReport& report) {
+  const WaitSummary summary(report.rows);
   if (!summary.waits.empty()) {
     lines.push_back(fmt::format("Waits of {}: median {}, 90th percentile {}, longest {}.",
                                 counted(summary.waits.size(), "grant"), human_duration(summary.percentile(50)),
@@ -158,15 +158,15 @@ void add_waits(std::vector<std::string>& lines, const HistoryAnswer& answer) {
   ends.reserve(summary.not_granted.size());
   for (const auto& [end, count] : summary.not_granted) ends.push_back(fmt::format("{} {}", count, end));
   if (!ends.empty()) lines.push_back(fmt::format("Not granted: {}.", joined(ends)));
-  if (answer.waiting_now.empty()) return;
-  lines.push_back(fmt::format("Waiting now: {}; the oldest has waited {}.", counted(answer.waiting_now.size(), "claim"),
-                              human_duration(std::ranges::max(answer.waiting_now))));
+  if (report.waiting_now.empty()) return;
+  lines.push_back(fmt::format("Waiting now: {}; the oldest has waited {}.", counted(report.waiting_now.size(), "claim"),
+                              human_duration(std::ranges::max(report.waiting_now))));
 }
 
-void add_covered(std::vector<std::string>& lines, const HistoryAnswer& answer, const CoveredTime& covered) {
-  const bool reaches_now = covered.to >= answer.now;
+void add_covered(std::vector<std::string>& lines, const HistoryReport& report, const CoveredTime& covered) {
+  const bool reaches_now = covered.to >= report.now;
   const char* const no_gap =
-      answer.query.from > covered.from ? "without a gap since the asked time." : "without a gap.";
+      report.query.from > covered.from ? "without a gap since the asked time." : "without a gap.";
   lines.push_back(fmt::format("The log covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
                               kube::to_rfc3339(covered.to), reaches_now ? " (now)" : "",
                               covered.gaps.empty() ? no_gap : "with " + counted(covered.gaps.size(), "gap") + ":"));
@@ -175,13 +175,13 @@ void add_covered(std::vector<std::string>& lines, const HistoryAnswer& answer, c
     lines.push_back(fmt::format("  {} to {}: {}", kube::to_rfc3339(gap.from), kube::to_rfc3339(gap.to), why_gap(gap)));
   if (shown < covered.gaps.size())
     lines.push_back(fmt::format("  and {} more: see -o json", covered.gaps.size() - shown));
-  if (answer.query.from < covered.from) {
+  if (report.query.from < covered.from) {
     lines.emplace_back(
         covered.has_first_line
             ? "Earlier holders may be missing: the logs of earlier operator Pods are not in this data."
             : "Earlier holders may be missing: older lines were rotated away, or are not in the export.");
   }
-  if (!reaches_now && answer.query.to > covered.to)
+  if (!reaches_now && report.query.to > covered.to)
     lines.emplace_back("Later holders may be missing: this data has no newer line of a leader.");
 }
 
@@ -219,10 +219,10 @@ json json_of_row(const HistoryRow& row) {
   return object;
 }
 
-json json_of_waits(const HistoryAnswer& answer) {
-  const WaitSummary summary(answer.rows);
+json json_of_waits(const HistoryReport& report) {
+  const WaitSummary summary(report.rows);
   json waits = {{"granted", summary.waits.size()}, {"notGranted", summary.not_granted}};
-  if (answer.why_present_unknown.empty() && !answer.query.is_moment()) waits["waitingNow"] = answer.waiting_now.size();
+  if (report.why_present_unknown.empty() && !report.query.is_moment()) waits["waitingNow"] = report.waiting_now.size();
   if (summary.waits.empty()) return waits;
   waits["medianSeconds"] = seconds_of(summary.percentile(50));
   waits["p90Seconds"] = seconds_of(summary.percentile(90));
@@ -230,16 +230,16 @@ json json_of_waits(const HistoryAnswer& answer) {
   return waits;
 }
 
-json json_of_coverage(const HistoryAnswer& answer) {
-  json coverage = {{"complete", answer.is_complete()},
-                   {"presentHolders", answer.why_present_unknown.empty()},
-                   {"droppedLines", answer.dropped},
-                   {"unread", answer.unread},
+json json_of_coverage(const HistoryReport& report) {
+  json coverage = {{"complete", report.is_complete()},
+                   {"presentHolders", report.why_present_unknown.empty()},
+                   {"droppedLines", report.dropped},
+                   {"unread", report.unread},
                    {"gaps", json::array()}};
-  if (!answer.covered) return coverage;
-  put_time(coverage, "from", answer.covered->from);
-  put_time(coverage, "to", answer.covered->to);
-  for (const LogGap& gap : answer.covered->gaps) {
+  if (!report.covered) return coverage;
+  put_time(coverage, "from", report.covered->from);
+  put_time(coverage, "to", report.covered->to);
+  for (const LogGap& gap : report.covered->gaps) {
     coverage["gaps"].push_back({{"from", kube::to_rfc3339_micro(gap.from)},
                                 {"to", kube::to_rfc3339_micro(gap.to)},
                                 {"reason", cause_words[static_cast<std::size_t>(gap.cause)].name},
@@ -254,51 +254,51 @@ std::string namespace_of_claim(const core::HistoryLine& line) {
   return line.claim.substr(0, line.claim.find('/'));
 }
 
-bool HistoryAnswer::is_complete() const {
+bool HistoryReport::is_complete() const {
   return covered && covered->gaps.empty() && covered->to >= now &&
          (!query.has_start() || covered->from <= query.from) && why_present_unknown.empty();
 }
 
-std::string as_text(const HistoryAnswer& answer, bool is_wide) {
+std::string as_text(const HistoryReport& report, bool is_wide) {
   std::string text;
-  if (!answer.changes.empty()) text += table_of_changes(answer.changes) + "\n";
-  if (!answer.rows.empty()) text += table_of_claims(answer, is_wide) + "\n";
+  if (!report.changes.empty()) text += table_of_changes(report.changes) + "\n";
+  if (!report.rows.empty()) text += table_of_claims(report, is_wide) + "\n";
   std::vector<std::string> lines;
   if (text.empty()) {
-    lines.push_back(nothing_found(answer));
-  } else if (answer.query.is_moment()) {
-    lines.push_back(fmt::format("This is the state at {}.", kube::to_rfc3339(answer.query.from)));
+    lines.push_back(nothing_found(report));
+  } else if (report.query.is_moment()) {
+    lines.push_back(fmt::format("This is the state at {}.", kube::to_rfc3339(report.query.from)));
   }
-  add_waits(lines, answer);
-  if (answer.covered) {
-    add_covered(lines, answer, *answer.covered);
+  add_waits(lines, report);
+  if (report.covered) {
+    add_covered(lines, report, *report.covered);
   } else {
     lines.emplace_back("The log covers no time: it has no numbered line of this kind.");
   }
-  if (answer.dropped > 0) {
+  if (report.dropped > 0) {
     lines.push_back(fmt::format("The operator dropped {} of its log, because the reader of the log was too slow.",
-                                counted(static_cast<std::size_t>(answer.dropped), "line")));
+                                counted(static_cast<std::size_t>(report.dropped), "line")));
   }
-  for (const std::string& unread : answer.unread) lines.push_back(fmt::format("Not read: {}.", unread));
-  if (!answer.why_present_unknown.empty() && answer.query.kind->mode == core::Mode::granted) {
+  for (const std::string& unread : report.unread) lines.push_back(fmt::format("Not read: {}.", unread));
+  if (!report.why_present_unknown.empty() && report.query.kind->mode == core::Mode::granted) {
     lines.push_back(fmt::format("Present holders are unknown, so one that is older than the log may be missing: {}.",
-                                answer.why_present_unknown));
+                                report.why_present_unknown));
   }
   for (const std::string& line : lines) text += kube::visible(line) + "\n";
   return text;
 }
 
-json as_json(const HistoryAnswer& answer) {
-  json all = {{"kind", core::history_name(*answer.query.kind)},
-              {"object", kube::to_string(answer.query.object)},
+json as_json(const HistoryReport& report) {
+  json all = {{"kind", core::history_name(*report.query.kind)},
+              {"object", kube::to_string(report.query.object)},
               {"holds", json::array()},
               {"notGranted", json::array()},
               {"events", json::array()},
-              {"waits", json_of_waits(answer)},
-              {"coverage", json_of_coverage(answer)}};
-  for (const HistoryRow& row : answer.rows)
+              {"waits", json_of_waits(report)},
+              {"coverage", json_of_coverage(report)}};
+  for (const HistoryRow& row : report.rows)
     all[row.line.granted_at ? "holds" : "notGranted"].push_back(json_of_row(row));
-  for (const core::HistoryLine& line : answer.changes) {
+  for (const core::HistoryLine& line : report.changes) {
     json event = members_of(line);
     event["event"] = to_string(line.event);
     put_time(event, "at", line.at);

@@ -23,7 +23,7 @@ struct HistoryRow {
   std::optional<kube::WallTime> ended_before = {};
 };
 
-struct HistoryAnswer {
+struct HistoryReport {
   HistoryQuery query;
   std::vector<HistoryRow> rows;             // by the time of the grant, or else of the end
   std::vector<core::HistoryLine> changes;   // when the object opened, closed or failed
@@ -41,9 +41,9 @@ struct HistoryAnswer {
   [[nodiscard]] bool is_complete() const;
 };
 
-[[nodiscard]] std::string as_text(const HistoryAnswer& answer, bool is_wide);
+[[nodiscard]] std::string as_text(const HistoryReport& report, bool is_wide);
 /// docs/history.md promises the members.
-[[nodiscard]] nlohmann::json as_json(const HistoryAnswer& answer);
+[[nodiscard]] nlohmann::json as_json(const HistoryReport& report);
 
 [[nodiscard]] std::string namespace_of_claim(const core::HistoryLine& line);
 

@@ -134,7 +134,7 @@ void HistoryCollector::end_log(bool is_live) {
 }
 
 bool HistoryCollector::is_too_large() const {
-  return claims_.size() + changes_.size() > most_rows || earlier_.size() > most_earlier;
+  return claims_.size() + changes_.size() > max_rows || earlier_.size() > most_earlier;
 }
 
 bool HistoryCollector::is_asked(const HistoryLine& line) const {
@@ -189,14 +189,14 @@ void HistoryCollector::add_change(HistoryLine&& line) {
   }
 }
 
-void HistoryCollector::add_present(const PresentClaims& present, HistoryAnswer& answer) {
+void HistoryCollector::add_present(const PresentClaims& present, HistoryReport& report) {
   for (const core::Claim& claim : present.claims) {
     HistoryLine line = core::identity_line(claim, *query_.kind);
     core::add_terms(line, claim, *query_.kind);
     if (!is_asked(line)) continue;
     if (claim.status.phase == core::Phase::pending && query_.kind->mode == core::Mode::granted &&
         !claim.metadata.deleting && !query_.is_moment())
-      answer.waiting_now.push_back(std::max(present.at - *line.requested_at, kube::Duration{0}));
+      report.waiting_now.push_back(std::max(present.at - *line.requested_at, kube::Duration{0}));
     if (claim.status.held_units == 0 || earlier_.contains(line.uid)) continue;
     line.granted_at = line.granted_at.value_or(*line.requested_at);
     if (*line.granted_at >= query_.to) continue;
@@ -207,32 +207,32 @@ void HistoryCollector::add_present(const PresentClaims& present, HistoryAnswer& 
   }
 }
 
-HistoryAnswer HistoryCollector::answer(const PresentClaims& present, std::vector<std::string> unread) && {
-  HistoryAnswer answer;
-  answer.query = query_;
-  answer.now = present.at;
-  answer.why_present_unknown = present.why_unknown;
-  answer.is_mentioned = is_mentioned_;
-  answer.namesakes.assign(namesakes_.begin(), namesakes_.end());
+HistoryReport HistoryCollector::report(const PresentClaims& present, std::vector<std::string> unread) && {
+  HistoryReport report;
+  report.query = query_;
+  report.now = present.at;
+  report.why_present_unknown = present.why_unknown;
+  report.is_mentioned = is_mentioned_;
+  report.namesakes.assign(namesakes_.begin(), namesakes_.end());
   if (unread.empty())
     for (const std::string& live : live_recordings_) coverage_.extend(live, expected_activity(present), present.at);
-  answer.unread = std::move(unread);
-  answer.covered = coverage_.covered();
-  for (const auto& [time, lines] : dropped_) answer.dropped += lines;
-  add_present(present, answer);
+  report.unread = std::move(unread);
+  report.covered = coverage_.covered();
+  for (const auto& [time, lines] : dropped_) report.dropped += lines;
+  add_present(present, report);
   while (!claims_.empty()) {
     HistoryRow row = std::move(claims_.extract(claims_.begin()).mapped().row);
-    if (row.state == HistoryRow::State::unknown) bound_end(row, answer.covered, present);
+    if (row.state == HistoryRow::State::unknown) bound_end(row, report.covered, present);
     // The list of claims may be older than such a grant.
     if (row.ended_before && *row.line.granted_at > present.at - clocks_differ)
       row = {HistoryRow::State::holds, std::move(row.line)};
-    if (!row.ended_before || *row.ended_before >= query_.from) answer.rows.push_back(std::move(row));
+    if (!row.ended_before || *row.ended_before >= query_.from) report.rows.push_back(std::move(row));
   }
-  put_in_order(answer.rows);
+  put_in_order(report.rows);
   if (change_before_) changes_.push_back(std::move(*change_before_));
-  answer.changes = without_repetitions(std::move(changes_));
-  if (answer.covered) std::erase_if(answer.covered->gaps, [this](const LogGap& gap) { return gap.to < query_.from; });
-  return answer;
+  report.changes = without_repetitions(std::move(changes_));
+  if (report.covered) std::erase_if(report.covered->gaps, [this](const LogGap& gap) { return gap.to < query_.from; });
+  return report;
 }
 
 }  // namespace konductor::kondctl

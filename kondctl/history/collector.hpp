@@ -28,20 +28,20 @@ struct PresentClaims {
 /// keeps the claims of the answer, and those of which it has seen only the grant or only the end.
 class HistoryCollector {
  public:
-  static constexpr std::size_t most_rows = 200'000;
+  static constexpr std::size_t max_rows = 200'000;
 
   explicit HistoryCollector(HistoryQuery query);
 
   void add(core::HistoryLine&& line);
   /// Call this after each log. `is_live`: it was read to its end, and its container still runs.
   void end_log(bool is_live);
-  /// Returns whether the answer has grown beyond most_rows. Further lines are then ignored.
+  /// Returns whether the answer has grown beyond max_rows. Further lines are then ignored.
   [[nodiscard]] bool is_too_large() const;
   /// Returns whether any line was one of the history, of whichever kind.
   [[nodiscard]] bool has_lines() const { return has_lines_; }
 
   /// `unread` has a sentence for each log that could not be read.
-  [[nodiscard]] HistoryAnswer answer(const PresentClaims& present, std::vector<std::string> unread) &&;
+  [[nodiscard]] HistoryReport report(const PresentClaims& present, std::vector<std::string> unread) &&;
 
  private:
   /// Which lines of a claim were seen. If none of them can come again, a claim with both can be forgotten.
@@ -57,7 +57,7 @@ class HistoryCollector {
   void add_claim(core::HistoryLine&& line, bool may_return);
   void add_earlier(const std::string& uid, Sighting seen);
   void add_change(core::HistoryLine&& line);
-  void add_present(const PresentClaims& present, HistoryAnswer& answer);
+  void add_present(const PresentClaims& present, HistoryReport& report);
   [[nodiscard]] bool is_asked(const core::HistoryLine& line) const;
 
   const HistoryQuery query_;

@@ -138,7 +138,7 @@ Error too_many_rows() {
   return {Errc::bad_config,
           fmt::format("the answer has more than {} claims: narrow it with --since, --at or --holder. If you did, sort "
                       "the log by time",
-                      HistoryCollector::most_rows)};
+                      HistoryCollector::max_rows)};
 }
 
 }  // namespace
@@ -164,7 +164,7 @@ ExitCode history(const Invocation& invocation, std::span<const core::KindDeclara
   if (!collector.has_lines() || (has_files && unread && !unread->empty())) say_how_to_export(console);
   if (!unread) return code;
   if (collector.is_too_large()) return report(console, too_many_rows());
-  const HistoryAnswer answer = std::move(collector).answer(present.claims, std::move(*unread));
+  const HistoryReport answer = std::move(collector).report(present.claims, std::move(*unread));
   const Format format = invocation.global.output;
   console.print(format == Format::json || format == Format::yaml ? to_text(as_json(answer), format)
                                                                  : as_text(answer, format == Format::wide));

@@ -140,7 +140,8 @@ bool AccessKeeper::confirm_primitive(Entry& entry, core::KnownClaim& known, kube
   return false;
 }
 
-std::shared_ptr<const json> AccessKeeper::on_answer(Entry& entry, const Result<kube::Response>& answer, kube::Now now) {
+std::shared_ptr<const json> AccessKeeper::on_response(Entry& entry, const Result<kube::Response>& answer,
+                                                      kube::Now now) {
   auto& check = checks_[entry];
   const auto sent_at = std::exchange(check.asked_at, std::nullopt);
   const auto object = kube::parse_response(answer, "get " + use_.kind.names.plural + " " + kube::to_string(entry.name));

@@ -36,7 +36,7 @@ class AccessKeeper {
   /// being denied or deleted, so that nothing else has to be done for it.
   bool enforce(Entry& entry, core::KnownClaim& known, kube::Now now);
   /// Takes the answer to an access check. Returns the primitive as it is stored now, or null.
-  std::shared_ptr<const nlohmann::json> on_answer(Entry& entry, const Result<kube::Response>& answer, kube::Now now);
+  std::shared_ptr<const nlohmann::json> on_response(Entry& entry, const Result<kube::Response>& answer, kube::Now now);
   void forget(const kube::NamespacedName& primitive) { checks_.forget(primitive); }
 
  private:

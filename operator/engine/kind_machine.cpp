@@ -310,8 +310,8 @@ void KindMachine::on_schemas(const core::KindSchemas& schemas, kube::MonoTime as
 bool KindMachine::begin_schema_read(kube::MonoTime now) {
   return impl_->begin_schema_read(now);
 }
-void KindMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
-  impl_->on_answer(id, answer, now);
+void KindMachine::on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
+  impl_->on_response(id, answer, now);
 }
 void KindMachine::lead(bool leading, kube::Now now) {
   impl_->lead(leading, now);

@@ -54,7 +54,7 @@ class KindMachine {
   bool begin_schema_read(kube::MonoTime now);
   /// Takes the answer to a request. If no answer came, it is an Error (unavailable, timeout), and the server may still
   /// have executed the request.
-  void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
   /// Says whether this process leads. Only the leader writes. A standby keeps its views and clocks up to date.
   void lead(bool leading, kube::Now now);
 

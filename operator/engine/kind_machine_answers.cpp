@@ -39,26 +39,26 @@ bool is_about_object(const Error& error) {
 
 }  // namespace
 
-void KindMachine::Impl::on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
+void KindMachine::Impl::on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now) {
   const auto about = outbox_.take_answered(id, answer, now.mono);
   if (!about) return;
   const auto put = [this](const std::shared_ptr<const nlohmann::json>& primitive) {
     if (primitive) primitives_.put(primitive);
   };
   const OneOf take{
-      [&](const SentRecord& sent) { put(status_.on_answer(primitives_.entry(sent.primitive), sent, answer, now)); },
-      [&](const SentReread& sent) { reader_.on_answer(sent, answer, now); },
-      [&](const SentAccessCheck& sent) { put(access_.on_answer(primitives_.entry(sent.primitive), answer, now)); },
+      [&](const SentRecord& sent) { put(status_.on_response(primitives_.entry(sent.primitive), sent, answer, now)); },
+      [&](const SentReread& sent) { reader_.on_response(sent, answer, now); },
+      [&](const SentAccessCheck& sent) { put(access_.on_response(primitives_.entry(sent.primitive), answer, now)); },
       [&](const SentPage& sent) {
-        reader_.on_answer(sent, answer, [&](const core::ClaimView::Change& change) { note(change, now); }, now);
+        reader_.on_response(sent, answer, [&](const core::ClaimView::Change& change) { note(change, now); }, now);
       },
       [&](const SentClaimWrite& sent) { on_claim_write(sent, answer, now); },
       [&](const SentPodQuestion& sent) {
         review_claims_of_pod(sent.pod_uid, now);
         checker_.on_pod_answer(sent, answer, now);
       },
-      [&](const SentNamespaceQuestion&) { policy_->on_answer(*about, answer, now); },
-      [&](const SentParticipantQuestion&) { policy_->on_answer(*about, answer, now); },
+      [&](const SentNamespaceQuestion&) { policy_->on_response(*about, answer, now); },
+      [&](const SentParticipantQuestion&) { policy_->on_response(*about, answer, now); },
       [&](const SentHolderQuestion& sent) {
         if (auto* known = claims_.known(sent.claim_key, sent.claim_uid))
           checker_.on_holder_answer(primitives_.entry(known->claim.spec.primitive), *known, sent, answer, now);

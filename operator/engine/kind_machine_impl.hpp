@@ -28,7 +28,7 @@ class KindMachine::Impl {
   void on_types(const Result<core::ObservedView::Types>& types);
   void on_schemas(const core::KindSchemas& schemas, kube::MonoTime asked);
   bool begin_schema_read(kube::MonoTime now) { return fields_.begin_read(now); }
-  void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
   void lead(bool leading, kube::Now now);
   std::vector<Outgoing> work(kube::Now now);
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;

@@ -104,8 +104,8 @@ void CountedPolicy::discard(Entry& entry, core::KnownClaim& known, kube::Now now
     use_.writer.remove(entry, known, now);
 }
 
-void CountedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
-  finder_.on_answer(std::get<SentParticipantQuestion>(about), answer, now);
+void CountedPolicy::on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
+  finder_.on_response(std::get<SentParticipantQuestion>(about), answer, now);
 }
 
 Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {

@@ -39,7 +39,7 @@ class CountedPolicy final : public ServingPolicy {
   bool prepare(Entry& entry, core::KnownClaim& known, kube::Now now) override;
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
-  void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
   void forget(const kube::NamespacedName& primitive) override;
 
  private:

@@ -126,9 +126,9 @@ Result<core::Decision> GrantedPolicy::preview(const Entry& entry, kube::Now now)
   return ask_plugin(entry, ledger_of(entry), now);
 }
 
-void GrantedPolicy::on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
+void GrantedPolicy::on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) {
   const auto& question = std::get<SentNamespaceQuestion>(about);
-  namespaces_.on_answer(use_.primitives.entry(question.primitive), question, answer, now);
+  namespaces_.on_response(use_.primitives.entry(question.primitive), question, answer, now);
 }
 
 void GrantedPolicy::forget(const kube::NamespacedName& primitive) {

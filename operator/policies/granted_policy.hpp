@@ -39,7 +39,7 @@ class GrantedPolicy final : public ServingPolicy {
   void serve(Entry& entry, kube::Now now) override;
   [[nodiscard]] Result<core::Decision> preview(const Entry& entry, kube::Now now) const override;
   [[nodiscard]] std::string why_undecided(const Entry& entry, kube::Now now) const override;
-  void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
+  void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) override;
   void forget(const kube::NamespacedName& primitive) override;
 
  private:

@@ -133,8 +133,8 @@ bool NamespaceKeeper::ask(Entry& entry, const std::string& ns, std::int64_t held
   return check.is_deleted;
 }
 
-void NamespaceKeeper::on_answer(Entry& entry, const SentNamespaceQuestion& about, const Result<kube::Response>& answer,
-                                kube::Now now) {
+void NamespaceKeeper::on_response(Entry& entry, const SentNamespaceQuestion& about,
+                                  const Result<kube::Response>& answer, kube::Now now) {
   entry.ask_for_turn();
   auto& checks = states_[entry].by_namespace;
   const auto found = checks.find(about.ns);

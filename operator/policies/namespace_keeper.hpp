@@ -45,7 +45,8 @@ class NamespaceKeeper {
   /// namespace. It waits for at most a second.
   bool account(Entry& entry, core::Ledger& ledger, Stored stored, kube::Now now);
   /// Takes the answer to a question about a namespace.
-  void on_answer(Entry& entry, const SentNamespaceQuestion& about, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(Entry& entry, const SentNamespaceQuestion& about, const Result<kube::Response>& answer,
+                   kube::Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   /// Returns how many namespaces it remembers for this primitive.

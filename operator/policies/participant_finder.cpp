@@ -183,8 +183,8 @@ void ParticipantFinder::drop_resolved(const Entry& entry) {
   });
 }
 
-void ParticipantFinder::on_answer(const SentParticipantQuestion& about, const Result<kube::Response>& answer,
-                                  kube::Now now) {
+void ParticipantFinder::on_response(const SentParticipantQuestion& about, const Result<kube::Response>& answer,
+                                    kube::Now now) {
   const bool job = about.is_job;
   const auto& ns = about.object.ns;
   const auto object = found(answer, (job ? "get jobs " : "get pods ") + kube::to_string(about.object));

@@ -31,7 +31,7 @@ class ParticipantFinder {
   /// Does the next step for a claim: asks for its Pod, asks for the Pod's Job if necessary, or writes the participant
   /// on the claim.
   void find(Entry& entry, core::KnownClaim& known, kube::Now now);
-  void on_answer(const SentParticipantQuestion& about, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(const SentParticipantQuestion& about, const Result<kube::Response>& answer, kube::Now now);
   /// Forgets the claims that are gone, or whose participant is known now.
   void drop_resolved(const Entry& entry);
   void forget(const kube::NamespacedName& primitive) { unresolved_.forget(primitive); }

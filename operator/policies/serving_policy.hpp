@@ -25,7 +25,7 @@ class ServingPolicy {
   /// Returns what the next decision on the primitive, which must exist, waits for. Empty: this policy does not know.
   [[nodiscard]] virtual std::string why_undecided(const Entry& /*entry*/, kube::Now /*now*/) const { return {}; }
   /// Takes the answer to a question that this policy has sent.
-  virtual void on_answer(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) = 0;
+  virtual void on_response(const InFlight& about, const Result<kube::Response>& answer, kube::Now now) = 0;
   /// Call this when the Entry is dropped.
   virtual void forget(const kube::NamespacedName& primitive) = 0;
 

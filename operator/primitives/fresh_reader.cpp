@@ -56,7 +56,7 @@ bool FreshReader::confirm_absence(Entry& entry, kube::MonoTime since, kube::Now 
   return false;
 }
 
-void FreshReader::on_answer(const SentReread& about, const Result<kube::Response>& answer, kube::Now now) {
+void FreshReader::on_response(const SentReread& about, const Result<kube::Response>& answer, kube::Now now) {
   auto& entry = use_.primitives.entry(about.primitive);
   auto& state = states_[entry];
   const auto object =
@@ -95,8 +95,8 @@ void FreshReader::ask_for_page(const Entry& entry, SentPage page) {
   use_.outbox.send(std::move(page), kube::list(use_.kind.claim_resource(), ns, options));
 }
 
-void FreshReader::on_answer(SentPage page, const Result<kube::Response>& answer, const Changed& changed,
-                            kube::Now now) {
+void FreshReader::on_response(SentPage page, const Result<kube::Response>& answer, const Changed& changed,
+                              kube::Now now) {
   auto& entry = use_.primitives.entry(page.primitive);
   auto& state = states_[entry];
   state.asking = false;

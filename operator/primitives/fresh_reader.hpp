@@ -54,9 +54,9 @@ class FreshReader {
   /// Begins a consistent list of the primitive's claims. It will have all claims that came before `time`.
   void list_claims(const Entry& entry, kube::WallTime time) { ask_for_page(entry, {entry.name, time}); }
 
-  void on_answer(const SentReread& about, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(const SentReread& about, const Result<kube::Response>& answer, kube::Now now);
   /// `changed` hears of each change that the page makes in the view of the claims.
-  void on_answer(SentPage page, const Result<kube::Response>& answer, const Changed& changed, kube::Now now);
+  void on_response(SentPage page, const Result<kube::Response>& answer, const Changed& changed, kube::Now now);
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] bool is_asking(const Entry& entry) const { return states_[entry].asking; }

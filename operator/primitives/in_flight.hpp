@@ -15,7 +15,7 @@
 
 namespace konductor::engine {
 
-/// A request that the caller has to send. The caller passes the answer to on_answer() with the same id.
+/// A request that the caller has to send. The caller passes the answer to on_response() with the same id.
 struct Outgoing {
   std::uint64_t id = 0;
   kube::Request request;

@@ -203,8 +203,8 @@ void StatusWriter::send(const Entry& entry, const core::Ledger* ledger, const Co
                    core::record(use_.kind, primitive, ledger, content.state ? &*content.state : nullptr, differs));
 }
 
-std::shared_ptr<const json> StatusWriter::on_answer(Entry& entry, const SentRecord& about,
-                                                    const Result<kube::Response>& answer, kube::Now now) {
+std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentRecord& about,
+                                                      const Result<kube::Response>& answer, kube::Now now) {
   const auto name = kube::to_string(entry.name);
   const auto doing = "record on " + use_.kind.names.plural + " " + name;
   const auto object = kube::parse_response(answer, doing);

@@ -59,8 +59,8 @@ class StatusWriter {
   void refuse(Entry& entry, const core::Ledger* ledger, const Refusal& why, kube::Now now);
 
   /// Returns the primitive as it is stored now. Null: the write failed, and the primitive has to be read again.
-  std::shared_ptr<const nlohmann::json> on_answer(Entry& entry, const SentRecord& about,
-                                                  const Result<kube::Response>& answer, kube::Now now);
+  std::shared_ptr<const nlohmann::json> on_response(Entry& entry, const SentRecord& about,
+                                                    const Result<kube::Response>& answer, kube::Now now);
   /// Call this when this process becomes the leader. The API server may accept the status since another leader wrote
   /// it.
   void forget_refusal(const Entry& entry) { states_[entry].refused.reset(); }

@@ -207,15 +207,15 @@ asio::awaitable<void> KindRunner::send(Outgoing outgoing) {
   const bool has_waited = co_await core::wait_for_pacer(pacer_);
   // If this replica lost the lock while the request waited, the request must not be sent.
   if (has_waited && (stopped_ || !may_lead_())) {
-    machine_.on_answer(outgoing.id, Error{Errc::unavailable, "not sent: this replica no longer leads", 0},
-                       client_.now());
+    machine_.on_response(outgoing.id, Error{Errc::unavailable, "not sent: this replica no longer leads", 0},
+                         client_.now());
     schedule();
     co_return;
   }
   const auto answer = co_await client_.send(outgoing.request, request_deadline);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
                 answer ? std::to_string(answer->status) : answer.error().detail);
-  machine_.on_answer(outgoing.id, answer, client_.now());
+  machine_.on_response(outgoing.id, answer, client_.now());
   schedule();
 }
 

@@ -178,7 +178,7 @@ class Cluster {
     for (bool busy = true; busy;) {
       flush();
       const auto of_operator = operator_.work(now_);
-      for (const auto& out : of_operator) operator_.on_answer(out.id, api_.handle(out.request, "operator"), now_);
+      for (const auto& out : of_operator) operator_.on_response(out.id, api_.handle(out.request, "operator"), now_);
       const auto of_program = program_ ? program_->work(now_) : std::vector<jobs::Outgoing>{};
       for (const auto& out : of_program) {
         const auto answer = api_.handle(out.request, "jobs");
@@ -186,7 +186,7 @@ class Cluster {
           start_program();
           break;
         }
-        program_->on_answer(out.id, answer, now_);
+        program_->on_response(out.id, answer, now_);
       }
       busy = !of_operator.empty() || !of_program.empty() || !commits_.empty();
     }

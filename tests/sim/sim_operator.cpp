@@ -163,7 +163,7 @@ void SimOperator::send(const engine::Outgoing& outgoing) {
       if (machine_ == nullptr) return;
       clock_->learn(answer, sent);
       unanswered_.erase(id);
-      machine_->on_answer(id, answer, clock_->now());
+      machine_->on_response(id, answer, clock_->now());
     });
   });
 }

@@ -88,7 +88,7 @@ void KindBench::observed(const core::WatchTarget& target, const std::vector<json
 }
 
 void KindBench::answer(const Outgoing& to, const json& object) {
-  machine.on_answer(to.id, kube::Response{200, object.dump(), 0, {}}, now);
+  machine.on_response(to.id, kube::Response{200, object.dump(), 0, {}}, now);
 }
 
 json KindBench::store(const Outgoing& write, const json& object, std::uint64_t rv) {
@@ -103,16 +103,16 @@ void KindBench::refuse(const Outgoing& to, int status, const std::string& reason
                      {"reason", reason},
                      {"message", message},
                      {"details", {{"name", "x"}, {"kind", "x"}}}};
-  machine.on_answer(to.id, kube::Response{status, text.dump(), 0, {}}, now);
+  machine.on_response(to.id, kube::Response{status, text.dump(), 0, {}}, now);
 }
 
 void KindBench::throttle(const Outgoing& to, int retry_after_s) {
   const json text = {{"kind", "Status"}, {"code", 429}, {"reason", "TooManyRequests"}, {"message", "try again later"}};
-  machine.on_answer(to.id, kube::Response{429, text.dump(), retry_after_s, {}}, now);
+  machine.on_response(to.id, kube::Response{429, text.dump(), retry_after_s, {}}, now);
 }
 
 void KindBench::lose(const Outgoing& to) {
-  machine.on_answer(to.id, Error{Errc::timeout, "no answer came in time", 0}, now);
+  machine.on_response(to.id, Error{Errc::timeout, "no answer came in time", 0}, now);
 }
 
 std::vector<Outgoing> KindBench::work() {

@@ -101,7 +101,7 @@ class Table {
     if (sent.empty()) fail("the end of a holder was followed by no record");
     const auto answer = answer_to(sent.front());
     times.to_tell = timed([&] {
-      machine_.on_answer(sent.front().id, answer, now_);
+      machine_.on_response(sent.front().id, answer, now_);
       sent = machine_.work(now_);
     });
     if (sent.empty()) fail("the record was followed by no tell");
@@ -211,7 +211,7 @@ class Table {
 
   void take_answer(const engine::Outgoing& out) {
     const auto answer = answer_to(out);
-    timed([&] { machine_.on_answer(out.id, answer, now_); });
+    timed([&] { machine_.on_response(out.id, answer, now_); });
   }
 
   std::vector<engine::Outgoing> work() {

@@ -51,7 +51,7 @@ void SimJobs::pump() {
         [this, run = process_.run, id = outgoing.id, sent = clock_.mono()](const Result<kube::Response>& answer) {
           run([&] {
             clock_.learn(answer, sent);
-            machine_.on_answer(id, answer, clock_.now());
+            machine_.on_response(id, answer, clock_.now());
           });
         });
   }

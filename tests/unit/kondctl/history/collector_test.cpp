@@ -11,7 +11,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-std::vector<std::tuple<kube::WallTime, kube::WallTime, Cause>> gaps_in(const kondctl::HistoryAnswer& answer) {
+std::vector<std::tuple<kube::WallTime, kube::WallTime, Cause>> gaps_in(const kondctl::HistoryReport& answer) {
   std::vector<std::tuple<kube::WallTime, kube::WallTime, Cause>> all;
   for (const kondctl::LogGap& gap : answer.covered.value().gaps) all.emplace_back(gap.from, gap.to, gap.cause);
   return all;

@@ -118,7 +118,7 @@ TEST(LogReader, reads_the_exact_token_although_a_log_store_has_rounded_the_numbe
 TEST(LogReader, a_holder_stays_text) {
   const std::string log = awkward_log();
   EXPECT_TRUE(std::ranges::all_of(log, [](char c) { return c == '\n' || (c >= ' ' && c <= '~'); }));
-  const kondctl::HistoryAnswer answer = Reading{}.of(log);
+  const kondctl::HistoryReport answer = Reading{}.of(log);
   EXPECT_EQ(holders_in(answer), awkward_holders());
   const std::string shown = as_text(answer, true);
   EXPECT_THAT(shown, testing::HasSubstr(R"(\x1b[2J\x0d\u202e)"));

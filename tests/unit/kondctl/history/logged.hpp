@@ -84,17 +84,17 @@ struct Reading {
   bool is_live = false;
   std::size_t piece = 4096;  // bytes
 
-  [[nodiscard]] kondctl::HistoryAnswer of(std::string_view text) const {
+  [[nodiscard]] kondctl::HistoryReport of(std::string_view text) const {
     kondctl::HistoryCollector collector(query);
     kondctl::LogReader reader([&](core::HistoryLine&& line) { collector.add(std::move(line)); });
     for (std::size_t at = 0; at < text.size(); at += piece) EXPECT_TRUE(reader.feed(text.substr(at, piece)));
     reader.finish();
     collector.end_log(is_live);
-    return std::move(collector).answer(present, {});
+    return std::move(collector).report(present, {});
   }
 };
 
-inline std::vector<std::string> holders_in(const kondctl::HistoryAnswer& answer) {
+inline std::vector<std::string> holders_in(const kondctl::HistoryReport& answer) {
   std::vector<std::string> all;
   all.reserve(answer.rows.size());
   for (const kondctl::HistoryRow& row : answer.rows) all.push_back(row.line.holder);

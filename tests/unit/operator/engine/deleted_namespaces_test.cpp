@@ -182,7 +182,7 @@ TEST(DeletedNamespaces, are_forgotten_when_they_hold_nothing) {
   const Result<kube::Response> answer = kube::Response{200, existing_namespace().dump(), 0, {}};
   const auto question = outbox.take_answered(sent.front().id, answer, now.mono);
   ASSERT_TRUE(question);
-  keeper.on_answer(entry, std::get<engine::SentNamespaceQuestion>(*question), answer, now);
+  keeper.on_response(entry, std::get<engine::SentNamespaceQuestion>(*question), answer, now);
   look_at(held_by_ns("100"));
   EXPECT_THAT(outbox.take(), IsEmpty()) << "the answer counts until the ledger is written";
   look_at(ledger(9, "100"));
