@@ -56,8 +56,8 @@ std::vector<std::string> field_annotations(const core::KindDeclaration& kind) {
   return keys;
 }
 
-Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind) {
-  Texts fields;
+Result<StringMap> fields_of(const Workload& job, const core::KindDeclaration& kind) {
+  StringMap fields;
   for (const auto& field : settable_fields(kind)) {
     const bool is_for_kind = job.has_annotation(field.for_kind);
     const std::string& key = is_for_kind ? field.for_kind : field.for_all;

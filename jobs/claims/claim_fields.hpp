@@ -16,7 +16,7 @@ namespace konductor::jobs {
 [[nodiscard]] std::vector<std::string> field_annotations(const core::KindDeclaration& kind);
 
 /// Returns the members of the claim's spec. The error is the message for people.
-[[nodiscard]] Result<Texts> fields_of(const Job& job, const core::KindDeclaration& kind);
+[[nodiscard]] Result<StringMap> fields_of(const Workload& job, const core::KindDeclaration& kind);
 
 /// Reads an option of one item of a list, which comes before both annotations. An empty value means none.
 [[nodiscard]] Result<std::pair<std::string, std::string>> item_field(const core::ListedOption::Spelling& option,

@@ -17,10 +17,10 @@ constexpr auto shortest_refused_claim = std::chrono::seconds{10};
 
 /// Drops what a suspended Job no longer asks for, and what it is asked to give back before it has started. A refused
 /// claim goes too: its successor is served as soon as the primitive allows the Job's namespace.
-Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kube::WallTime now) {
+Step drop_unneeded(const std::vector<KeptClaim>& claims, const Requirements& needs, kube::WallTime now) {
   for (const auto& kept : claims) {
     const auto& claim = kept.claim;
-    const auto need = std::ranges::find_if(needs.all, [&kept](const Need& one) { return is_for(kept, one); });
+    const auto need = std::ranges::find_if(needs.all, [&kept](const Requirement& one) { return is_for(kept, one); });
     const bool is_refused = claim.status.phase == Phase::denied && claim.status.reason == core::not_available &&
                             now >= kube::WallTime{kube::Duration{claim.metadata.created}} + shortest_refused_claim;
     const bool has_lapsed = kept.kind->consumes() && claim.status.phase == Phase::expired;  // it was reserved
@@ -36,7 +36,7 @@ Step drop_unneeded(const std::vector<KeptClaim>& claims, const Needs& needs, kub
 }
 
 /// A Job neither holds nor asks for a grant while it cannot pass a primitive.
-Step wait_to_pass(const Need& need, const std::vector<KeptClaim>& claims) {
+Step wait_to_pass(const Requirement& need, const std::vector<KeptClaim>& claims) {
   // After a change of its spec the primitive may be open again in a moment.
   const bool keeps_place_in_line = need.watched != nullptr && need.watched->state.is_unanswered;
   for (const auto& kept : claims) {
@@ -75,7 +75,7 @@ bool only_reserves(const KeptClaim& kept) {
 }
 
 /// A consumed grant comes with time, whoever holds what. So the Job keeps its other grants unless that takes long.
-Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
+Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Requirements& needs,
                    const Situation& situation) {
   const auto* held = held_grant(claims);
   if (held == nullptr || awaited.claim.status.is_reserved || situation.insists_on_turn) return {};
@@ -88,9 +88,9 @@ Step wait_for_turn(const KeptClaim& awaited, const std::vector<KeptClaim>& claim
 
 /// A Job that waits for one grant gives back the others. One that insists keeps those that come before all that it
 /// lacks, in the order of the needs. That order is the same for all Jobs, so no two wait for each other.
-Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Needs& needs,
+Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& claims, const Requirements& needs,
                     const Situation& situation) {
-  if (awaited.claim.status.phase == Phase::pending && awaited.job_priority != needs.terms.priority)
+  if (awaited.claim.status.phase == Phase::pending && awaited.job_priority != needs.options.priority)
     return {Step::Kind::reorder, nullptr, &awaited};
   if (!situation.has_waited) return {};
   if (awaited.kind->consumes() && has_prospects(awaited.claim)) return wait_for_turn(awaited, claims, needs, situation);
@@ -100,10 +100,10 @@ Step wait_for_grant(const KeptClaim& awaited, const std::vector<KeptClaim>& clai
   for (const auto& need : needs.all) met.push_back(is_met(need, claims));
   const auto stages = stages_of(met, true);
   for (std::size_t i = 0; i < stages.size(); ++i) {
-    const Need& need = needs.all[i];
+    const Requirement& need = needs.all[i];
     if (!need.is_held()) continue;
     const auto* claim = claim_for(need, claims);
-    if (claim != nullptr && claim->holds() && !(insists && stages[i] == NeedStage::met))
+    if (claim != nullptr && claim->holds() && !(insists && stages[i] == RequirementStage::met))
       return {Step::Kind::give_back, nullptr, claim};
   }
   return {};
@@ -120,7 +120,7 @@ core::ReservationState reservation_of(const KeptClaim* kept, kube::WallTime now)
 
 /// Reserves the grants that soon become void. If all are reserved it takes them, so the Job must have its other needs
 /// then.
-Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+Step take_together(const std::vector<KeptClaim>& claims, const Requirements& needs, const Situation& situation) {
   using Next = core::ReservationStep::Kind;
   if (const auto* awaited = awaited_claim(claims)) {
     if (const Step step = wait_for_grant(*awaited, claims, needs, situation); step.kind != Step::Kind::rest)
@@ -128,9 +128,9 @@ Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, con
   }
   const auto consumed = consumed_of(needs);
   std::vector<core::ReservationState> states;
-  for (const Need& need : consumed) states.push_back(reservation_of(claim_for(need, claims), situation.now));
+  for (const Requirement& need : consumed) states.push_back(reservation_of(claim_for(need, claims), situation.now));
   const auto next = core::next_reservation_step(states, situation.waited, situation.yields);
-  const Need& need = consumed[next.index];
+  const Requirement& need = consumed[next.index];
   const KeptClaim* claim = claim_for(need, claims);
   switch (next.kind) {
     case Next::reserve: return {.kind = Step::Kind::ask, .need = &need, .intent = core::Intent::reserve};
@@ -144,9 +144,9 @@ Step take_together(const std::vector<KeptClaim>& claims, const Needs& needs, con
 }
 
 /// A Job that has to wait shows itself to the older work that it may displace.
-Step announce(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation,
+Step announce(const std::vector<KeptClaim>& claims, const Requirements& needs, const Situation& situation,
               bool only_overtaken = false) {
-  for (const Need& need : needs.all) {
+  for (const Requirement& need : needs.all) {
     if (only_overtaken && !need.is_overtaken) continue;
     if (situation.may_announce && need.has_ordered_work() && claim_for(need, claims) == nullptr)
       return {.kind = Step::Kind::ask, .need = &need, .intent = core::Intent::announce};
@@ -155,7 +155,7 @@ Step announce(const std::vector<KeptClaim>& claims, const Needs& needs, const Si
 }
 
 /// `lacked` is the first need that is not met, and is a grant.
-Step take_in_order(const Need& lacked, const std::vector<KeptClaim>& claims, const Needs& needs,
+Step take_in_order(const Requirement& lacked, const std::vector<KeptClaim>& claims, const Requirements& needs,
                    const Situation& situation) {
   if (const auto* awaited = awaited_claim(claims)) {
     const Step step = wait_for_grant(*awaited, claims, needs, situation);
@@ -169,7 +169,7 @@ Step take_in_order(const Need& lacked, const std::vector<KeptClaim>& claims, con
 }
 
 /// A Job that lacks a held grant waits for its reservations without any. Of equal Jobs only the first one keeps them.
-Step reserve_first(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+Step reserve_first(const std::vector<KeptClaim>& claims, const Requirements& needs, const Situation& situation) {
   for (const auto& kept : claims) {
     if (is_held_grant(kept)) return {Step::Kind::give_back, nullptr, &kept};
     if (situation.follows_throttled && kept.claim.status.is_reserved) return drop_claim(kept);
@@ -180,12 +180,12 @@ Step reserve_first(const std::vector<KeptClaim>& claims, const Needs& needs, con
 }
 
 /// `lacked` is the first need that is not met, and is a held grant.
-Step take_held(const Need& lacked, const std::vector<KeptClaim>& claims, const Needs& needs,
+Step take_held(const Requirement& lacked, const std::vector<KeptClaim>& claims, const Requirements& needs,
                const Situation& situation) {
   // The Job has lost an earlier grant, so it could not use this one in time.
   for (const auto& kept : claims)
     if (kept.kind->consumes() && has_prospects(kept.claim) && !only_reserves(kept)) return drop_claim(kept);
-  const bool has_turn = std::ranges::all_of(consumed_of(needs), [&claims](const Need& need) {
+  const bool has_turn = std::ranges::all_of(consumed_of(needs), [&claims](const Requirement& need) {
     const auto* kept = claim_for(need, claims);
     return kept != nullptr && !is_awaited(*kept);
   });
@@ -204,8 +204,9 @@ Step take_held(const Need& lacked, const std::vector<KeptClaim>& claims, const N
   return step.kind == Step::Kind::rest ? drop_claim(*reserving) : step;
 }
 
-Step go_on_waiting(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
-  const auto lacked = std::ranges::find_if(needs.all, [&claims](const Need& need) { return !is_met(need, claims); });
+Step go_on_waiting(const std::vector<KeptClaim>& claims, const Requirements& needs, const Situation& situation) {
+  const auto lacked =
+      std::ranges::find_if(needs.all, [&claims](const Requirement& need) { return !is_met(need, claims); });
   const bool has_all_others = lacked == needs.all.end() || lacked->kind->consumes();
   if (has_all_others && consumed_of(needs).size() > 1) return take_together(claims, needs, situation);
   // The operator deletes the claim of a void grant. The Job then asks again.
@@ -221,12 +222,13 @@ Step go_on_waiting(const std::vector<KeptClaim>& claims, const Needs& needs, con
 
 }  // namespace
 
-std::vector<NeedStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim) {
-  std::vector<NeedStage> stages;
+std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim) {
+  std::vector<RequirementStage> stages;
   bool lacks_one = false;
   for (const bool is_there : met) {
-    const NeedStage if_lacked = lacks_one || has_waiting_claim ? NeedStage::later : NeedStage::next;
-    const NeedStage if_met = lacks_one ? NeedStage::out_of_order : NeedStage::met;
+    const RequirementStage if_lacked =
+        lacks_one || has_waiting_claim ? RequirementStage::later : RequirementStage::next;
+    const RequirementStage if_met = lacks_one ? RequirementStage::out_of_order : RequirementStage::met;
     stages.push_back(is_there ? if_met : if_lacked);
     lacks_one = lacks_one || !is_there;
   }
@@ -237,23 +239,24 @@ Step drop_claim(const KeptClaim& claim) {
   return {claim.holds() ? Step::Kind::spend : Step::Kind::remove, nullptr, &claim};
 }
 
-bool is_met(const Need& need, const std::vector<KeptClaim>& claims) {
+bool is_met(const Requirement& need, const std::vector<KeptClaim>& claims) {
   if (need.kind->mode == Mode::observed) return need.is_open;
   const auto* claim = claim_for(need, claims);
   if (claim == nullptr || claim->claim.metadata.deleting) return false;
   return is_answered_on_claim(need) ? claim->lets_pass() : need.is_open && !is_terminal(claim->claim.status.phase);
 }
 
-std::span<const Need> consumed_of(const Needs& needs) {
-  return {std::ranges::find_if(needs.all, [](const Need& need) { return need.kind->consumes(); }), needs.all.end()};
+std::span<const Requirement> consumed_of(const Requirements& needs) {
+  return {std::ranges::find_if(needs.all, [](const Requirement& need) { return need.kind->consumes(); }),
+          needs.all.end()};
 }
 
-bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
+bool lacks_held(const std::vector<KeptClaim>& claims, const Requirements& needs) {
   return std::ranges::any_of(needs.all,
-                             [&claims](const Need& need) { return need.is_held() && !is_met(need, claims); });
+                             [&claims](const Requirement& need) { return need.is_held() && !is_met(need, claims); });
 }
 
-const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& needs) {
+const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Requirements& needs) {
   for (const auto& need : needs.all) {
     const auto* claim = claim_for(need, claims);
     if (claim != nullptr && is_done_already(claim->claim, *claim->kind)) return claim;
@@ -281,11 +284,11 @@ bool awaits_turn(const std::vector<KeptClaim>& claims) {
          !awaited->claim.status.is_reserved;
 }
 
-bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs) {
+bool reserves_without_held(const std::vector<KeptClaim>& claims, const Requirements& needs) {
   return lacks_held(claims, needs) && std::ranges::any_of(claims, only_reserves);
 }
 
-Step next_claim_step(const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+Step next_claim_step(const std::vector<KeptClaim>& claims, const Requirements& needs, const Situation& situation) {
   if (const auto step = drop_unneeded(claims, needs, situation.now); step.kind != Step::Kind::rest) return step;
   return go_on_waiting(claims, needs, situation);
 }

@@ -34,7 +34,7 @@ struct Step {
     remove,     // delete `claim`. If it holds, no Pod of the Job may still run
   };
   Kind kind = Kind::rest;
-  const Need* need = nullptr;
+  const Requirement* need = nullptr;
   const KeptClaim* claim = nullptr;
   const char* outcome = nullptr;                // for `remove`: report this on the claim, and do not delete it yet
   core::Intent intent = core::Intent::acquire;  // for `ask`
@@ -44,45 +44,45 @@ struct Step {
 /// A step depends on these facts, and on the Job's own objects.
 struct Situation {
   kube::WallTime now{};
-  bool is_first = true;            // WaitQueues::is_first()
-  bool insists = false;            // WaitQueues::insists()
-  bool has_waited = false;         // the awaited_claim() was not granted at once
-  const Job* deleted = nullptr;    // the last state of a Job that no longer exists, if that is known
-  kube::Duration waited{0};        // for the awaited_claim(), since the operator's answer
-  int yields = 0;                  // the Job's steps `yield`
-  bool may_announce = true;        // false: the operator has granted a claim that was only announced
-  bool is_turn_far = false;        // it, or a Job with the same needs, awaits_turn() for longer than long_wait
-  bool is_throttled = false;       // its turn was far at some time of this wait
-  bool follows_throttled = false;  // it is throttled, and another such Job with the same needs goes first
-  bool insists_on_turn = false;    // WaitQueues::insists(), among the throttled Jobs
+  bool is_first = true;               // WaitQueues::is_first()
+  bool insists = false;               // WaitQueues::insists()
+  bool has_waited = false;            // the awaited_claim() was not granted at once
+  const Workload* deleted = nullptr;  // the last state of a Job that no longer exists, if that is known
+  kube::Duration waited{0};           // for the awaited_claim(), since the operator's answer
+  int yields = 0;                     // the Job's steps `yield`
+  bool may_announce = true;           // false: the operator has granted a claim that was only announced
+  bool is_turn_far = false;           // it, or a Job with the same needs, awaits_turn() for longer than long_wait
+  bool is_throttled = false;          // its turn was far at some time of this wait
+  bool follows_throttled = false;     // it is throttled, and another such Job with the same needs goes first
+  bool insists_on_turn = false;       // WaitQueues::insists(), among the throttled Jobs
 };
 
 /// Returns the next step towards all the claims of these needs, for a workload that has not started. It does not depend
 /// on how the workload is held back or started, so it is never `fail`, `complete` or `hold`.
-[[nodiscard]] Step next_claim_step(const std::vector<KeptClaim>& claims, const Needs& needs,
+[[nodiscard]] Step next_claim_step(const std::vector<KeptClaim>& claims, const Requirements& needs,
                                    const Situation& situation);
 
-enum class NeedStage {
+enum class RequirementStage {
   met,           // and so are all needs before it
   out_of_order,  // it is met, but an earlier need is not. The Job gives such a grant back, also if it insists
   next,          // the Job asks for it now
   later
 };
 /// `met` has an element for each need, in their order. A Job whose claim waits asks for nothing else meanwhile.
-[[nodiscard]] std::vector<NeedStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim);
+[[nodiscard]] std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim);
 
 /// Returns the step that begins to get rid of a claim which no Pod has used.
 [[nodiscard]] Step drop_claim(const KeptClaim& claim);
 
 /// Returns whether the Job has what it needs of this primitive.
-[[nodiscard]] bool is_met(const Need& need, const std::vector<KeptClaim>& claims);
+[[nodiscard]] bool is_met(const Requirement& need, const std::vector<KeptClaim>& claims);
 /// Returns whether the Job lacks a grant that it would keep while it runs.
-[[nodiscard]] bool lacks_held(const std::vector<KeptClaim>& claims, const Needs& needs);
+[[nodiscard]] bool lacks_held(const std::vector<KeptClaim>& claims, const Requirements& needs);
 /// Returns the needs for grants that a start uses up. They are the last ones.
-[[nodiscard]] std::span<const Need> consumed_of(const Needs& needs);
+[[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& needs);
 
 /// Returns the claim that says that the Job's work is done already, or null.
-[[nodiscard]] const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Needs& needs);
+[[nodiscard]] const KeptClaim* done_claim(const std::vector<KeptClaim>& claims, const Requirements& needs);
 
 /// Returns the claim for a grant that the Job waits for, or null.
 [[nodiscard]] const KeptClaim* awaited_claim(const std::vector<KeptClaim>& claims);
@@ -94,6 +94,6 @@ enum class NeedStage {
 /// Returns whether the awaited_claim() is for a consumed grant, and its turn has yet to come.
 [[nodiscard]] bool awaits_turn(const std::vector<KeptClaim>& claims);
 /// Returns whether the Job reserves a consumed grant while it lacks a held one. It is throttled then.
-[[nodiscard]] bool reserves_without_held(const std::vector<KeptClaim>& claims, const Needs& needs);
+[[nodiscard]] bool reserves_without_held(const std::vector<KeptClaim>& claims, const Requirements& needs);
 
 }  // namespace konductor::jobs

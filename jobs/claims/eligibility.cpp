@@ -7,16 +7,16 @@
 
 namespace konductor::jobs {
 
-std::optional<core::PlanEvent> kueue_event(const Job& job, bool has_our_label) {
+std::optional<core::PlanEvent> kueue_event(const Workload& job, bool has_our_label) {
   using core::PlanEvent;
   constexpr const char* managed = "ManagedByKueue";
   if (job.is_running || !job.type->started_by_kueue) return std::nullopt;
-  if (!job.holds_off_queue()) {
-    if (!job.is_queued()) return std::nullopt;
+  if (!job.blocks_kueue_admission()) {
+    if (!job.is_managed_by_kueue()) return std::nullopt;
     return has_our_label ? PlanEvent{true, managed, kueue_comes_first} : PlanEvent{};
   }
   const auto fact = fmt::format("annotation {} has {}", admission_annotation, admission_name);
-  if (!job.is_queued() || !has_our_label) {
+  if (!job.is_managed_by_kueue() || !has_our_label) {
     if (!job.suspended) return std::nullopt;
     return PlanEvent{true, invalid_request,
                      fmt::format("{}, but the {} lacks {}. Add the label, or remove that name", fact, job.type->kind,
@@ -29,7 +29,7 @@ std::optional<core::PlanEvent> kueue_event(const Job& job, bool has_our_label) {
                                job.type->kind, fact)};
 }
 
-std::string why_it_cannot_wait(const Job& job) {
+std::string why_it_cannot_wait(const Workload& job) {
   constexpr std::size_t longest_label_value = 63;
   const auto& type = *job.type;
   if (job.own_selector)
@@ -41,11 +41,11 @@ std::string why_it_cannot_wait(const Job& job) {
   return {};
 }
 
-std::string why_pods_cannot_be_told(const Job& job) {
+std::string why_pods_cannot_be_told(const Workload& job) {
   if (job.type->is_pod()) return {};
   if (!job.type->is_batch_job())
     return "a " + job.type->kind + " has no single Pod template. Use `kondctl` in its Pods";
-  if (job.is_queued()) return "Kueue manages its Pod template. Use `kondctl` in its Pods";
+  if (job.is_managed_by_kueue()) return "Kueue manages its Pod template. Use `kondctl` in its Pods";
   return job.was_started ? "the Job was started before, and its Pod template is final. Create the Job again" : "";
 }
 

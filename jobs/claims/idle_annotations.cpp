@@ -24,16 +24,16 @@ bool is_for_any_pod(const std::string& key, std::span<const core::KindDeclaratio
       kinds, [&key](const auto& kind) { return key == prefix + kind.for_job.word || key == prefix + kind.given_word; });
 }
 
-std::set<std::string> doubtful_on_pod(const Job& pod, std::span<const core::KindDeclaration> kinds) {
+std::set<std::string> doubtful_on_pod(const Workload& pod, std::span<const core::KindDeclaration> kinds) {
   std::set<std::string> keys;
   for (const auto& [key, value] : pod.annotations)
     if (!is_for_any_pod(key, kinds)) keys.insert(key);
   return keys;
 }
 
-std::set<std::string> doubtful_on_workload(const Job& job, std::span<const core::KindDeclaration> kinds) {
+std::set<std::string> doubtful_on_workload(const Workload& job, std::span<const core::KindDeclaration> kinds) {
   std::set<std::string> keys;
-  for (const Texts* texts : {&job.labels, &job.annotations})
+  for (const StringMap* texts : {&job.labels, &job.annotations})
     for (const auto& [key, value] : *texts)
       if (!key.starts_with(prefix) && parse_gate_name(key)) keys.insert(key);
   for (const char* key : {until_annotation, ready_timeout_annotation})
@@ -46,8 +46,8 @@ std::set<std::string> doubtful_on_workload(const Job& job, std::span<const core:
 
 }  // namespace
 
-std::vector<std::string> idle_annotations(const Job& job, std::span<const core::KindDeclaration> kinds,
-                                          const std::vector<Need>& needs) {
+std::vector<std::string> idle_annotations(const Workload& job, std::span<const core::KindDeclaration> kinds,
+                                          const std::vector<Requirement>& needs) {
   if (needs.empty()) return {};
   auto idle = job.type->is_pod() ? doubtful_on_pod(job, kinds) : doubtful_on_workload(job, kinds);
   for (const auto& need : needs)

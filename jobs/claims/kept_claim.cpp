@@ -21,13 +21,13 @@ using nlohmann::json;
 constexpr std::size_t longest_job_name = 63;
 
 /// The name has the UID of the Job. So a second claim for the same need is refused, whoever creates it.
-std::string claim_name(const Job& job, const Need& need) {
+std::string claim_name(const Workload& job, const Requirement& need) {
   const auto& start = job.name.name.size() > longest_job_name ? need.kind->names.singular : job.name.name;
   return start + "-" + (need.ns.empty() ? "" : need.ns + ".") + need.primitive + "-" + job.uid;
 }
 
 /// Returns an empty text if the annotations of a claim name no Job.
-std::string job_name_in(const Texts& annotations) {
+std::string job_name_in(const StringMap& annotations) {
   const auto name = annotations.find(job_name_annotation);
   return name != annotations.end() && kube::is_dns_subdomain(name->second) ? name->second : "";
 }
@@ -36,7 +36,7 @@ std::string name_on_claims(const WorkloadType& type) {
   return is_always_on(type) ? type.kind : type.full_kind();
 }
 
-const WorkloadType* type_named_in(const Texts& annotations, std::span<const WorkloadType> types) {
+const WorkloadType* type_named_in(const StringMap& annotations, std::span<const WorkloadType> types) {
   const auto name = annotations.find(job_kind_annotation);
   if (name == annotations.end()) return &types.front();
   const auto found = std::ranges::find(types, name->second, name_on_claims);
@@ -48,7 +48,7 @@ core::ClaimLifetime lifetime_for(const WorkloadType& type) {
 }
 
 /// Says on a new claim which workload it is for.
-void name_workload(json& claim, const Job& job, const Need& need) {
+void name_workload(json& claim, const Workload& job, const Requirement& need) {
   claim["metadata"]["labels"][uid_label_of(*job.type)] = job.uid;
   // The operator finds out which index the Pod of a Job stands for.
   if (!need.kind->participant_field.empty() && !job.is_of_job) claim["spec"][need.kind->participant_field] = job.uid;
@@ -139,7 +139,7 @@ std::string primitive_of(const KeptClaim& kept) {
   return kept.kind->display_name() + " " + (kept.claim.crosses_namespaces() ? to_string(primitive) : primitive.name);
 }
 
-bool is_for(const KeptClaim& kept, const Need& need) {
+bool is_for(const KeptClaim& kept, const Requirement& need) {
   const auto& primitive = kept.claim.spec.primitive;
   const bool is_there = need.ns.empty() ? !kept.claim.crosses_namespaces() : primitive.ns == need.ns;
   const auto is_same = [](const auto& stored, const auto& asked) {
@@ -150,23 +150,23 @@ bool is_for(const KeptClaim& kept, const Need& need) {
          std::ranges::equal(kept.job_fields, need.fields, is_same);
 }
 
-const KeptClaim* claim_for(const Need& need, const std::vector<KeptClaim>& claims) {
+const KeptClaim* claim_for(const Requirement& need, const std::vector<KeptClaim>& claims) {
   const auto found = std::ranges::find_if(claims, [&need](const KeptClaim& one) { return is_for(one, need); });
   return found == claims.end() ? nullptr : &*found;
 }
 
-void drop_unexpected_identities(Needs& needs, const std::vector<KeptClaim>& claims,
+void drop_unexpected_identities(Requirements& needs, const std::vector<KeptClaim>& claims,
                                 const std::set<std::string>& refusing) {
   for (const bool consumes : {true, false}) {
-    for (Need& need : needs.all) {
+    for (Requirement& need : needs.all) {
       if (!need.shares_identity || need.kind->consumes() != consumes) continue;
       const std::string& field = need.kind->identity_field;
-      const bool is_kept = std::ranges::any_of(needs.all, [&](const Need& other) {
+      const bool is_kept = std::ranges::any_of(needs.all, [&](const Requirement& other) {
         return &other != &need && other.shares_identity &&
                other.fields.at(other.kind->identity_field) == need.fields.at(field);
       });
       if (!is_kept && !consumes) continue;
-      Need plain = need;
+      Requirement plain = need;
       plain.shares_identity = false;
       plain.fields.erase(field);
       const auto* claim = claim_for(plain, claims);
@@ -177,8 +177,8 @@ void drop_unexpected_identities(Needs& needs, const std::vector<KeptClaim>& clai
   }
 }
 
-kube::Request create_claim(const Job& job, const Need& need, const Terms& terms, kube::WallTime asked_at,
-                           core::Intent intent) {
+kube::Request create_claim(const Workload& job, const Requirement& need, const WaitOptions& options,
+                           kube::WallTime asked_at, core::Intent intent) {
   const auto& kind = *need.kind;
   json spec = {{kind.primitive_field, need.primitive},
                {"holder", job.type->singular + "/" + job.name.name},
@@ -193,7 +193,7 @@ kube::Request create_claim(const Job& job, const Need& need, const Terms& terms,
                  {"metadata", {{"name", claim_name(job, need)}, {"namespace", job.name.ns}}},
                  {"spec", std::move(spec)}};
   name_workload(object, job, need);
-  if (terms.priority && kind.mode == core::Mode::granted) set_priority(object, terms.priority);
+  if (options.priority && kind.mode == core::Mode::granted) set_priority(object, options.priority);
   if (!need.fields.empty()) {
     json fields = json::object();
     for (const auto& [name, value] : need.fields) fields[name] = value;
@@ -218,9 +218,9 @@ kube::Request renew_claim(const KeptClaim& kept, kube::WallTime server_now) {
   return kube::merge_patch(kept.kind->claim_resource(), kept.claim.metadata.name, patch);
 }
 
-kube::Request reorder_claim(const KeptClaim& kept, const Terms& terms) {
+kube::Request reorder_claim(const KeptClaim& kept, const WaitOptions& options) {
   json patch;
-  set_priority(patch, terms.priority);
+  set_priority(patch, options.priority);
   return patch_claim(kept, std::move(patch));
 }
 

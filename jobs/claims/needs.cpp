@@ -30,12 +30,12 @@ constexpr const char* how_to_write_number = ": write a whole number from 1 to 21
 
 /// A reader that stops at the first mistake. Its text is the message for people.
 struct Reading {
-  std::vector<Need> needs;
-  std::string mistake;
+  std::vector<Requirement> needs;
+  std::string error;
   std::size_t of_labels = 0;  // the first needs; those of a Pod come from its scheduling gates
 
   void refuse(std::string why) {
-    if (mistake.empty()) mistake = std::move(why);
+    if (error.empty()) error = std::move(why);
   }
 };
 
@@ -44,12 +44,12 @@ std::optional<std::int64_t> parse_number(std::string_view text) {
   return number > 0 ? number : std::nullopt;
 }
 
-std::optional<std::int64_t> parse_units(std::string_view text, const Job& job) {
+std::optional<std::int64_t> parse_units(std::string_view text, const Workload& job) {
   if (text != one_for_each_pod) return parse_number(text);
   return job.type->pods.count.product.empty() ? std::nullopt : std::optional(job.pods);
 }
 
-std::string how_to_write_units(const Job& job) {
+std::string how_to_write_units(const Workload& job) {
   if (job.type->is_pod()) return how_to_write_number;
   if (!job.type->pods.count.product.empty()) return how_to_write_number + std::string(", or \"pods\"");
   return fmt::format("{}. Konductor cannot count the Pods of a {}", how_to_write_number, job.type->kind);
@@ -68,24 +68,24 @@ const KindDeclaration* kind_called(std::string_view word, Kinds kinds) {
 }
 
 /// Returns the key of the label that the Job has for this kind, or else the usual one.
-std::string label_for(const Job& job, const KindDeclaration& kind) {
+std::string label_for(const Workload& job, const KindDeclaration& kind) {
   for (const auto& word : words_of(kind))
     if (job.labels.contains(prefix + word)) return prefix + word;
   return prefix + kind.display_name();
 }
 
 /// Returns why a claim of this kind could end while the Job still runs. Empty if it cannot.
-std::string why_not_kept(const KindDeclaration& kind, const Job& job) {
+std::string why_not_kept(const KindDeclaration& kind, const Workload& job) {
   if (kind.mode != core::Mode::granted || kind.offers_lifetime()) return {};
   return fmt::format("a {} cannot hold the kind {}: its plugin has no claims that last until they are released",
                      job.type->noun(), kind.names.singular);
 }
 
-void add(const Job& job, Reading& reading, const std::string& where, Need need) {
+void add(const Workload& job, Reading& reading, const std::string& where, Requirement need) {
   if (const auto why = kube::why_not_dns_label(need.primitive); !why.empty())
     return reading.refuse(where + ": the name of the " + need.kind->names.singular + " " + why);
   if (const auto why = why_not_kept(*need.kind, job); !why.empty()) return reading.refuse(where + ": " + why);
-  const bool is_double = std::ranges::any_of(reading.needs, [&need](const Need& other) {
+  const bool is_double = std::ranges::any_of(reading.needs, [&need](const Requirement& other) {
     return other.kind == need.kind && other.ns == need.ns && other.primitive == need.primitive;
   });
   if (is_double) return reading.refuse(where + " names " + to_string(need) + " twice");
@@ -94,13 +94,13 @@ void add(const Job& job, Reading& reading, const std::string& where, Need need) 
 }
 
 /// Refuses a label where only an annotation counts: the Job would ask for something else than its author meant.
-void refuse_as_label(const Job& job, const std::string& name, Reading& reading) {
+void refuse_as_label(const Workload& job, const std::string& name, Reading& reading) {
   if (job.labels.contains(name) && !job.annotations.contains(name))
     reading.refuse(name + " must be an annotation, not a label");
 }
 
 /// Adds the need of a label or a scheduling gate. An annotation has its units.
-void add_with_units(const Job& job, Reading& reading, const std::string& where, Need need) {
+void add_with_units(const Workload& job, Reading& reading, const std::string& where, Requirement need) {
   const std::string key = prefix + need.kind->units_field;
   refuse_as_label(job, key, reading);
   if (job.has_annotation(key)) {
@@ -112,7 +112,7 @@ void add_with_units(const Job& job, Reading& reading, const std::string& where, 
   add(job, reading, where, std::move(need));
 }
 
-void read_labels(const Job& job, Kinds kinds, Reading& reading) {
+void read_labels(const Workload& job, Kinds kinds, Reading& reading) {
   for (const auto& kind : kinds) {
     const std::string name = label_for(job, kind);
     const auto label = job.labels.find(name);
@@ -127,7 +127,7 @@ void read_labels(const Job& job, Kinds kinds, Reading& reading) {
 }
 
 /// A Pod's labels name no needs: a Job without labels inherits those of its template.
-void read_gates(const Job& pod, Kinds kinds, Reading& reading) {
+void read_gates(const Workload& pod, Kinds kinds, Reading& reading) {
   for (const std::string& gate : pod.scheduling_gates) {
     const auto parts = parse_gate_name(gate);
     if (!parts || gate == wait_gate) continue;
@@ -139,19 +139,19 @@ void read_gates(const Job& pod, Kinds kinds, Reading& reading) {
     }
     add_with_units(pod, reading, "scheduling gate " + gate, {.kind = kind, .primitive = std::string(parts->name)});
   }
-  for (const char* key : written_by_people) refuse_as_label(pod, key, reading);
+  for (const char* key : input_annotations) refuse_as_label(pod, key, reading);
   for (const char* key : {until_annotation, ready_timeout_annotation}) refuse_as_label(pod, key, reading);
 }
 
 /// Refuses a label of Konductor that names nothing. The Job would stay suspended without a word, or start too early.
-void refuse_misspelt_labels(const Job& job, Kinds kinds, Reading& reading) {
+void refuse_misspelt_labels(const Workload& job, Kinds kinds, Reading& reading) {
   for (const auto& [key, value] : job.labels) {
     if (key == run_label) continue;  // a copy of a started Job has it
     const auto slash = key.find('/');
     const auto name = key.substr(slash + 1);
     const bool is_known = prefix + name == wait_label || kind_called(name, kinds) != nullptr;
     const bool has_prefix = key.starts_with(prefix);
-    if (std::ranges::count(written_by_people, key) > 0) {
+    if (std::ranges::count(input_annotations, key) > 0) {
       refuse_as_label(job, key, reading);
     } else if (has_prefix && !is_known && !job.annotations.contains(key)) {
       reading.refuse("label " + key +
@@ -167,7 +167,7 @@ void refuse_misspelt_labels(const Job& job, Kinds kinds, Reading& reading) {
 
 /// Reads the part behind "KIND/": "NAME" or "NAMESPACE/NAME". Returns why the Job cannot ask for that, or an empty
 /// text.
-std::string read_path(std::string_view path, const Job& job, Need& need) {
+std::string read_path(std::string_view path, const Workload& job, Requirement& need) {
   const auto slash = path.find('/');
   if (slash == std::string_view::npos) {
     need.primitive = std::string(path);
@@ -185,7 +185,7 @@ std::string read_path(std::string_view path, const Job& job, Need& need) {
 }
 
 /// Returns what to write instead of an item that names no kind.
-std::string advice_on_item(std::string_view item, const Job& job, Kinds kinds) {
+std::string advice_on_item(std::string_view item, const Workload& job, Kinds kinds) {
   if (item.find('=') <= item.find('/')) return "An option must follow the KIND/NAME that it is for";
   std::string advice;
   for (const auto& kind : kinds)
@@ -195,13 +195,13 @@ std::string advice_on_item(std::string_view item, const Job& job, Kinds kinds) {
   return fmt::format("{}For another kind, give its plugin to `konductor {}`", advice, job.type->program());
 }
 
-void read_item(core::ListedClaim item, const Job& job, Kinds kinds, Reading& reading) {
+void read_item(core::ListedClaim item, const Workload& job, Kinds kinds, Reading& reading) {
   const std::string where = fmt::format("annotation {}: {}", for_annotation, kube::quoted(item.text));
   const auto* kind = item.kind;
   if (kind == nullptr)
     return reading.refuse(fmt::format("{} is not KIND/NAME of a primitive. {}. The kinds are: {}", where,
                                       advice_on_item(item.text, job, kinds), names_of(kinds)));
-  Need need{.kind = kind, .primitive = {}, .units = 1};
+  Requirement need{.kind = kind, .primitive = {}, .units = 1};
   if (const auto why = read_path(item.path, job, need); !why.empty()) return reading.refuse(where + ": " + why);
   for (const auto& option : item.options) {
     const std::string with = fmt::format("{} with {}: ", where, kube::quoted(option.text));
@@ -222,26 +222,26 @@ void read_item(core::ListedClaim item, const Job& job, Kinds kinds, Reading& rea
   // The annotation with the units belongs to a label that reads it. Without such a label it can only mean the list.
   const bool is_for_label =
       std::ranges::any_of(std::span(reading.needs).first(reading.of_labels),
-                          [kind](const Need& one) { return one.kind->units_field == kind->units_field; });
+                          [kind](const Requirement& one) { return one.kind->units_field == kind->units_field; });
   (is_for_label ? add : add_with_units)(job, reading, where, std::move(need));
 }
 
 /// Returns what makes a workload wait for the lists in its annotations, for messages.
-std::string wait_sign(const Job& job) {
+std::string wait_sign(const Workload& job) {
   return job.type->is_pod() ? fmt::format("scheduling gate {}", wait_gate) : fmt::format("label {}", wait_label);
 }
 
-bool has_wait_sign(const Job& job) {
+bool has_wait_sign(const Workload& job) {
   return job.type->is_pod() ? std::ranges::count(job.scheduling_gates, wait_gate) > 0 : job.labels.contains(wait_label);
 }
 
-bool has_a_label(const Job& job, Kinds kinds) {
+bool has_a_label(const Workload& job, Kinds kinds) {
   return job.labels.contains(wait_label) ||
          std::ranges::any_of(kinds, [&job](const auto& kind) { return job.labels.contains(label_for(job, kind)); });
 }
 
 /// Returns the items of an annotation, which count only beside a label.
-std::vector<std::string> items_of(const Job& job, const std::string& key, bool has_label, Reading& reading) {
+std::vector<std::string> items_of(const Workload& job, const std::string& key, bool has_label, Reading& reading) {
   if (!job.has_annotation(key)) return {};
   auto items = split_list(job.annotation(key));
   if (!has_label) {
@@ -257,7 +257,7 @@ std::vector<std::string> items_of(const Job& job, const std::string& key, bool h
   return {};
 }
 
-void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
+void read_lists(const Workload& job, Kinds kinds, bool has_label, Reading& reading) {
   std::vector<std::string> keys = {for_annotation};
   reading.of_labels = reading.needs.size();
   for (auto& item : core::parse_claim_list(items_of(job, for_annotation, has_wait_sign(job), reading), kinds))
@@ -276,7 +276,7 @@ void read_lists(const Job& job, Kinds kinds, bool has_label, Reading& reading) {
 }
 
 /// Kinds with rounds serve a claim in the round that it names.
-void read_rounds(const Job& job, Reading& reading) {
+void read_rounds(const Workload& job, Reading& reading) {
   for (auto& need : reading.needs) {
     const auto& field = need.kind->wait.round_field;
     if (field.empty()) continue;
@@ -291,7 +291,7 @@ void read_rounds(const Job& job, Reading& reading) {
 }
 
 /// Reads the fields of the Job's claims, and refuses grants that this Job could not use.
-void read_grants(const Job& job, Reading& reading) {
+void read_grants(const Workload& job, Reading& reading) {
   const auto& needs = reading.needs;
   for (auto& need : reading.needs) {
     const auto& kind = *need.kind;
@@ -303,7 +303,7 @@ void read_grants(const Job& job, Reading& reading) {
       if (!value.empty()) fields->emplace(name, value);
     }
     need.fields = std::move(*fields);
-    const auto is_rival = [&](const Need& other) {
+    const auto is_rival = [&](const Requirement& other) {
       return &other != &need && ((kind.holders_report && other.kind->holders_report) ||
                                  (!kind.given_word.empty() && kind.given_word == other.kind->given_word));
     };
@@ -318,15 +318,15 @@ void read_grants(const Job& job, Reading& reading) {
 
 }  // namespace
 
-bool Need::is_current() const {
+bool Requirement::is_current() const {
   return watched != nullptr && (!is_own() || watched->state.items == fingerprint(joined(items)));
 }
 
-std::string Need::spec_version() const {
+std::string Requirement::spec_version() const {
   return watched == nullptr ? "" : fmt::format("{}/{}", watched->state.uid, watched->state.observed_generation);
 }
 
-bool is_answered_on_claim(const Need& need) {
+bool is_answered_on_claim(const Requirement& need) {
   const auto mode = need.kind->mode;
   return mode == core::Mode::granted || (mode == core::Mode::counted && !need.ns.empty());
 }
@@ -344,15 +344,15 @@ std::vector<std::string> words_of(const KindDeclaration& kind) {
   return {kind.display_name(), kind.full_name()};
 }
 
-std::string to_string(const Need& need) {
+std::string to_string(const Requirement& need) {
   return need.kind->display_name() + " " + (need.ns.empty() ? "" : need.ns + "/") + need.primitive;
 }
 
-Needs needs_of(const Job& job, Kinds kinds) {
+Requirements requirements_of(const Workload& job, Kinds kinds) {
   const bool is_pod = job.type->is_pod();
   if (auto settled = is_pod ? needs_of_idle_pod(job) : std::nullopt) return std::move(*settled);
   if (job.has_annotation(stop_annotation) || job.is_child()) return {};
-  if (!job.too_large.empty()) return {{}, {true, invalid_request, job.too_large}, terms_of(job).terms};
+  if (!job.too_large.empty()) return {{}, {true, invalid_request, job.too_large}, wait_options_of(job).options};
   const bool has_label = is_pod || has_a_label(job, kinds);
   if (auto event = kueue_event(job, has_label)) return {{}, std::move(*event)};
   Reading reading;
@@ -362,21 +362,21 @@ Needs needs_of(const Job& job, Kinds kinds) {
   read_grants(job, reading);
   if (job.suspended && !is_pod) refuse_misspelt_labels(job, kinds, reading);
   if (const auto why = why_it_cannot_wait(job); !reading.needs.empty() && !why.empty()) reading.refuse(why);
-  const auto [terms, mistake] = has_label ? terms_of(job) : ReadTerms{};
-  reading.refuse(mistake);
-  if (is_pod) reading.refuse(why_pod_cannot_have(job, reading.needs, terms));
-  if (!reading.mistake.empty()) return {{}, {true, invalid_request, reading.mistake}, terms};
-  if (auto event = other_gates_event(job)) return {{}, std::move(*event), terms};
+  const auto [options, error] = has_label ? wait_options_of(job) : ReadTerms{};
+  reading.refuse(error);
+  if (is_pod) reading.refuse(why_pod_cannot_have(job, reading.needs, options));
+  if (!reading.error.empty()) return {{}, {true, invalid_request, reading.error}, options};
+  if (auto event = other_gates_event(job)) return {{}, std::move(*event), options};
   if (!reading.needs.empty() && !job.wants_pods)
-    return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, terms};
-  const auto rank = [&job](const Need& need) {
+    return {{}, {false, waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"}, options};
+  const auto rank = [&job](const Requirement& need) {
     return std::pair(!need.is_own(),
                      core::acquisition_rank(*need.kind, need.ns.empty() ? job.name.ns : need.ns, need.primitive));
   };
   std::ranges::sort(reading.needs, {}, rank);
   auto idle = idle_annotations(job, kinds, reading.needs);
   auto not_taken = why_nothing_is_taken(reading.needs, kinds);
-  return {std::move(reading.needs), {}, terms, std::move(idle), std::move(not_taken)};
+  return {std::move(reading.needs), {}, options, std::move(idle), std::move(not_taken)};
 }
 
 }  // namespace konductor::jobs

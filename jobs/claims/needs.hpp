@@ -16,21 +16,21 @@
 namespace konductor::jobs {
 
 /// A primitive that a Job has to wait for.
-struct Need {
+struct Requirement {
   const core::KindDeclaration* kind = nullptr;
   std::string ns = {};  // namespace of the primitive; empty: the Job's own
   std::string primitive;
   std::int64_t units = 1;
   std::int64_t round = 0;               // 0: none is named
   std::vector<std::string> items = {};  // not empty: the primitive is made for this Job, from this list
-  Texts fields = {};                    // more members of the claim's spec, from the Job's annotations
+  StringMap fields = {};                // more members of the claim's spec, from the Job's annotations
   bool shares_identity = false;  // its identity comes from the annotation for all needs, and may be meant for another
   bool is_irrevocable = false;   // it is a Pod's, and nobody can end the Pod
-  // The state of the primitive, unless the Job's claim has the answer. needs_of() does not know it.
+  // The state of the primitive, unless the Job's claim has the answer. requirements_of() does not know it.
   std::string primitive_uid = {};  // empty: there is no such primitive, or it does not allow the Job's namespace
   bool is_open = false;
   const WatchedPrimitive* watched = nullptr;  // valid until the view changes
-  // Only if has_ordered_work(). needs_of() does not know these either.
+  // Only if has_ordered_work(). requirements_of() does not know these either.
   core::WorkAge work = {};
   bool is_overtaken = false;  // a newer Job with this primitive and identity has started
 
@@ -49,7 +49,7 @@ struct Need {
 
 /// Returns whether the Job's claim says when the Job may go on. Otherwise this program looks at the primitive. The
 /// operator also answers claims that are only counted, if their primitive is in another namespace.
-[[nodiscard]] bool is_answered_on_claim(const Need& need);
+[[nodiscard]] bool is_answered_on_claim(const Requirement& need);
 
 /// Returns whether this program looks at primitives of this kind in other namespaces. It then applies their
 /// spec.allowedNamespaces itself, because there is no claim that the operator could refuse.
@@ -62,7 +62,7 @@ struct Need {
 [[nodiscard]] std::vector<std::string> words_of(const core::KindDeclaration& kind);
 
 /// Returns "KIND NAME" or "KIND NAMESPACE/NAME", for messages.
-[[nodiscard]] std::string to_string(const Need& need);
+[[nodiscard]] std::string to_string(const Requirement& need);
 
 /// The reason of an Event about a Job that waits and goes on by itself.
 inline constexpr const char* waiting_reason = "Waiting";
@@ -83,18 +83,18 @@ inline constexpr const char* kueue_comes_first =
     "Kueue adds that label by itself if a LocalQueue is called default. To wait for both, create it with the "
     "annotation kueue.x-k8s.io/admission-gated-by: sync.konductor.io/jobs";
 
-struct Needs {
+struct Requirements {
   /// In the order in which they are asked: the Job's own primitives, others that grant nothing, and then grants. The
   /// order of grants is the same for all Jobs.
-  std::vector<Need> all;
+  std::vector<Requirement> all;
   core::PlanEvent event = {};  // why a Job that names a primitive asks for nothing; no reason: nothing to say
-  Terms terms = {};
+  WaitOptions options = {};
   std::vector<std::string> idle = {};  // keys of annotations for kinds that the Job does not name
   std::string not_taken = {};          // why_nothing_is_taken()
 };
 
 /// Reads what the Job waits for. Asks for nothing if it waits for nothing, if people have stopped it, if another
 /// controller starts it, or if its labels and annotations are wrong.
-[[nodiscard]] Needs needs_of(const Job& job, std::span<const core::KindDeclaration> kinds);
+[[nodiscard]] Requirements requirements_of(const Workload& job, std::span<const core::KindDeclaration> kinds);
 
 }  // namespace konductor::jobs

@@ -16,7 +16,7 @@
 namespace konductor::jobs {
 namespace {
 
-nlohmann::json spec_with_items(const Need& need) {
+nlohmann::json spec_with_items(const Requirement& need) {
   const auto& fields = need.kind->for_job;
   nlohmann::json spec;
   for (const auto& item : need.items) spec[fields.list_field].push_back({{fields.item_field, item}});
@@ -25,14 +25,14 @@ nlohmann::json spec_with_items(const Need& need) {
 
 }  // namespace
 
-std::string name_of_own_primitive(const Job& job) {
+std::string name_of_own_primitive(const Workload& job) {
   constexpr std::size_t of_uid = 10;
   std::string name = job.name.name.substr(0, 62 - of_uid);
   std::ranges::replace(name, '.', '-');
   return name + "-" + job.uid.substr(job.uid.size() - std::min(job.uid.size(), of_uid));
 }
 
-kube::Request write_own_primitive(const Job& job, const Need& need) {
+kube::Request write_own_primitive(const Workload& job, const Requirement& need) {
   using nlohmann::json;
   const auto& kind = *need.kind;
   json object;
@@ -64,8 +64,8 @@ std::string takes_nothing(std::string_view item, std::string_view key) {
       item, key, for_annotation);
 }
 
-std::string why_nothing_is_taken(const std::vector<Need>& needs, std::span<const core::KindDeclaration> kinds) {
-  for (const Need& need : needs) {
+std::string why_nothing_is_taken(const std::vector<Requirement>& needs, std::span<const core::KindDeclaration> kinds) {
+  for (const Requirement& need : needs) {
     for (const std::string& item : need.items) {
       if (item.find_first_of("=:") != std::string::npos) continue;
       const auto* kind = core::kind_named(kinds, kube::in_lower_case(item.substr(0, item.find('/'))));
@@ -75,7 +75,7 @@ std::string why_nothing_is_taken(const std::vector<Need>& needs, std::span<const
   return {};
 }
 
-std::vector<std::string> jobs_awaited_by(const Need& need, const Job& job) {
+std::vector<std::string> jobs_awaited_by(const Requirement& need, const Workload& job) {
   const auto& type = *job.type;
   const std::string& ns = job.name.ns;
   std::vector<std::string> names;

@@ -14,10 +14,10 @@
 namespace konductor::jobs {
 
 /// Returns a name of at most 63 characters. It ends with a part of the Job's UID, so each run has its own.
-[[nodiscard]] std::string name_of_own_primitive(const Job& job);
+[[nodiscard]] std::string name_of_own_primitive(const Workload& job);
 
 /// Creates the primitive. If it exists, gives it the Job's present list.
-[[nodiscard]] kube::Request write_own_primitive(const Job& job, const Need& need);
+[[nodiscard]] kube::Request write_own_primitive(const Workload& job, const Requirement& need);
 
 /// Returns whether the kind limits only the work that takes a grant. People rarely mean to just wait for such a kind.
 [[nodiscard]] bool limits_work(const core::KindDeclaration& kind);
@@ -26,12 +26,12 @@ namespace konductor::jobs {
 [[nodiscard]] std::string takes_nothing(std::string_view item, std::string_view key);
 
 /// Returns takes_nothing() for the first such item that does not say which state it waits for. Empty if there is none.
-[[nodiscard]] std::string why_nothing_is_taken(const std::vector<Need>& needs,
+[[nodiscard]] std::string why_nothing_is_taken(const std::vector<Requirement>& needs,
                                                std::span<const core::KindDeclaration> kinds);
 
 /// Asks the kind which workloads of the Job's type and namespace must run before its own primitive opens. Returns their
 /// names.
-[[nodiscard]] std::vector<std::string> jobs_awaited_by(const Need& need, const Job& job);
+[[nodiscard]] std::vector<std::string> jobs_awaited_by(const Requirement& need, const Workload& job);
 
 /// Returns the Jobs through which the Job `name` waits for itself, beginning with `name`. Empty if it does not.
 /// `awaited_by` returns null for a Job that does not wait.

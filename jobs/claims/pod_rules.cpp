@@ -15,8 +15,8 @@ constexpr std::string_view behind_other_gates = "another controller must first r
 
 }  // namespace
 
-std::optional<Needs> needs_of_idle_pod(const Job& pod) {
-  const auto wrong = [](std::string why) { return Needs{{}, {true, invalid_request, std::move(why)}}; };
+std::optional<Requirements> needs_of_idle_pod(const Workload& pod) {
+  const auto wrong = [](std::string why) { return Requirements{{}, {true, invalid_request, std::move(why)}}; };
   for (const std::string& gate : pod.scheduling_gates) {
     if (parse_gate_name(gate) || gate.find("konductor") >= gate.find('/')) continue;
     return wrong(fmt::format("scheduling gate {} must be called KIND.{}NAME or {}. {}", gate, prefix, wait_gate,
@@ -24,17 +24,18 @@ std::optional<Needs> needs_of_idle_pod(const Job& pod) {
   }
   if (pod.suspended) {
     if (!pod.has_annotation(stop_annotation)) return std::nullopt;
-    return Needs{{}, {false, waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
+    return Requirements{{}, {false, waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
   }
-  const auto [terms, mistake] = terms_of(pod);
+  const auto [options, error] = wait_options_of(pod);
   // A Pod that never had a gate may have copies of its workload's annotations.
-  Needs needs = mistake.empty() || !pod.has_annotation(opened_annotation) ? Needs{} : wrong(mistake);
-  needs.terms = terms;
+  Requirements needs = error.empty() || !pod.has_annotation(opened_annotation) ? Requirements{} : wrong(error);
+  needs.options = options;
   return needs;
 }
 
-std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, const Terms& terms) {
-  for (const Need& need : needs) {
+std::string why_pod_cannot_have(const Workload& pod, const std::vector<Requirement>& needs,
+                                const WaitOptions& options) {
+  for (const Requirement& need : needs) {
     const auto& kind = *need.kind;
     if (kind.holders_report) {
       return fmt::format(
@@ -43,7 +44,7 @@ std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, 
           "annotation {3}after: {1}/{4}",
           to_string(need), kind.display_name(), wait_gate, prefix, need.primitive);
     }
-    if (terms.holds_until_ready && need.is_held() && !kind.limits_starts) {
+    if (options.holds_until_ready && need.is_held() && !kind.limits_starts) {
       return fmt::format("annotation {} is Ready, but a Pod must hold {} for as long as it runs. Remove the annotation",
                          until_annotation, to_string(need));
     }
@@ -54,19 +55,19 @@ std::string why_pod_cannot_have(const Job& pod, const std::vector<Need>& needs, 
           prefix, kind.given_word, to_string(need));
     }
   }
-  if (terms.holds_until_ready && std::ranges::none_of(needs, &Need::is_held))
+  if (options.holds_until_ready && std::ranges::none_of(needs, &Requirement::is_held))
     return fmt::format("annotation {} is Ready, but the Pod holds nothing. Remove the annotation", until_annotation);
   return {};
 }
 
-std::optional<core::PlanEvent> other_gates_event(const Job& pod) {
+std::optional<core::PlanEvent> other_gates_event(const Workload& pod) {
   auto others = other_gates(pod);
   for (const std::string& later : pod.type->later_gates) std::erase(others, later);
   if (others.empty()) return std::nullopt;
   return core::PlanEvent{false, waiting_reason, std::string(behind_other_gates) + joined(others, " and ")};
 }
 
-void hide_later_gates(Job& pod) {
+void hide_later_gates(Workload& pod) {
   const std::string_view note = pod.annotation(waiting_annotation);
   if (note.empty() || needs_of_idle_pod(pod)) return;
   const auto at = note.find(behind_other_gates);
@@ -75,8 +76,8 @@ void hide_later_gates(Job& pod) {
     if (std::ranges::count(named, gate) == 0) std::erase(pod.scheduling_gates, gate);
 }
 
-std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector<Need>& needs) {
-  const auto held = std::ranges::find_if(needs, &Need::is_held);
+std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::vector<Requirement>& needs) {
+  const auto held = std::ranges::find_if(needs, &Requirement::is_held);
   if (pod.pod_group.empty() || held == needs.end()) return std::nullopt;
   return core::PlanEvent{
       true, "PartOfPodGroup",
@@ -86,7 +87,7 @@ std::optional<core::PlanEvent> pod_group_event(const Job& pod, const std::vector
           kube::quoted(pod.pod_group), to_string(*held))};
 }
 
-core::PlanEvent needs_renewal_event(const Need& need) {
+core::PlanEvent needs_renewal_event(const Requirement& need) {
   return {true, needs_renewal,
           fmt::format("{} has lifetime: TTL, and nobody would renew the claim of a gated Pod. Remove its "
                       "spec.lifetime, or use `kondctl {} run` in the Pod instead of the gate",

@@ -20,55 +20,55 @@ std::string read_timeout(const std::string& word, std::optional<kube::Duration>&
   return {};
 }
 
-std::string read_term(const Job& job, const std::string& key, const std::string& word, Terms& terms) {
-  if (key == timeout_annotation) return read_timeout(word, terms.timeout);
+std::string read_term(const Workload& job, const std::string& key, const std::string& word, WaitOptions& options) {
+  if (key == timeout_annotation) return read_timeout(word, options.timeout);
   if (key == priority_annotation) {
-    terms.priority = parse_integer(word);
-    if (!terms.priority) return "write a whole number in quotes; a higher one is served first";
+    options.priority = parse_integer(word);
+    if (!options.priority) return "write a whole number in quotes; a higher one is served first";
   } else if (key == on_failure_annotation) {
     if (word != "fail" && word != "wait") return "write Fail or Wait";
-    terms.fails_with_its_need = word == "fail";
+    options.fails_with_its_need = word == "fail";
   } else if (key == on_replace_annotation) {
     if (word != "cancel" && word != "finish") return "write Cancel or Finish";
     if (word == "cancel" && !job.type->can_be_failed())
       return fmt::format("Konductor cannot cancel a {}, so remove the annotation", job.type->kind);
-    terms.ends_when_replaced = word == "cancel";
+    options.ends_when_replaced = word == "cancel";
   } else if (key == replacement_annotation) {
     if (word != "failed" && word != "terminatingorfailed") return "write Failed or TerminatingOrFailed";
-    terms.keeps_replacement_policy = word != "failed";
+    options.keeps_replacement_policy = word != "failed";
   }
   return {};
 }
 
-std::string read_term_of_pod(const Job& pod, const std::string& key, const std::string& word, Terms& terms) {
+std::string read_term_of_pod(const Workload& pod, const std::string& key, const std::string& word,
+                             WaitOptions& options) {
   if (key == timeout_annotation || (key == on_failure_annotation && word == "fail"))
     return "Konductor cannot end a Pod. Remove the annotation. Set activeDeadlineSeconds on the Pod's Job, or let a "
            "suspended Job wait";
-  if (key == ready_timeout_annotation) return read_timeout(word, terms.ready_timeout);
-  if (key != until_annotation) return read_term(pod, key, word, terms);
+  if (key == ready_timeout_annotation) return read_timeout(word, options.ready_timeout);
+  if (key != until_annotation) return read_term(pod, key, word, options);
   if (word != "ready") return "write Ready. Without the annotation, the Pod holds until it has ended";
-  terms.holds_until_ready = true;
+  options.holds_until_ready = true;
   return {};
 }
 
 }  // namespace
 
-ReadTerms terms_of(const Job& job) {
+ReadTerms wait_options_of(const Workload& job) {
   const auto read = job.type->is_pod() ? read_term_of_pod : read_term;
-  Terms terms;
-  std::string mistake;
+  WaitOptions options;
+  std::string error;
   for (const auto& [key, value] : job.annotations) {
     if (!key.starts_with(prefix)) continue;
-    const std::string cure = read(job, key, kube::in_lower_case(kube::trimmed(value)), terms);
-    if (!cure.empty() && mistake.empty())
-      mistake = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure);
+    const std::string cure = read(job, key, kube::in_lower_case(kube::trimmed(value)), options);
+    if (!cure.empty() && error.empty()) error = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), cure);
   }
-  if (terms.ready_timeout && !terms.holds_until_ready) {
-    terms.ready_timeout.reset();
-    if (mistake.empty())
-      mistake = fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation, until_annotation);
+  if (options.ready_timeout && !options.holds_until_ready) {
+    options.ready_timeout.reset();
+    if (error.empty())
+      error = fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation, until_annotation);
   }
-  return {terms, std::move(mistake)};
+  return {options, std::move(error)};
 }
 
 }  // namespace konductor::jobs

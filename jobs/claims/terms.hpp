@@ -10,7 +10,7 @@
 namespace konductor::jobs {
 
 /// How a Job wants to wait, by its annotations.
-struct Terms {
+struct WaitOptions {
   std::optional<std::int64_t> priority;     // of its claims; absent: the default of each primitive
   std::optional<kube::Duration> timeout;    // the Job fails when it has waited so long
   std::optional<bool> fails_with_its_need;  // absent: only if the primitive was made for the Job
@@ -22,9 +22,9 @@ struct Terms {
 };
 
 struct ReadTerms {
-  Terms terms;          // of the annotations that are right: a running Pod must still give its grant back
-  std::string mistake;  // the first one, as a message for people
+  WaitOptions options;  // of the annotations that are right: a running Pod must still give its grant back
+  std::string error;    // the first one, as a message for people
 };
-[[nodiscard]] ReadTerms terms_of(const Job& job);
+[[nodiscard]] ReadTerms wait_options_of(const Workload& job);
 
 }  // namespace konductor::jobs

@@ -7,7 +7,7 @@ namespace {
 
 using core::WorkAge;
 
-std::string rivals_name(const Job& job, const Need& need) {
+std::string rivals_name(const Workload& job, const Requirement& need) {
   return job.name.ns + " " + to_string(need) + " " + need.fields.at(need.kind->identity_field);
 }
 
@@ -16,14 +16,14 @@ bool is_older(const WorkAge& age, const WorkAge& other) {
 }
 
 /// A Job that has only given claims back has the started_annotation too. But it says why it waits, or was ended.
-bool has_begun_work(const Job& job) {
+bool has_begun_work(const Workload& job) {
   return job.has_annotation(started_annotation) && !job.has_annotation(waiting_annotation) &&
          (!job.suspended || job.finished);
 }
 
 }  // namespace
 
-std::vector<std::string> WorkOrder::put(const Job& job, const std::vector<Need>& needs, Sighting sighting) {
+std::vector<std::string> WorkOrder::put(const Workload& job, const std::vector<Requirement>& needs, Sighting sighting) {
   const std::string key = job.key();
   const bool is_seen = sighting.is_creation && job.rv != 0;
   Member member{job.type, {job.created, is_seen ? static_cast<std::int64_t>(job.rv) : WorkAge::no_sequence}};
@@ -35,7 +35,7 @@ std::vector<std::string> WorkOrder::put(const Job& job, const std::vector<Need>&
   if (!member.has_started) {
     member.groups.clear();
     member.has_started = starts;
-    for (const Need& need : needs)
+    for (const Requirement& need : needs)
       if (need.has_ordered_work() && (starts || !job.is_over())) member.groups.push_back(rivals_name(job, need));
   }
   std::vector<std::string> overtaken;
@@ -70,7 +70,7 @@ void WorkOrder::remove_unlisted(const WorkloadType& type, std::uint64_t list) {
   for (const std::string& key : gone) remove(key);
 }
 
-void WorkOrder::describe(const Job& job, Need& need) const {
+void WorkOrder::describe(const Workload& job, Requirement& need) const {
   if (!need.has_ordered_work()) return;
   const auto member = members_.find(job.key());
   need.work = member == members_.end() ? WorkAge{job.created, WorkAge::no_sequence} : member->second.age;
@@ -79,7 +79,7 @@ void WorkOrder::describe(const Job& job, Need& need) const {
                       is_older(need.work, group->second.started.rbegin()->first);
 }
 
-std::vector<std::string> WorkOrder::tied_with(const Job& job, const Need& need) const {
+std::vector<std::string> WorkOrder::tied_with(const Workload& job, const Requirement& need) const {
   std::vector<std::string> keys;
   const auto group = need.has_ordered_work() ? groups_.find(rivals_name(job, need)) : groups_.end();
   if (group == groups_.end()) return keys;

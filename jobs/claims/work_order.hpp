@@ -22,15 +22,15 @@ class WorkOrder {
   };
 
   /// Takes a new state of a Job. Returns the keys of the waiting Jobs that it has overtaken by its start.
-  std::vector<std::string> put(const Job& job, const std::vector<Need>& needs, Sighting sighting);
+  std::vector<std::string> put(const Workload& job, const std::vector<Requirement>& needs, Sighting sighting);
   void remove(const std::string& key);
   /// Removes the Jobs of this type that the list with this number has lacked.
   void remove_unlisted(const WorkloadType& type, std::uint64_t list);
 
-  /// Sets Need::work and Need::is_overtaken.
-  void describe(const Job& job, Need& need) const;
+  /// Sets Requirement::work and Requirement::is_overtaken.
+  void describe(const Workload& job, Requirement& need) const;
   /// Returns the keys of the other Jobs of the same second that may be older or newer.
-  [[nodiscard]] std::vector<std::string> tied_with(const Job& job, const Need& need) const;
+  [[nodiscard]] std::vector<std::string> tied_with(const Workload& job, const Requirement& need) const;
 
  private:
   struct Member {

@@ -40,7 +40,7 @@ Error claim_names_no_job(const std::string& doing) {
                       job_uid_label, job_name_annotation)};
 }
 
-Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
+Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, const Requirements& needs, Now now) {
   if (known.job && !known.job->is_over()) leaving_.erase(key);
   Situation situation{.now = now.server};
   if (known.deleted) situation.deleted = &*known.deleted;
@@ -70,9 +70,9 @@ Situation ClaimAcquirer::update(const std::string& key, const KnownJob& known, c
   return situation;
 }
 
-void ClaimAcquirer::join_queues(const std::string& key, const KnownJob& known, const Needs& needs,
+void ClaimAcquirer::join_queues(const std::string& key, const KnownJob& known, const Requirements& needs,
                                 kube::Duration for_turn, Situation& situation) {
-  const Job* job = known.job ? &*known.job : nullptr;
+  const Workload* job = known.job ? &*known.job : nullptr;
   const auto demand = throttled_demand_of(job, known.claims, needs);
   const bool waits_long = demand && awaits_turn(known.claims) && (for_turn >= long_wait || far_turns_.has_job(key));
   far_turns_.put(key, waits_long ? demand : std::nullopt);
@@ -102,7 +102,7 @@ void ClaimAcquirer::leave_queue(const std::string& key, const KnownJob& known) {
 }
 
 /// A Job or Pod that replaces a deleted one must not be counted beside it: the wait of all would end early.
-bool ClaimAcquirer::counts_a_former_job(const Job& job, const Need& need) const {
+bool ClaimAcquirer::counts_a_former_job(const Workload& job, const Requirement& need) const {
   return need.kind->mode == core::Mode::counted &&
          std::ranges::any_of(of_namespace(leaving_, job.name.ns), [&](const std::string& key) {
            const auto* known = use_.view.find(key);
@@ -114,7 +114,7 @@ void ClaimAcquirer::set_demand(WaitQueues& queues, const std::string& key, std::
   if (const auto next = queues.put(key, std::move(demand))) use_.due.add(*next);
 }
 
-void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
+void ClaimAcquirer::write_primitive(const Workload& job, const Requirement& need, Now now) {
   const std::string key = job.key();
   if (const auto until = jobs_[key].primitive_lags_until; now.mono < until) return use_.due.add(key, until);
   auto take = [this, key](const Result<json>& answer, Now then) -> Result<Answered> {
@@ -127,8 +127,8 @@ void ClaimAcquirer::write_primitive(const Job& job, const Need& need, Now now) {
                    write_own_primitive(job, need));
 }
 
-void ClaimAcquirer::create(const Job& job, const Step& step, const Terms& terms, Now now) {
-  const Need& need = *step.need;
+void ClaimAcquirer::create(const Workload& job, const Step& step, const WaitOptions& options, Now now) {
+  const Requirement& need = *step.need;
   if (counts_a_former_job(job, need)) return use_.due.add(job.key(), now.mono + use_.settings.retry_first);
   const auto doing =
       verb_on_claim("create", *need.kind, fmt::format("for {} {}", job.type->singular, to_string(job.name)));
@@ -139,23 +139,23 @@ void ClaimAcquirer::create(const Job& job, const Step& step, const Terms& terms,
     return Answered::succeeded;
   };
   last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});
-  use_.outbox.send({job.key(), doing, std::move(take)}, create_claim(job, need, terms, last_requested_, step.intent));
+  use_.outbox.send({job.key(), doing, std::move(take)}, create_claim(job, need, options, last_requested_, step.intent));
 }
 
-void ClaimAcquirer::take_step(const Step& step, const Job& job, const Terms& terms, Now now) {
+void ClaimAcquirer::take_step(const Step& step, const Workload& job, const WaitOptions& options, Now now) {
   switch (step.kind) {
     case Step::Kind::make: return write_primitive(job, *step.need, now);
-    case Step::Kind::ask: return create(job, step, terms, now);
+    case Step::Kind::ask: return create(job, step, options, now);
     case Step::Kind::confirm: return send(*step.claim, Verb::patch, confirm_claim(*step.claim));
     case Step::Kind::defer: return send(*step.claim, Verb::patch, defer_claim(*step.claim));
     case Step::Kind::overtake: return send(*step.claim, Verb::patch, mark_overtaken(*step.claim));
-    case Step::Kind::reorder: return send(*step.claim, Verb::patch, reorder_claim(*step.claim, terms));
+    case Step::Kind::reorder: return send(*step.claim, Verb::patch, reorder_claim(*step.claim, options));
     case Step::Kind::yield: ++jobs_[job.key()].yields; return release(*step.claim, nullptr);
     default: return;
   }
 }
 
-bool ClaimAcquirer::verify(const Job& job, const KeptClaim& claim) {
+bool ClaimAcquirer::verify(const Workload& job, const KeptClaim& claim) {
   // A claim that was written after this state of the Pod has existed since then. That spares a handoff one request.
   if (job.type->is_pod() && job.rv != 0 && claim.claim.metadata.rv > job.rv) return true;
   auto& state = jobs_[job.key()];

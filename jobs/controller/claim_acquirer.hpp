@@ -20,18 +20,18 @@ class ClaimAcquirer {
 
   /// Puts the Job into its queue, and returns what next_step() needs to know. The Job is due again when it has waited
   /// for long enough to give a claim back.
-  Situation update(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
+  Situation update(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Now now);
   /// Lets the Jobs behind this one ask, until its next update().
   void stand_aside(const std::string& key);
   /// Call this when the Job asks for nothing any more.
   void leave_queue(const std::string& key, const KnownJob& known);
 
   /// Takes one of the steps make, ask, confirm, defer, overtake, yield and reorder.
-  void take_step(const Step& step, const Job& job, const Terms& terms, kube::Now now);
+  void take_step(const Step& step, const Workload& job, const WaitOptions& options, kube::Now now);
 
   /// Returns whether the claim still existed when this state of the Job was known. Otherwise asks the API server. The
   /// view of the claims may be old, and show a claim that another replica has deleted.
-  bool verify(const Job& job, const KeptClaim& claim);
+  bool verify(const Workload& job, const KeptClaim& claim);
   /// Renews the claim that needs it first. Otherwise the Job is due again when one does.
   void renew(const KnownJob& known, kube::Now now);
   /// Reports the outcome on the claim, or deletes the claim if `outcome` is null. No Pod may still use it.
@@ -51,10 +51,10 @@ class ClaimAcquirer {
     bool may_announce = true;
   };
 
-  void write_primitive(const Job& job, const Need& need, kube::Now now);
-  void create(const Job& job, const Step& step, const Terms& terms, kube::Now now);
-  [[nodiscard]] bool counts_a_former_job(const Job& job, const Need& need) const;
-  void join_queues(const std::string& key, const KnownJob& known, const Needs& needs, kube::Duration for_turn,
+  void write_primitive(const Workload& job, const Requirement& need, kube::Now now);
+  void create(const Workload& job, const Step& step, const WaitOptions& options, kube::Now now);
+  [[nodiscard]] bool counts_a_former_job(const Workload& job, const Requirement& need) const;
+  void join_queues(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Duration for_turn,
                    Situation& situation);
   void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
   void send(const KeptClaim& claim, Verb verb, kube::Request request);

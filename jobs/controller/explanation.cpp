@@ -18,7 +18,7 @@ namespace {
 using core::Mode;
 using core::PlanEvent;
 
-bool was_started_with_any(const Job& job, const std::vector<KeptClaim>& claims) {
+bool was_started_with_any(const Workload& job, const std::vector<KeptClaim>& claims) {
   return std::ranges::any_of(claims, [&job](const KeptClaim& claim) { return was_started_with(job, claim); });
 }
 
@@ -26,11 +26,11 @@ std::string words_for(const KeptClaim& claim) {
   return primitive_of(claim) + ": " + (claim.message.empty() ? claim.claim.status.reason : claim.message);
 }
 
-PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs) {
+PlanEvent on_running(const Workload& job, const std::vector<KeptClaim>& claims, const Requirements& needs) {
   const auto& type = *job.type;
   const auto cure = fmt::format("Create such {}s with {}: {}", type.kind, type.hold.path, to_string(type.hold.value));
   if (!was_started_with_any(job, claims)) {
-    const auto held = std::ranges::find_if(needs.all, &Need::is_held);
+    const auto held = std::ranges::find_if(needs.all, &Requirement::is_held);
     if (!claims.empty() || needs.all.empty()) return {};
     if (held == needs.all.end()) {
       if (job.has_annotation(started_annotation)) return {};
@@ -42,19 +42,19 @@ PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const
         fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held),
                     has_waited ? "The claim that it was started with is gone, so it counts against no limit" : cure)};
   }
-  if (job.is_queued() && job.has_annotation(stop_annotation)) {
+  if (job.is_managed_by_kueue() && job.has_annotation(stop_annotation)) {
     return {true, "AnnotationIgnored",
             fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
                         stop_annotation, type.kind)};
   }
   const auto holds = std::ranges::find_if(claims, &KeptClaim::holds);
-  if (job.is_held && !job.is_queued() && holds != claims.end()) {
+  if (job.is_held && !job.is_managed_by_kueue() && holds != claims.end()) {
     return {false, "Paused",
             fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",
                         type.kind, primitive_of(*holds), stop_annotation)};
   }
   for (const auto& claim : claims) {
-    if (std::ranges::any_of(needs.all, [&claim](const Need& need) { return is_for(claim, need); })) continue;
+    if (std::ranges::any_of(needs.all, [&claim](const Requirement& need) { return is_for(claim, need); })) continue;
     return {true, "RequestChanged",
             fmt::format("the {} keeps {} until it ends. Its new labels and annotations apply only if it is suspended "
                         "and started again",
@@ -63,14 +63,14 @@ PlanEvent on_running(const Job& job, const std::vector<KeptClaim>& claims, const
   return {};
 }
 
-Explanation on_silence(const Need& need) {
+Explanation on_silence(const Requirement& need) {
   return {{},
           {true, "NoOperator",
            fmt::format("no operator has answered for {}: check that the operator is running", to_string(need))}};
 }
 
 /// Says that the Job sees no such primitive. In another namespace it may exist.
-Explanation on_absent(const Job& job, const Need& need) {
+Explanation on_absent(const Workload& job, const Requirement& need) {
   if (need.is_own()) return {};  // it is being made
   const std::string fact = "there is no " + to_string(need);
   if (need.ns.empty()) return {{false, waiting_reason, fact}, {true, not_found_reason, fact}};
@@ -78,7 +78,7 @@ Explanation on_absent(const Job& job, const Need& need) {
 }
 
 /// Says what the operator has answered on a claim that has not passed.
-Explanation on_claim(const Need& need, const KeptClaim& kept) {
+Explanation on_claim(const Requirement& need, const KeptClaim& kept) {
   const auto& claim = kept.claim;
   if (!claim.status.acknowledged) return on_silence(need);
   if (claim.status.reason.empty()) return {};
@@ -91,20 +91,20 @@ Explanation on_claim(const Need& need, const KeptClaim& kept) {
   return {waits};
 }
 
-PlanEvent on_closed(const Need& need) {
+PlanEvent on_closed(const Requirement& need) {
   if (need.is_own())
     return {false, waiting_reason, fmt::format("it waits for {}, by {}", joined(need.items), to_string(need))};
   const std::string round = need.round > 0 ? "round " + std::to_string(need.round) + " of " : "";
   return {false, waiting_reason, round + to_string(need) + " is not " + need.kind->wait.open_phase};
 }
 
-PlanEvent on_condition(const Need& need, const WatchedPrimitive::Condition& condition) {
+PlanEvent on_condition(const Requirement& need, const WatchedPrimitive::Condition& condition) {
   if (condition.reason.empty()) return {};
   return {true, condition.reason, to_string(need) + ": " + condition.message};
 }
 
 /// Says why the Job cannot pass a primitive that grants nothing.
-Explanation on_watched(const Job& job, const Need& need, const KeptClaim* claim) {
+Explanation on_watched(const Workload& job, const Requirement& need, const KeptClaim* claim) {
   if (claim != nullptr && is_terminal(claim->claim.status.phase)) return on_claim(need, *claim);
   // The operator records the primitive on a claim that counts. Before that, nobody may learn whether it exists.
   if (is_answered_on_claim(need))
@@ -124,12 +124,13 @@ bool is_worth_telling(const KeptClaim& kept) {
          (!claim.stands_by() || claim.status.reason == core::order_unknown);
 }
 
-Explanation about_need(const Need* need, Explanation explanation) {
+Explanation about_need(const Requirement* need, Explanation explanation) {
   explanation.need = need;
   return explanation;
 }
 
-Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs, bool is_first) {
+Explanation on_waiting(const Workload& job, const std::vector<KeptClaim>& claims, const Requirements& needs,
+                       bool is_first) {
   std::vector<std::string> grants;
   for (const auto& need : needs.all) {
     const auto* claim = claim_for(need, claims);
@@ -148,7 +149,7 @@ Explanation on_waiting(const Job& job, const std::vector<KeptClaim>& claims, con
 
 }  // namespace
 
-Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs,
+Explanation explain(const Workload& job, const std::vector<KeptClaim>& claims, const Requirements& needs,
                     const Situation& situation) {
   if (job.is_over() || job.is_cancelled || job.must_be_held_again()) return {};
   if (const auto* done = done_claim(claims, needs); done != nullptr && job.suspended) {
@@ -158,7 +159,7 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   if (const auto failure = failure_of(job, claims, needs, situation.now))
     return about_need(failure->need, {failure->why});
   if (!job.suspended && job.type->is_pod()) {
-    const auto event = event_of_running_pod(job, claims, needs.terms, situation.now);
+    const auto event = event_of_running_pod(job, claims, needs.options, situation.now);
     return {event.reason.empty() ? needs.event : event, lost_claim_event(job, claims)};
   }
   if (!needs.event.reason.empty()) return {job.suspended || needs.event.warning ? needs.event : PlanEvent{}};
@@ -166,13 +167,13 @@ Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const 
   return was_started_with_any(job, claims) ? Explanation{} : on_waiting(job, claims, needs, situation.is_first);
 }
 
-PlanEvent deadlock_event(const Job& job, const std::vector<std::string>& cycle) {
+PlanEvent deadlock_event(const Workload& job, const std::vector<std::string>& cycle) {
   return {true, "Deadlock",
           fmt::format("the {} waits for itself: {} > {}. Remove one of these dependencies", job.type->noun(),
                       joined(cycle, " > "), cycle.front())};
 }
 
-std::vector<PlanEvent> warnings_about(const Job& job, const Needs& needs) {
+std::vector<PlanEvent> warnings_about(const Workload& job, const Requirements& needs) {
   std::vector<PlanEvent> warnings;
   if (!needs.idle.empty()) {
     warnings.push_back({true, "AnnotationIgnored",

@@ -18,18 +18,18 @@ struct Explanation {
   core::PlanEvent event = {};
   core::PlanEvent late_warning = {};  // takes the place of `event` after a while
   std::string progress = {};          // ends the message of the Event. It changes while the reason stays
-  const Need* need = nullptr;         // that a waiting Job lacks; points into its Needs
+  const Requirement* need = nullptr;  // that a waiting Job lacks; points into its Needs
 };
 
 /// The same state always gives the same text, so each text is published once.
-[[nodiscard]] Explanation explain(const Job& job, const std::vector<KeptClaim>& claims, const Needs& needs,
+[[nodiscard]] Explanation explain(const Workload& job, const std::vector<KeptClaim>& claims, const Requirements& needs,
                                   const Situation& situation = {});
 
 /// Returns the Warning for a Job that waits for itself, through the Jobs of `cycle`.
-[[nodiscard]] core::PlanEvent deadlock_event(const Job& job, const std::vector<std::string>& cycle);
+[[nodiscard]] core::PlanEvent deadlock_event(const Workload& job, const std::vector<std::string>& cycle);
 
 /// Returns a Warning for each primitive whose verdict may be that of a former run.
-[[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Job& job, const Needs& needs);
+[[nodiscard]] std::vector<core::PlanEvent> warnings_about(const Workload& job, const Requirements& needs);
 
 /// Returns the Event about the start of a Job with these claims.
 [[nodiscard]] core::PlanEvent start_event(const std::vector<KeptClaim>& claims);

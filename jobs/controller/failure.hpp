@@ -16,14 +16,14 @@ inline constexpr const char* dependency_failed = "DependencyFailed";
 /// Why a suspended Job waits in vain, or why a running one is to be cancelled.
 struct Failure {
   core::PlanEvent why;
-  bool ends_job = false;       // otherwise the Job goes on waiting
-  const Need* need = nullptr;  // whose primitive has failed
+  bool ends_job = false;              // otherwise the Job goes on waiting
+  const Requirement* need = nullptr;  // whose primitive has failed
 };
 
-[[nodiscard]] std::optional<Failure> failure_of(const Job& job, const std::vector<KeptClaim>& claims,
-                                                const Needs& needs, kube::WallTime now);
+[[nodiscard]] std::optional<Failure> failure_of(const Workload& job, const std::vector<KeptClaim>& claims,
+                                                const Requirements& needs, kube::WallTime now);
 
 /// Returns when the Job has waited for as long as it wants to.
-[[nodiscard]] std::optional<kube::WallTime> deadline_of(const Job& job, const Needs& needs);
+[[nodiscard]] std::optional<kube::WallTime> deadline_of(const Workload& job, const Requirements& needs);
 
 }  // namespace konductor::jobs

@@ -33,7 +33,7 @@ void look_up_crd(JobView& view, Outbox& outbox, const std::string& key, const Wo
 
 }  // namespace
 
-Call job_write_call(JobView& view, const Job& job, std::function<void(kube::Now)> then) {
+Call job_write_call(JobView& view, const Workload& job, std::function<void(kube::Now)> then) {
   auto take = [&view, key = job.key(), &type = *job.type, list = view.list_number(*job.type), then = std::move(then)](
                   const Result<json>& answer, kube::Now now) -> Result<Answered> {
     if (!answer) return lose_job_if_gone(view, key, answer.error());
@@ -50,7 +50,7 @@ void look_up_job(JobView& view, Outbox& outbox, const KeptClaim& claim) {
   auto take = [&view, &outbox, key, &type, list = view.list_number(type)](const Result<json>& answer,
                                                                           kube::Now) -> Result<Answered> {
     if (answer) {
-      const auto job = parse_job(*answer, type);
+      const auto job = parse_workload(*answer, type);
       if (job && job->key() != key) {
         view.lose_job(key);  // another Job has its name
       } else {

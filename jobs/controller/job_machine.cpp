@@ -37,21 +37,21 @@ bool is_idle(const KnownJob* known) {
 
 }  // namespace
 
-JobMachine::JobMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings,
-                       std::span<const WorkloadType> types)
+WorkloadMachine::WorkloadMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings,
+                                 std::span<const WorkloadType> types)
     : settings_(settings), view_(std::move(kinds), types) {}
 
-void JobMachine::lead(bool leading) {
+void WorkloadMachine::lead(bool leading) {
   if (leading && !leading_)
     for (const auto& [key, known] : view_.jobs()) due_.add(key);
   leading_ = leading;
 }
 
-std::optional<kube::MonoTime> JobMachine::wake_at() const {
+std::optional<kube::MonoTime> WorkloadMachine::wake_at() const {
   return leading_ && view_.knows_jobs() ? due_.next_time() : std::nullopt;
 }
 
-std::vector<Outgoing> JobMachine::work(Now now, std::size_t max_jobs) {
+std::vector<Outgoing> WorkloadMachine::work(Now now, std::size_t max_jobs) {
   if (!leading_) forget_idle();
   for (std::size_t jobs = 0; leading_ && view_.knows_jobs() && jobs < max_jobs; ++jobs) {
     const auto key = due_.take(now.mono);
@@ -61,7 +61,7 @@ std::vector<Outgoing> JobMachine::work(Now now, std::size_t max_jobs) {
   return outbox_.take_requests();
 }
 
-std::vector<BlockedJobs> JobMachine::blocked_jobs() const {
+std::vector<BlockedJobs> WorkloadMachine::blocked_jobs() const {
   if (!leading_) return {};
   std::vector<WaitingJob> waiting;
   for (const auto& [key, known] : view_.jobs()) {
@@ -75,17 +75,17 @@ std::vector<BlockedJobs> JobMachine::blocked_jobs() const {
   return by_root_cause(waiting);
 }
 
-void JobMachine::wake(const std::vector<std::string>& keys) {
+void WorkloadMachine::wake(const std::vector<std::string>& keys) {
   for (const auto& key : keys) due_.add(key);
 }
 
 /// A standby reconciles nothing, and must not keep each Job that has ended. lead() makes all others due again.
-void JobMachine::forget_idle() {
+void WorkloadMachine::forget_idle() {
   while (const auto key = due_.take(kube::MonoTime::max()))
     if (!outbox_.is_busy(*key) && is_idle(view_.find(*key))) forget(*key);
 }
 
-void JobMachine::reconcile(const std::string& key, Now now) {
+void WorkloadMachine::reconcile(const std::string& key, Now now) {
   if (outbox_.is_busy(key)) return;  // the answer wakes the Job again
   const auto* known = view_.find(key);
   if (is_idle(known)) return forget(key);
@@ -93,7 +93,7 @@ void JobMachine::reconcile(const std::string& key, Now now) {
   if (!may_ask) claims_.leave_queue(key, *known);
   if (backs_off(key, *known, now)) return;
   if (!known->job && !known->is_gone) return look_up_job(view_, outbox_, known->claims.front());
-  const auto needs = known->job ? view_.needs_of(*known->job) : Needs{};
+  const auto needs = known->job ? view_.requirements_of(*known->job) : Requirements{};
   const auto missing = may_ask ? view_.unlisted(*known->job, needs.all) : JobView::Unlisted{};
   if (missing.kind == nullptr) {
     take_step(key, *known, needs, now);
@@ -108,7 +108,7 @@ void JobMachine::reconcile(const std::string& key, Now now) {
 }
 
 /// Returns whether the Job has to wait after a failed step. Meanwhile its annotation says why the step was refused.
-bool JobMachine::backs_off(const std::string& key, const KnownJob& known, Now now) {
+bool WorkloadMachine::backs_off(const std::string& key, const KnownJob& known, Now now) {
   auto& retry = outbox_.retry(key, Call::Lane::step);
   const auto refusal = refusals_.find(key);
   const bool is_refused = refusal != refusals_.end();
@@ -124,8 +124,8 @@ bool JobMachine::backs_off(const std::string& key, const KnownJob& known, Now no
   return true;
 }
 
-void JobMachine::take_step(const std::string& key, const KnownJob& known, const Needs& needs, Now now) {
-  const Job* job = known.job ? &*known.job : nullptr;
+void WorkloadMachine::take_step(const std::string& key, const KnownJob& known, const Requirements& needs, Now now) {
+  const Workload* job = known.job ? &*known.job : nullptr;
   const auto situation = claims_.update(key, known, needs, now);
   if (starts_.has_withdrawn(key)) {
     claims_.stand_aside(key);
@@ -151,8 +151,8 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
     case Step::Kind::defer:
     case Step::Kind::overtake:
     case Step::Kind::yield:
-    case Step::Kind::reorder: return claims_.take_step(step, *job, needs.terms, now);
-    case Step::Kind::start: return workloads_.start(*job, known.claims, needs.terms, now);
+    case Step::Kind::reorder: return claims_.take_step(step, *job, needs.options, now);
+    case Step::Kind::start: return workloads_.start(*job, known.claims, needs.options, now);
     case Step::Kind::hold: return workloads_.hold(*job);
     case Step::Kind::spend:
     case Step::Kind::give_back: return workloads_.spend(*job, *step.claim, step.kind == Step::Kind::give_back);
@@ -168,8 +168,9 @@ void JobMachine::take_step(const std::string& key, const KnownJob& known, const 
 }
 
 /// Returns why the Job waits, or why it ends.
-core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, const Situation& situation, Now now) {
-  const Job& job = *known.job;
+core::PlanEvent WorkloadMachine::report(const KnownJob& known, const Requirements& needs, const Situation& situation,
+                                        Now now) {
+  const Workload& job = *known.job;
   if (const auto deadline = deadline_of(job, needs); deadline && now.server < *deadline)
     due_.add(job.key(), now.mono + (*deadline - now.server));
   for (const KeptClaim& kept : known.claims) {
@@ -192,7 +193,7 @@ core::PlanEvent JobMachine::report(const KnownJob& known, const Needs& needs, co
   return job.type->can_be_failed() ? explanation.event : *refusal;
 }
 
-void JobMachine::forget(const std::string& key) {
+void WorkloadMachine::forget(const std::string& key) {
   claims_.forget(key);
   termination_.forget(key);
   reporter_.forget(key);
@@ -202,7 +203,7 @@ void JobMachine::forget(const std::string& key) {
   view_.forget(key);
 }
 
-void JobMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
+void WorkloadMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
   wake(view_.on_claim(kind, event));
   if (event.kind != kube::ViewEvent::Kind::apply || view_.types().front().is_pod()) return;
   const auto& declared = view_.kinds()[kind];
@@ -219,7 +220,7 @@ void JobMachine::on_claim(std::size_t kind, const kube::ViewEvent& event) {
   }
 }
 
-void JobMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answer, Now now) {
+void WorkloadMachine::on_response(std::uint64_t id, const Result<kube::Response>& answer, Now now) {
   const auto call = outbox_.finish(id);
   if (!call) return;
   auto object = kube::parse_response(answer, call->doing);
@@ -237,7 +238,7 @@ void JobMachine::on_answer(std::uint64_t id, const Result<kube::Response>& answe
   due_.add(call->job);
 }
 
-void JobMachine::on_failure(const Call& call, const Error& error, Now now) {
+void WorkloadMachine::on_failure(const Call& call, const Error& error, Now now) {
   auto& retry = outbox_.retry(call.job, call.lane);
   // The object has changed, and the watch will show how. Normally nobody needs to hear of that.
   const bool is_old = error.code == Errc::conflict || error.code == Errc::already_exists;

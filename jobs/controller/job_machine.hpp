@@ -26,18 +26,18 @@ namespace konductor::jobs {
 ///
 /// next_step() decides, and one of the parts sends the request. The parts remember nothing that another process needs
 /// in order to continue.
-class JobMachine {
+class WorkloadMachine {
  public:
-  /// `types` must outlive the machine, and be pod_types() or begin with workload_types().
-  explicit JobMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings = {},
-                      std::span<const WorkloadType> types = workload_types());
+  /// `types` must outlive the machine, and be pod_types() or begin with default_types().
+  explicit WorkloadMachine(std::vector<core::KindDeclaration> kinds, const JobSettings& settings = {},
+                           std::span<const WorkloadType> types = default_types());
 
   // Events of the watches. `kind` is an index of view().kinds(), and `type` one of view().types().
-  void on_job(const kube::ViewEvent& event, std::size_t type = 0) { wake(view_.on_job(event, type)); }
+  void on_workload(const kube::ViewEvent& event, std::size_t type = 0) { wake(view_.on_workload(event, type)); }
   void on_claim(std::size_t kind, const kube::ViewEvent& event);
   void on_primitive(std::size_t kind, const kube::ViewEvent& event) { wake(view_.on_primitive(kind, event)); }
   void on_namespace(const kube::ViewEvent& event) { wake(view_.on_namespace(event)); }
-  void on_answer(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
+  void on_response(std::uint64_t id, const Result<kube::Response>& answer, kube::Now now);
 
   /// Sends requests only while this process leads. Two leaders are safe, but do the work twice.
   void lead(bool leading);
@@ -63,8 +63,8 @@ class JobMachine {
   void forget_idle();
   void reconcile(const std::string& key, kube::Now now);
   bool backs_off(const std::string& key, const KnownJob& known, kube::Now now);
-  void take_step(const std::string& key, const KnownJob& known, const Needs& needs, kube::Now now);
-  core::PlanEvent report(const KnownJob& known, const Needs& needs, const Situation& situation, kube::Now now);
+  void take_step(const std::string& key, const KnownJob& known, const Requirements& needs, kube::Now now);
+  core::PlanEvent report(const KnownJob& known, const Requirements& needs, const Situation& situation, kube::Now now);
   void on_failure(const Call& call, const Error& error, kube::Now now);
   void forget(const std::string& key);
 

@@ -24,7 +24,7 @@ using kube::ViewEvent;
 using nlohmann::json;
 using Keys = std::vector<std::string>;
 
-bool looks_at_primitive(const Need& need) {
+bool looks_at_primitive(const Requirement& need) {
   return !is_answered_on_claim(need) || (need.is_irrevocable && need.kind->mode == Mode::granted);
 }
 
@@ -62,7 +62,7 @@ JobView::JobView(std::vector<core::KindDeclaration> kinds, std::span<const Workl
       claim_marks_(kinds_.size()),
       primitive_marks_(kinds_.size()) {}
 
-std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t type) {
+std::vector<std::string> JobView::on_workload(const ViewEvent& event, std::size_t type) {
   const auto& workload = types_[type];
   auto& marks = job_marks_[type];
   if (event.kind == ViewEvent::Kind::failed) {
@@ -73,7 +73,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   }
   if (marks.take(event)) return lose_unlisted_jobs(workload, marks);
   if (event.kind != ViewEvent::Kind::apply && event.kind != ViewEvent::Kind::remove) return {};
-  auto job = parse_job(*event.object, workload);
+  auto job = parse_workload(*event.object, workload);
   if (!job) return {};
   const std::string key = job->key();
   const bool is_known = jobs_.contains(key);
@@ -87,7 +87,7 @@ std::vector<std::string> JobView::on_job(const ViewEvent& event, std::size_t typ
   }
   // The watch shows all Jobs. One that is over has a place in the order of work only if this program has started it.
   const bool needs_matter = !job->is_over() || job->has_annotation(started_annotation);
-  const auto needs = needs_matter ? jobs::needs_of(*job, kinds_) : Needs{};
+  const auto needs = needs_matter ? jobs::requirements_of(*job, kinds_) : Requirements{};
   Keys changed = work_order_.put(*job, needs.all, {marks.number(), event.is_added});
   // If claims are kept for a Job that is over, they lead to it.
   const bool may_hold = workload.is_pod() && job->has_annotation(opened_annotation);  // its needs went with its gates
@@ -167,7 +167,7 @@ std::vector<std::string> JobView::lose_unlisted_jobs(const WorkloadType& type, c
   return gone;
 }
 
-void JobView::see(Job job, std::uint64_t list) {
+void JobView::see(Workload job, std::uint64_t list) {
   auto& entry = *jobs_.try_emplace(job.key()).first;
   auto& known = entry.second;
   if (std::exchange(known.may_return, false)) known.is_gone = false;
@@ -185,8 +185,8 @@ void JobView::index(std::pair<const std::string, KnownJob>& entry, bool is_waiti
   auto& [key, known] = entry;
   if (!known.job) return;
   for (const std::size_t hash : std::exchange(known.primitives, {})) waits_.erase({hash, key});
-  const Needs needs = is_waiting ? jobs::needs_of(*known.job, kinds_) : Needs{};
-  const Need* own = nullptr;
+  const Requirements needs = is_waiting ? jobs::requirements_of(*known.job, kinds_) : Requirements{};
+  const Requirement* own = nullptr;
   for (const auto& need : needs.all) {
     if (!looks_at_primitive(need)) continue;
     waits_.emplace(known.primitives.emplace_back(hash_of(primitive_key(*known.job, need))), key);
@@ -196,7 +196,7 @@ void JobView::index(std::pair<const std::string, KnownJob>& entry, bool is_waiti
 }
 
 /// Asks the plugin and searches for a cycle only if the list of the Job's `own` primitive has changed.
-void JobView::index_awaited_jobs(const std::string& key, KnownJob& known, const Need* own) {
+void JobView::index_awaited_jobs(const std::string& key, KnownJob& known, const Requirement* own) {
   const kube::NamespacedName& name = known.job->name;
   const std::string list = own == nullptr ? "" : fingerprint(joined(own->items));
   if (key_of(name) == key) {
@@ -251,7 +251,7 @@ void JobView::see(KeptClaim claim) {
   });
 }
 
-PrimitiveKey JobView::primitive_key(const Job& job, const Need& need) const {
+PrimitiveKey JobView::primitive_key(const Workload& job, const Requirement& need) const {
   return {index_of(*need.kind), {need.ns.empty() ? job.name.ns : need.ns, need.primitive}};
 }
 
@@ -268,7 +268,7 @@ std::string JobView::key_of(const kube::NamespacedName& follower) const {
   return found == followers_.end() ? "" : found->second;
 }
 
-std::vector<std::string> JobView::cycle_of(const Job& job) const {
+std::vector<std::string> JobView::cycle_of(const Workload& job) const {
   if (key_of(job.name) != job.key() || of_namespace(closed_cycles_, job.name.ns).empty()) return {};
   return cycle_from(job.name, /*skips_open=*/true);
 }
@@ -287,7 +287,7 @@ std::uint64_t JobView::list_number(const WorkloadType& type) const {
 }
 
 void JobView::put_job(const json& object, const WorkloadType& type, std::uint64_t list_when_asked) {
-  auto job = parse_job(object, type);
+  auto job = parse_workload(object, type);
   if (!job) return;
   const auto* known = find(job->key());
   const bool is_first_sight = known == nullptr || !known->job;
@@ -341,10 +341,10 @@ const KnownJob* JobView::find(const std::string& key) const {
   return known == jobs_.end() ? nullptr : &known->second;
 }
 
-Needs JobView::needs_of(const Job& job) const {
-  auto needs = jobs::needs_of(job, kinds_);
+Requirements JobView::requirements_of(const Workload& job) const {
+  auto needs = jobs::requirements_of(job, kinds_);
   if (const auto* known = find(job.key())) drop_unexpected_identities(needs, known->claims, known->refusing);
-  core::put_identities_first(needs.all, [](const Need& need) {
+  core::put_identities_first(needs.all, [](const Requirement& need) {
     return std::pair(need.kind, need.fields.contains(need.kind->identity_field));
   });
   for (auto& need : needs.all) {
@@ -355,7 +355,7 @@ Needs JobView::needs_of(const Job& job) const {
     const auto& state = watched->second.state;
     // A primitive that does not allow the Job's namespace must look as if it did not exist.
     if (!need.ns.empty() && !state.allowed.includes(namespaces_.labels_of(job.name.ns))) continue;
-    if (need.is_held() && state.needs_renewals) return {{}, needs_renewal_event(need), needs.terms};
+    if (need.is_held() && state.needs_renewals) return {{}, needs_renewal_event(need), needs.options};
     need.watched = &watched->second;
     need.primitive_uid = state.uid;
     need.is_open = need.is_current() && (need.round > 0 ? state.served_round >= need.round : state.is_open);
@@ -391,7 +391,7 @@ const ListMarks* JobView::unlisted(std::size_t kind) const {
   return nullptr;
 }
 
-JobView::Unlisted JobView::unlisted(const Job& job, const std::vector<Need>& needs) const {
+JobView::Unlisted JobView::unlisted(const Workload& job, const std::vector<Requirement>& needs) const {
   for (const auto& need : needs) {
     if (const auto* marks = unlisted(index_of(*need.kind))) return {need.kind, marks->trouble()};
     if (!need.ns.empty() && !is_answered_on_claim(need) && namespaces_.labels_of(job.name.ns) == nullptr)

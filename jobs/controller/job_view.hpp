@@ -25,13 +25,13 @@ using PrimitiveKey = std::pair<std::size_t, kube::NamespacedName>;
 
 /// A Job that waits for something, or that this program keeps claims for.
 struct KnownJob {
-  std::optional<Job> job;
-  std::optional<Job> deleted;     // its last state, if it had finished or a watch has shown its deletion
-  std::uint64_t first_rv = 0;     // of the first state that was seen; orders Jobs that were created in one second
-  bool is_gone = false;           // it no longer exists. If this is false and `job` is absent, nobody has looked yet
-  bool may_return = false;        // it only counts as gone because its type is not served
-  std::uint64_t list = 0;         // number of the list or watch that showed the Job last
-  std::vector<KeptClaim> claims;  // in the order in which they are asked
+  std::optional<Workload> job;
+  std::optional<Workload> deleted;  // its last state, if it had finished or a watch has shown its deletion
+  std::uint64_t first_rv = 0;       // of the first state that was seen; orders Jobs that were created in one second
+  bool is_gone = false;             // it no longer exists. If this is false and `job` is absent, nobody has looked yet
+  bool may_return = false;          // it only counts as gone because its type is not served
+  std::uint64_t list = 0;           // number of the list or watch that showed the Job last
+  std::vector<KeptClaim> claims;    // in the order in which they are asked
   /// By the UID of a claim: its states up to this resourceVersion are past. A late answer or watch may still show them.
   std::map<std::string, std::uint64_t> lost;
   std::vector<std::size_t> primitives;    // hashes of the watched ones that it waits for
@@ -46,14 +46,14 @@ struct KnownJob {
 /// wait for a watch.
 class JobView {
  public:
-  /// `types` must outlive the view, and be pod_types() or begin with workload_types().
-  explicit JobView(std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types = workload_types());
+  /// `types` must outlive the view, and be pod_types() or begin with default_types().
+  explicit JobView(std::vector<core::KindDeclaration> kinds, std::span<const WorkloadType> types = default_types());
   JobView(const JobView&) = delete;
   JobView& operator=(const JobView&) = delete;
 
   // Each function returns the keys of the Jobs that it is about. `kind` is an index of kinds(), and `type` one of
   // types().
-  std::vector<std::string> on_job(const kube::ViewEvent& event, std::size_t type);
+  std::vector<std::string> on_workload(const kube::ViewEvent& event, std::size_t type);
   std::vector<std::string> on_claim(std::size_t kind, const kube::ViewEvent& event);
   std::vector<std::string> on_primitive(std::size_t kind, const kube::ViewEvent& event);
   std::vector<std::string> on_namespace(const kube::ViewEvent& event);
@@ -76,15 +76,15 @@ class JobView {
   /// Returns the number of the newest list of this type that has begun.
   [[nodiscard]] std::uint64_t list_number(const WorkloadType& type) const;
   /// Returns what the Job waits for, with the state of those primitives.
-  [[nodiscard]] Needs needs_of(const Job& job) const;
+  [[nodiscard]] Requirements requirements_of(const Workload& job) const;
   /// Returns the names of the Jobs through which this one waits for itself, beginning with its own. Usually empty.
-  [[nodiscard]] std::vector<std::string> cycle_of(const Job& job) const;
+  [[nodiscard]] std::vector<std::string> cycle_of(const Workload& job) const;
   /// Returns the key of a Job that waits for other Jobs, or an empty text.
   [[nodiscard]] std::string key_of(const kube::NamespacedName& follower) const;
   /// Returns how many Jobs wait for the same primitive and are served before this claim. Other workloads can be, too.
   /// It stops counting at `limit`.
   [[nodiscard]] std::size_t jobs_before(const KeptClaim& claim, std::size_t limit) const;
-  [[nodiscard]] PrimitiveKey primitive_key(const Job& job, const Need& need) const;
+  [[nodiscard]] PrimitiveKey primitive_key(const Workload& job, const Requirement& need) const;
   [[nodiscard]] const WorkOrder& work_order() const { return work_order_; }
   [[nodiscard]] const std::map<std::string, KnownJob>& jobs() const { return jobs_; }
   [[nodiscard]] const std::vector<core::KindDeclaration>& kinds() const { return kinds_; }
@@ -103,7 +103,7 @@ class JobView {
     const core::KindDeclaration* kind = nullptr;
     std::string trouble;  // empty: the list is under way
   };
-  [[nodiscard]] Unlisted unlisted(const Job& job, const std::vector<Need>& needs) const;
+  [[nodiscard]] Unlisted unlisted(const Workload& job, const std::vector<Requirement>& needs) const;
 
  private:
   /// Orders claims by their primitive, and then as they are served.
@@ -112,13 +112,13 @@ class JobView {
   };
 
   std::vector<std::string> lose_unlisted_jobs(const WorkloadType& type, const ListMarks& marks);
-  void see(Job job, std::uint64_t list);
+  void see(Workload job, std::uint64_t list);
   void see(KeptClaim claim);
   void lose_claim_up_to(const std::string& job, const std::string& claim_uid, std::uint64_t rv);
   template <class Change>
   void change_claims(KnownJob& known, const Change& change);
   void index(std::pair<const std::string, KnownJob>& entry, bool is_waiting);
-  void index_awaited_jobs(const std::string& key, KnownJob& known, const Need* own);
+  void index_awaited_jobs(const std::string& key, KnownJob& known, const Requirement* own);
   [[nodiscard]] std::vector<std::string> cycle_from(const kube::NamespacedName& job, bool skips_open) const;
   [[nodiscard]] std::vector<std::string> waiting_for(const PrimitiveKey& watched) const;
   [[nodiscard]] std::vector<std::string> waiting_jobs() const;

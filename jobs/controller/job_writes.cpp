@@ -20,26 +20,26 @@ void add_to_list(std::string& list, const std::string& item) {
   list += (list.empty() ? "" : ",") + item;
 }
 
-kube::Request patch_job(const Job& job, json patch, std::string_view subresource = {}) {
+kube::Request patch_job(const Workload& job, json patch, std::string_view subresource = {}) {
   patch["metadata"]["uid"] = job.uid;
   if (!job.resource_version.empty()) patch["metadata"]["resourceVersion"] = job.resource_version;
   return kube::merge_patch(job.type->resource, job.name, patch, subresource);
 }
 
-json setting_hold(const Job& job, const FieldValue& value) {
+json setting_hold(const Workload& job, const FieldValue& value) {
   json patch = json::object();
   kube::set_path(patch, job.type->hold.path, to_json(value));
   return patch;
 }
 
 /// Returns the patch that lets the Job run, or lets Kueue admit it.
-json letting_go(const Job& job) {
-  json patch = job.is_queued() ? json::object() : setting_hold(job, job.type->hold.start);
+json letting_go(const Workload& job) {
+  json patch = job.is_managed_by_kueue() ? json::object() : setting_hold(job, job.type->hold.start);
   json& annotations = patch["metadata"]["annotations"];
-  if (job.is_queued() || !job.type->hold.ends_pods) annotations[running_annotation] = job.uid;
+  if (job.is_managed_by_kueue() || !job.type->hold.ends_pods) annotations[running_annotation] = job.uid;
   if (job.type->pods.nested) patch["metadata"]["labels"][run_label] = job.uid;
   // Also if Kueue does not start this Job: its Pods may inherit the annotation, and Kueue would never admit them.
-  if (!job.holds_off_queue()) return patch;
+  if (!job.blocks_kueue_admission()) return patch;
   auto others = split_list(job.annotation(admission_annotation));
   std::erase(others, admission_name);
   annotations[admission_annotation] = others.empty() ? json() : json(joined(others, ","));
@@ -47,7 +47,7 @@ json letting_go(const Job& job) {
 }
 
 /// Gives a suspended Job these conditions, and keeps its other ones.
-kube::Request end_job(const Job& job, std::initializer_list<const char*> types, const core::PlanEvent& why,
+kube::Request end_job(const Workload& job, std::initializer_list<const char*> types, const core::PlanEvent& why,
                       const std::string& time, json status) {
   for (const char* type : types) {
     status["conditions"].push_back({{"type", type},
@@ -65,7 +65,7 @@ kube::Request end_job(const Job& job, std::initializer_list<const char*> types, 
 }
 
 /// Returns the annotations of a workload that starts with these claims.
-json start_marks(const Job& job, const std::vector<KeptClaim>& claims) {
+json start_marks(const Workload& job, const std::vector<KeptClaim>& claims) {
   std::string mark(job.annotation(started_annotation));
   const bool marks_held = job.type->is_pod() && !job.has_annotation(until_annotation);
   for (const auto& kept : claims) {
@@ -90,7 +90,7 @@ json grant_annotations(const std::vector<KeptClaim>& claims, std::string tokens 
   return annotations;
 }
 
-kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, kube::WallTime now) {
+kube::Request open_gates(const Workload& pod, const std::vector<KeptClaim>& claims, kube::WallTime now) {
   json patch;
   json& left = patch["spec"]["schedulingGates"];
   for (const std::string& gate : other_gates(pod)) left.push_back({{"name", gate}});
@@ -102,28 +102,28 @@ kube::Request open_gates(const Job& pod, const std::vector<KeptClaim>& claims, k
 
 }  // namespace
 
-kube::Request start_job(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms) {
+kube::Request start_job(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options) {
   json patch = letting_go(job);
   patch["metadata"]["annotations"].update(start_marks(job, claims));
   json for_pods = grant_annotations(claims);
   if (!job.type->is_batch_job() || for_pods.empty()) return patch_job(job, std::move(patch));
   // At an eviction Kueue puts back the template that it saw first.
-  if (job.was_started || job.is_queued()) for_pods.erase(token_annotation);
+  if (job.was_started || job.is_managed_by_kueue()) for_pods.erase(token_annotation);
   if (!for_pods.empty()) patch["spec"]["template"]["metadata"]["annotations"] = std::move(for_pods);
   // By default the Job controller replaces a Pod that is still terminating, and both would work under one claim.
-  if (!terms.keeps_replacement_policy) patch["spec"]["podReplacementPolicy"] = "Failed";
+  if (!options.keeps_replacement_policy) patch["spec"]["podReplacementPolicy"] = "Failed";
   return patch_job(job, std::move(patch));
 }
 
-kube::Request start_workload(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms,
+kube::Request start_workload(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options,
                              kube::WallTime now) {
-  return job.type->is_pod() ? open_gates(job, claims, now) : start_job(job, claims, terms);
+  return job.type->is_pod() ? open_gates(job, claims, now) : start_job(job, claims, options);
 }
 
-kube::Request dry_run_of_start(Job job, const Needs& needs, kube::WallTime now) {
+kube::Request dry_run_of_start(Workload job, const Requirements& needs, kube::WallTime now) {
   // The claims grant no value, because a policy may accept only real ones.
   std::vector<KeptClaim> claims;
-  for (const Need& need : needs.all) {
+  for (const Requirement& need : needs.all) {
     if (need.kind->mode == core::Mode::observed) continue;
     KeptClaim& kept = claims.emplace_back();
     kept.kind = need.kind;
@@ -132,18 +132,18 @@ kube::Request dry_run_of_start(Job job, const Needs& needs, kube::WallTime now) 
     if (need.kind->mode == core::Mode::granted) kept.claim.status.phase = core::Phase::granted;
   }
   job.resource_version.clear();
-  auto request = start_workload(job, claims, needs.terms, now);
+  auto request = start_workload(job, claims, needs.options, now);
   request.target += "?dryRun=All";
   return request;
 }
 
-kube::Request hold_job(const Job& job) {
-  json patch = job.is_queued() ? json::object() : setting_hold(job, job.type->hold.value);
+kube::Request hold_job(const Workload& job) {
+  json patch = job.is_managed_by_kueue() ? json::object() : setting_hold(job, job.type->hold.value);
   patch["metadata"]["annotations"][running_annotation] = nullptr;
   return patch_job(job, std::move(patch));
 }
 
-kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
+kube::Request spend_claim(const Workload& job, const KeptClaim& claim, bool counts) {
   std::string mark(job.annotation(started_annotation));
   add_to_list(mark, claim.claim.metadata.uid);
   if (claim.kind->reports_unused_grants && job.suspended) add_to_list(mark, unused_mark + claim.claim.metadata.uid);
@@ -152,7 +152,7 @@ kube::Request spend_claim(const Job& job, const KeptClaim& claim, bool counts) {
   return patch_job(job, {{"metadata", {{"annotations", std::move(annotations)}}}});
 }
 
-kube::Request fail_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {
+kube::Request fail_job(const Workload& job, const core::PlanEvent& why, kube::WallTime now) {
   if (!job.type->is_batch_job()) return patch_job(job, setting_hold(job, job.type->hold.cancel));
   const std::string time = kube::to_rfc3339(now);
   // Kubernetes' Job controller adds Failed by itself. A foreign manager may never look at a suspended Job.
@@ -161,12 +161,12 @@ kube::Request fail_job(const Job& job, const core::PlanEvent& why, kube::WallTim
   return end_job(job, {failing_condition}, why, time, json::object());
 }
 
-kube::Request complete_job(const Job& job, const core::PlanEvent& why, kube::WallTime now) {
+kube::Request complete_job(const Workload& job, const core::PlanEvent& why, kube::WallTime now) {
   const std::string time = kube::to_rfc3339(now);
   return end_job(job, {"SuccessCriteriaMet", "Complete"}, why, time, {{"completionTime", time}});
 }
 
-kube::Request annotate_waiting(const Job& job, const std::string& text) {
+kube::Request annotate_waiting(const Workload& job, const std::string& text) {
   return patch_job(job, {{"metadata", {{"annotations", {{waiting_annotation, text.empty() ? json() : json(text)}}}}}});
 }
 

@@ -7,7 +7,7 @@
 
 namespace konductor::jobs {
 
-/// The members of a JobMachine that its other members use. The machine owns them.
+/// The members of a WorkloadMachine that its other members use. The machine owns them.
 struct MachineParts {
   const JobSettings& settings;
   JobView& view;

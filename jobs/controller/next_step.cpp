@@ -9,24 +9,24 @@
 namespace konductor::jobs {
 namespace {
 
-bool has_start_mark(const Job& job, const std::string& mark) {
+bool has_start_mark(const Workload& job, const std::string& mark) {
   return fmt::format(",{},", job.annotation(started_annotation)).find("," + mark + ",") != std::string::npos;
 }
 
 /// The Job has given the claim back, or has ended while it waited.
-bool was_unused(const KeptClaim& claim, const Job& job) {
+bool was_unused(const KeptClaim& claim, const Workload& job) {
   return has_start_mark(job, unused_mark + claim.claim.metadata.uid) ||
          ((job.suspended || job.is_cancelled) && !was_started_with(job, claim));
 }
 
 /// `spec.suspend` does not show this, because a tool may apply the manifest of a finished Job again.
-bool was_ended_while_waiting(const Job& job) {
+bool was_ended_while_waiting(const Workload& job) {
   return job.end_reason == core::done_already || job.end_reason == dependency_failed ||
          job.end_reason == wait_timed_out || (job.end_reason == core::superseded && job.suspended);
 }
 
 /// Returns what to report on a claim that its Job needs no more, or null. `job` is null if nobody saw how it ended.
-const char* outcome_for(const KeptClaim& claim, const Job* job) {
+const char* outcome_for(const KeptClaim& claim, const Workload* job) {
   if (claim.kind->reports_unused_grants && claim.holds() && job != nullptr && was_unused(claim, *job))
     return core::grant_unused;
   if (!claim.kind->holders_report || !claim.holds()) return nullptr;
@@ -37,15 +37,16 @@ const char* outcome_for(const KeptClaim& claim, const Job* job) {
 
 }  // namespace
 
-bool was_started_with(const Job& job, const KeptClaim& claim) {
+bool was_started_with(const Workload& job, const KeptClaim& claim) {
   return has_start_mark(job, claim.claim.metadata.uid);
 }
 
-Step next_step(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs, const Situation& situation) {
+Step next_step(const Workload* job, const std::vector<KeptClaim>& claims, const Requirements& needs,
+               const Situation& situation) {
   const bool is_over = job == nullptr || job->is_over();
   if (job != nullptr && job->must_be_held_again()) return {Step::Kind::hold, nullptr, nullptr};
   if (!is_over && !job->suspended && job->type->is_pod())
-    return step_of_running_pod(*job, claims, needs.terms, situation.now);
+    return step_of_running_pod(*job, claims, needs.options, situation.now);
   if (!is_over && !job->suspended)
     return {failure_of(*job, claims, needs, situation.now) ? Step::Kind::fail : Step::Kind::rest};
   const bool may_run_again = job != nullptr && !job->deleting && job->type->can_restart;

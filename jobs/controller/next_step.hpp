@@ -11,10 +11,10 @@ namespace konductor::jobs {
 /// Neither is ever undone. A finished Job that can restart is not over for good, so it is suspended first. Each write
 /// has the resourceVersion of the object that it changes. Before `start`, `spend` and `give_back`, the caller must have
 /// read each claim once since it knows this state of the Job.
-[[nodiscard]] Step next_step(const Job* job, const std::vector<KeptClaim>& claims, const Needs& needs,
+[[nodiscard]] Step next_step(const Workload* job, const std::vector<KeptClaim>& claims, const Requirements& needs,
                              const Situation& situation = {});
 
 /// Returns whether the Job's started_annotation names this claim.
-[[nodiscard]] bool was_started_with(const Job& job, const KeptClaim& claim);
+[[nodiscard]] bool was_started_with(const Workload& job, const KeptClaim& claim);
 
 }  // namespace konductor::jobs

@@ -12,12 +12,12 @@
 namespace konductor::jobs {
 namespace {
 
-kube::WallTime waiting_since(const Job& job) {
+kube::WallTime waiting_since(const Workload& job) {
   return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
 }
 
 /// Each Job's own primitive has another name, which messages quote.
-std::string without_name_of(const Need* need, std::string message) {
+std::string without_name_of(const Requirement* need, std::string message) {
   if (need == nullptr) return message;
   const std::string name = to_string(*need);
   if (const auto at = message.find(name); at != std::string::npos) message.erase(at, name.size());
@@ -26,14 +26,14 @@ std::string without_name_of(const Need* need, std::string message) {
 
 }  // namespace
 
-std::optional<Obstacle> obstacle_of(const Job& job, const Explanation& explanation,
+std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& explanation,
                                     const std::vector<std::string>& cycle) {
   const std::string& ns = job.name.ns;
   if (!cycle.empty()) return Obstacle{Obstacle::deadlock, "Deadlock", job.type->kind, {ns, std::ranges::min(cycle)}};
   // The metrics show a missing object at once, so that an alert about the wait does not resolve when it is deleted.
   const bool is_missing = explanation.late_warning.reason == not_found_reason;
   const core::PlanEvent& event = is_missing ? explanation.late_warning : explanation.event;
-  const Need* need = explanation.need;
+  const Requirement* need = explanation.need;
   if (!event.warning) {
     if (need == nullptr || !need->is_own()) return std::nullopt;
     return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = fingerprint(joined(need->items))};
@@ -64,7 +64,7 @@ std::vector<BlockedJobs> by_root_cause(std::span<const WaitingJob> waiting) {
   for (const auto& [obstacle, jobs] : groups) {
     const WaitingJob* longest = std::ranges::min(
         jobs, {}, [](const WaitingJob* one) { return std::tuple(waiting_since(*one->job), one->job->name.name); });
-    const Job& first = *longest->job;
+    const Workload& first = *longest->job;
     BlockedJobs blocked{obstacle, jobs.size(), waiting_since(first),
                         obstacle.reason == start_refused ? longest->refusal : ""};
     if (obstacle.kind.empty()) {

@@ -33,11 +33,11 @@ struct Obstacle {
 };
 
 /// Absent if the Job just waits for its turn. `cycle` has the Jobs through which it waits for itself.
-[[nodiscard]] std::optional<Obstacle> obstacle_of(const Job& job, const Explanation& explanation,
+[[nodiscard]] std::optional<Obstacle> obstacle_of(const Workload& job, const Explanation& explanation,
                                                   const std::vector<std::string>& cycle = {});
 
 struct WaitingJob {
-  const Job* job = nullptr;
+  const Workload* job = nullptr;
   std::optional<Obstacle> obstacle = {};
   std::span<const std::string> awaited = {};  // names of the Jobs that its own primitive waits for
   std::string refusal = {};                   // of its start

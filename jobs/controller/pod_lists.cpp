@@ -43,7 +43,7 @@ Members with_page(Members members, const KeptClaim& claim, const nlohmann::json&
   const auto* items = kube::find_field(page, "items");
   if (items == nullptr || !items->is_array()) return {.may_create_pods = true, .others = {}};
   for (const auto& item : *items) {
-    const auto member = parse_job(item, *pods.through);
+    const auto member = parse_workload(item, *pods.through);
     if (!member) return {.may_create_pods = true, .others = {}};
     const auto uid = member->labels.find(pods.uid_label);
     if (uid != member->labels.end() && uid->second != claim.job_uid) {
@@ -86,7 +86,7 @@ bool shows_nested_ended(const KeptClaim& claim, std::size_t index, const nlohman
   if (type == nullptr) return !core::shows_running_pod(list);
   const auto* items = kube::find_field(list, "items");
   return items != nullptr && items->is_array() && std::ranges::all_of(*items, [type](const nlohmann::json& item) {
-           const auto one = parse_job(item, *type);
+           const auto one = parse_workload(item, *type);
            return one && (one->is_over() || one->suspended);
          });
 }

@@ -45,7 +45,7 @@ std::string annotation_text(const PlanEvent& reason) {
 
 }  // namespace
 
-PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now) {
+PlanEvent Reporter::report(const Workload& job, const Requirements& needs, Explanation explanation, kube::Now now) {
   const std::string key = job.key();
   if (job.suspended && !job.is_over())
     for (const auto& warning : warnings_about(job, needs)) publish(key, warning, now);
@@ -77,14 +77,14 @@ PlanEvent Reporter::report(const Job& job, const Needs& needs, Explanation expla
     return explanation.event;
   if (publish(key, explanation.event, now, explanation.progress) && explanation.event.reason == core::order_unknown) {
     // A Job that has its grant learns nothing from its own claim.
-    for (const Need& need : needs.all)
+    for (const Requirement& need : needs.all)
       for (const auto& other : use_.view.work_order().tied_with(job, need)) publish(other, explanation.event, now);
   }
   return explanation.event;
 }
 
 /// If the annotation is refused too, `kondctl why` needs an Event that names the Job's present resourceVersion.
-void Reporter::report_refusal(const Job& job, const PlanEvent& refusal, kube::Now now) {
+void Reporter::report_refusal(const Workload& job, const PlanEvent& refusal, kube::Now now) {
   PerJob& known = jobs_[job.key()];
   // The server's words name the Job. Without them the refused Jobs of a namespace have one cause.
   known.obstacle = obstacle_of(job, {{true, refusal.reason, {}}});
@@ -137,7 +137,7 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   const auto* known = use_.view.find(key);
   if (event.reason.empty() || known == nullptr || !known->job) return false;
   auto& published = jobs_[key].published;
-  const Job& job = *known->job;
+  const Workload& job = *known->job;
   if (published.contains(hash_of(event)) || !take_event_slot(job.name.ns, event.warning, now.mono)) return false;
   if (published.size() >= max_published) published.clear();
   published.insert(hash_of(event));
@@ -155,7 +155,7 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   return true;
 }
 
-bool Reporter::annotate(const Job& job, const PlanEvent& reason, kube::Now now) {
+bool Reporter::annotate(const Workload& job, const PlanEvent& reason, kube::Now now) {
   if (job.type->is_pod() && !job.suspended) return false;  // the admission policy would refuse it
   const std::string text = job.is_waiting() ? annotation_text(reason) : "";
   if (job.is_over() || job.is_cancelled || job.annotation(waiting_annotation) == text) return false;

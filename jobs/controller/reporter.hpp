@@ -27,13 +27,13 @@ class Reporter {
   explicit Reporter(const MachineParts& parts) : use_(parts) {}
 
   /// Publishes the Events about this state of the Job. Returns the reason why it waits.
-  core::PlanEvent report(const Job& job, const Needs& needs, Explanation explanation, kube::Now now);
+  core::PlanEvent report(const Workload& job, const Requirements& needs, Explanation explanation, kube::Now now);
   /// Takes the place of report() for a Job whose start is refused.
-  void report_refusal(const Job& job, const core::PlanEvent& refusal, kube::Now now);
+  void report_refusal(const Workload& job, const core::PlanEvent& refusal, kube::Now now);
   /// Publishes an Event, unless it was published before. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
   /// Writes the reason into the waiting_annotation, or removes that. Returns whether it has sent a request.
-  bool annotate(const Job& job, const core::PlanEvent& reason, kube::Now now);
+  bool annotate(const Workload& job, const core::PlanEvent& reason, kube::Now now);
 
   void log_warning(std::string text) { log_.push_back({.is_warning = true, .text = std::move(text)}); }
   std::vector<LogLine> take_log() { return std::exchange(log_, {}); }

@@ -10,19 +10,20 @@ namespace konductor::jobs {
 namespace {
 
 /// Returns when a Pod that is not ready gives this claim back, or nothing.
-std::optional<kube::WallTime> ready_deadline(const Job& pod, const KeptClaim& kept, const Terms& terms) {
-  if (!terms.ready_timeout || !kept.kind->limits_starts || !kept.holds() || pod.is_ready) return std::nullopt;
+std::optional<kube::WallTime> ready_deadline(const Workload& pod, const KeptClaim& kept, const WaitOptions& options) {
+  if (!options.ready_timeout || !kept.kind->limits_starts || !kept.holds() || pod.is_ready) return std::nullopt;
   const auto opened = kube::parse_rfc3339(pod.annotation(opened_annotation));
-  return (opened ? *opened : kube::WallTime{kube::Duration{kept.claim.status.granted_time}}) + *terms.ready_timeout;
+  return (opened ? *opened : kube::WallTime{kube::Duration{kept.claim.status.granted_time}}) + *options.ready_timeout;
 }
 
 }  // namespace
 
-Step step_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, const Terms& terms, kube::WallTime now) {
+Step step_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims, const WaitOptions& options,
+                         kube::WallTime now) {
   Step rest;
   for (const auto& kept : claims) {
-    const auto deadline = ready_deadline(pod, kept, terms);
-    const bool has_started = terms.holds_until_ready && kept.kind->limits_starts && pod.is_ready;
+    const auto deadline = ready_deadline(pod, kept, options);
+    const bool has_started = options.holds_until_ready && kept.kind->limits_starts && pod.is_ready;
     // If people have removed the gates, the Pod's other claims stay: it counts against those limits from its turn on.
     const bool comes_too_late = kept.kind->consumes() && kept.claim.status.phase == core::Phase::pending;
     if (has_started || comes_too_late || (deadline && now >= *deadline)) return {Step::Kind::remove, nullptr, &kept};
@@ -31,14 +32,14 @@ Step step_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, c
   return rest;
 }
 
-core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, const Terms& terms,
-                                     kube::WallTime now) {
+core::PlanEvent event_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
+                                     const WaitOptions& options, kube::WallTime now) {
   for (const auto& kept : claims) {
-    if (const auto deadline = ready_deadline(pod, kept, terms); deadline && now >= *deadline) {
+    if (const auto deadline = ready_deadline(pod, kept, options); deadline && now >= *deadline) {
       return {
           true, "ReadyTimedOut",
           fmt::format("the Pod is not ready after its ready-timeout of {}. It goes on, and no longer counts against {}",
-                      kube::to_string(terms.ready_timeout.value_or(kube::Duration{0})), primitive_of(kept))};
+                      kube::to_string(options.ready_timeout.value_or(kube::Duration{0})), primitive_of(kept))};
     }
     if (kept.claim.status.phase == core::Phase::revoking) {
       return {
@@ -58,7 +59,7 @@ core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim
           "harm"};
 }
 
-core::PlanEvent lost_claim_event(const Job& pod, const std::vector<KeptClaim>& claims) {
+core::PlanEvent lost_claim_event(const Workload& pod, const std::vector<KeptClaim>& claims) {
   const auto is_held = [&claims](const std::string& uid) {
     return std::ranges::any_of(
         claims, [&uid](const KeptClaim& kept) { return kept.holds() && kept.claim.metadata.uid == uid; });

@@ -9,14 +9,14 @@
 namespace konductor::jobs {
 
 /// Returns `remove` or `rest`.
-[[nodiscard]] Step step_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims, const Terms& terms,
-                                       kube::WallTime now);
+[[nodiscard]] Step step_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
+                                       const WaitOptions& options, kube::WallTime now);
 
 /// An Event without a reason says nothing.
-[[nodiscard]] core::PlanEvent event_of_running_pod(const Job& pod, const std::vector<KeptClaim>& claims,
-                                                   const Terms& terms, kube::WallTime now);
+[[nodiscard]] core::PlanEvent event_of_running_pod(const Workload& pod, const std::vector<KeptClaim>& claims,
+                                                   const WaitOptions& options, kube::WallTime now);
 
 /// Returns a Warning if the Pod has lost a claim. At the Pod's end that is normal for a moment.
-[[nodiscard]] core::PlanEvent lost_claim_event(const Job& pod, const std::vector<KeptClaim>& claims);
+[[nodiscard]] core::PlanEvent lost_claim_event(const Workload& pod, const std::vector<KeptClaim>& claims);
 
 }  // namespace konductor::jobs

@@ -22,8 +22,8 @@ bool is_outage(const Error& error) {
   return is_refused_write(error) ? error.cause.reason == ErrorReason::webhook_unreachable : is_retryable(error.code);
 }
 
-bool has_yet_to_ask(const std::vector<KeptClaim>& claims, const Needs& needs) {
-  return std::ranges::any_of(needs.all, [&claims](const Need& need) {
+bool has_yet_to_ask(const std::vector<KeptClaim>& claims, const Requirements& needs) {
+  return std::ranges::any_of(needs.all, [&claims](const Requirement& need) {
     const auto* kept = claim_for(need, claims);
     return need.kind->mode != core::Mode::observed && (kept == nullptr || kept->claim.stands_by());
   });
@@ -51,7 +51,7 @@ bool is_refused_write(const Error& error) {
          reason == ErrorReason::webhook_without_dry_run;
 }
 
-std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& known, const Needs& needs,
+std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& known, const Requirements& needs,
                                       const Step& step, kube::Now now) {
   if (!known.job || !known.job->suspended || known.job->is_over() || needs.all.empty()) {
     forget(key);
@@ -76,13 +76,14 @@ std::optional<Step> StartCheck::admit(const std::string& key, const KnownJob& kn
 }
 
 /// The Job joins the queues, but uses nothing up, arrives nowhere, and does not start.
-std::optional<Step> StartCheck::admit_in_outage(const KnownJob& known, const Needs& needs, Step step, kube::Now now) {
+std::optional<Step> StartCheck::admit_in_outage(const KnownJob& known, const Requirements& needs, Step step,
+                                                kube::Now now) {
   const std::string key = known.job->key();
   const PerJob& state = jobs_.at(key);
   if (step.kind == Step::Kind::ask || step.kind == Step::Kind::confirm) {
     const bool creates = step.kind == Step::Kind::ask;
     const core::KindDeclaration& kind = creates ? *step.need->kind : *step.claim->kind;
-    if (creates && kind.consumes() && std::ranges::none_of(needs.all, &Need::is_held))
+    if (creates && kind.consumes() && std::ranges::none_of(needs.all, &Requirement::is_held))
       step.intent = core::Intent::reserve;
     if (kind.mode == core::Mode::granted && (!kind.consumes() || step.intent != core::Intent::acquire))
       return known.claims.empty() && wait_for_older(*known.job, needs, now.mono) ? Step{} : step;
@@ -110,8 +111,8 @@ bool StartCheck::note_outage(PerJob& state, const Error& error, kube::MonoTime n
   return now < state.outage->end;
 }
 
-void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool has_all_grants, kube::Now now) {
-  const Job& job = *known.job;
+void StartCheck::send_dry_run(const KnownJob& known, const Requirements& needs, bool has_all_grants, kube::Now now) {
+  const Workload& job = *known.job;
   PerJob& state = jobs_[job.key()];
   state.request = use_.outbox.next_id();
   state.claims.clear();
@@ -119,12 +120,13 @@ void StartCheck::send_dry_run(const KnownJob& known, const Needs& needs, bool ha
   Refusals& refusals = state.refusals;
   if (refusals.retry.failures == 0 && !state.outage) {
     DryRun& run = in_flight_[state.request] = {now.mono + use_.settings.keep_order_for, {}};
-    for (const Need& need : needs.all)
+    for (const Requirement& need : needs.all)
       if (need.kind->mode != core::Mode::observed) run.primitives.insert(use_.view.primitive_key(job, need));
   }
   // A dry run that has passed between two refused starts proves nothing. Only a real start can.
   const bool is_blind = refusals.unforeseen > 1;
-  refusals.is_final = is_blind && std::ranges::any_of(needs.all, [](const Need& one) { return one.kind->consumes(); });
+  refusals.is_final =
+      is_blind && std::ranges::any_of(needs.all, [](const Requirement& one) { return one.kind->consumes(); });
   const bool may_pass = !is_blind || has_all_grants || (!refusals.is_final && now.mono >= refusals.ask_at);
 
   Call call = job_write_call(use_.view, job);
@@ -170,12 +172,12 @@ void StartCheck::note_refusal(PerJob& state, std::string words, kube::MonoTime n
 }
 
 /// Answers come in any order, but Jobs must ask in the order of their dry runs. Returns whether this Job has to wait.
-bool StartCheck::wait_for_older(const Job& job, const Needs& needs, kube::MonoTime now) {
+bool StartCheck::wait_for_older(const Workload& job, const Requirements& needs, kube::MonoTime now) {
   const std::string key = job.key();
   const std::uint64_t own = jobs_.at(key).request;
   for (auto& [request, run] : in_flight_) {
     if (request > own) break;
-    const auto is_shared = [&](const Need& need) {
+    const auto is_shared = [&](const Requirement& need) {
       return run.primitives.contains(use_.view.primitive_key(job, need));
     };
     if (run.until <= now || std::ranges::none_of(needs.all, is_shared)) continue;

@@ -21,7 +21,7 @@ class StartCheck {
 
   /// Returns `step` if the Job may take it, or else the step to take in its place. Returns nothing if it has sent a dry
   /// run.
-  std::optional<Step> admit(const std::string& key, const KnownJob& known, const Needs& needs, const Step& step,
+  std::optional<Step> admit(const std::string& key, const KnownJob& known, const Requirements& needs, const Step& step,
                             kube::Now now);
   /// Takes an error of the real start that is_refused_write().
   void on_refused_start(const std::string& key, const Error& error, kube::MonoTime now);
@@ -66,11 +66,11 @@ class StartCheck {
     std::set<std::string> behind = {};  // their keys
   };
 
-  std::optional<Step> admit_in_outage(const KnownJob& known, const Needs& needs, Step step, kube::Now now);
+  std::optional<Step> admit_in_outage(const KnownJob& known, const Requirements& needs, Step step, kube::Now now);
   bool note_outage(PerJob& state, const Error& error, kube::MonoTime now) const;
-  void send_dry_run(const KnownJob& known, const Needs& needs, bool has_all_grants, kube::Now now);
+  void send_dry_run(const KnownJob& known, const Requirements& needs, bool has_all_grants, kube::Now now);
   void note_refusal(PerJob& state, std::string words, kube::MonoTime now) const;
-  bool wait_for_older(const Job& job, const Needs& needs, kube::MonoTime now);
+  bool wait_for_older(const Workload& job, const Requirements& needs, kube::MonoTime now);
   void finish(std::uint64_t request);
 
   MachineParts use_;

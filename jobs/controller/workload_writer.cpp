@@ -9,7 +9,8 @@
 
 namespace konductor::jobs {
 
-void WorkloadWriter::start(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms, kube::Now now) {
+void WorkloadWriter::start(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options,
+                           kube::Now now) {
   for (const auto& claim : claims)
     if (!use_.claims.verify(job, claim)) return;
   use_.termination.on_start(job.key(), now.mono);
@@ -23,14 +24,14 @@ void WorkloadWriter::start(const Job& job, const std::vector<KeptClaim>& claims,
     use_.starts.on_refused_start(key, answer.error(), then.mono);
     return Answered::undecided;
   };
-  use_.outbox.send(std::move(call), start_workload(job, claims, terms, now.server));
+  use_.outbox.send(std::move(call), start_workload(job, claims, options, now.server));
 }
 
-void WorkloadWriter::hold(const Job& job) {
+void WorkloadWriter::hold(const Workload& job) {
   use_.outbox.send(job_write_call(use_.view, job), hold_job(job));
 }
 
-void WorkloadWriter::spend(const Job& job, const KeptClaim& claim, bool is_given_back) {
+void WorkloadWriter::spend(const Workload& job, const KeptClaim& claim, bool is_given_back) {
   if (!use_.claims.verify(job, claim)) return;
   const auto mark_unused = [this, key = job.key(), uid = claim.claim.metadata.uid](kube::Now) {
     use_.termination.on_unused(key, uid);
@@ -38,7 +39,7 @@ void WorkloadWriter::spend(const Job& job, const KeptClaim& claim, bool is_given
   use_.outbox.send(job_write_call(use_.view, job, mark_unused), spend_claim(job, claim, is_given_back));
 }
 
-void WorkloadWriter::end(const Job& job, const core::PlanEvent& reason, bool has_failed, kube::Now now) {
+void WorkloadWriter::end(const Workload& job, const core::PlanEvent& reason, bool has_failed, kube::Now now) {
   if (use_.reporter.annotate(job, reason, now)) return;
   Call call = job_write_call(use_.view, job);
   call.doing = "end " + job.type->singular + " " + to_string(job.name);

@@ -23,12 +23,12 @@ class WorkloadWriter {
   explicit WorkloadWriter(const Uses& uses) : use_(uses) {}
 
   /// Confirms each claim first.
-  void start(const Job& job, const std::vector<KeptClaim>& claims, const Terms& terms, kube::Now now);
-  void hold(const Job& job);
+  void start(const Workload& job, const std::vector<KeptClaim>& claims, const WaitOptions& options, kube::Now now);
+  void hold(const Workload& job);
   /// Marks the claim on the Job, so that no replica starts the Job with it. Confirms the claim first.
-  void spend(const Job& job, const KeptClaim& claim, bool is_given_back);
+  void spend(const Workload& job, const KeptClaim& claim, bool is_given_back);
   /// Writes the reason into the waiting_annotation first.
-  void end(const Job& job, const core::PlanEvent& reason, bool has_failed, kube::Now now);
+  void end(const Workload& job, const core::PlanEvent& reason, bool has_failed, kube::Now now);
 
  private:
   Uses use_;

@@ -51,8 +51,8 @@ kube::Request list_our_bindings() {
   return list_our_admission("validatingadmissionpolicybindings", false);
 }
 
-std::set<Right> rights_of(const json& role) {
-  std::set<Right> rights;
+std::set<Permission> permissions_of(const json& role) {
+  std::set<Permission> rights;
   if (!role.contains("rules")) return rights;
   for (const json& rule : role["rules"])
     for (const auto& group : texts_of_rule(rule, "apiGroups"))
@@ -63,7 +63,7 @@ std::set<Right> rights_of(const json& role) {
 }
 
 void Installation::add_role(const json& role) {
-  roles_[name_in_metadata(role)] = rights_of(role);
+  roles_[name_in_metadata(role)] = permissions_of(role);
 }
 
 void Installation::add_policy(const json& policy) {
@@ -75,11 +75,12 @@ void Installation::add_binding(const json& binding) {
   if (const auto level = core::level_shown_by(binding)) level_ = level;
 }
 
-std::vector<std::string> Installation::short_roles(std::span<const core::KindDeclaration> kinds) const {
+std::vector<std::string> Installation::incomplete_roles(std::span<const core::KindDeclaration> kinds) const {
   std::vector<std::string> names;
   for (const json& needed : {core::operator_role(kinds), core::user_role(kinds), jobs_role(kinds)}) {
     const auto role = roles_.find(name_in_metadata(needed));
-    if (role != roles_.end() && !std::ranges::includes(role->second, rights_of(needed))) names.push_back(role->first);
+    if (role != roles_.end() && !std::ranges::includes(role->second, permissions_of(needed)))
+      names.push_back(role->first);
   }
   return names;
 }
@@ -104,7 +105,7 @@ std::string Installation::apply_command(const core::KindDeclaration& kind) const
 
 std::string Installation::why_incomplete(std::span<const core::KindDeclaration> kinds) const {
   std::vector<std::string> lacks;
-  if (const auto roles = short_roles(kinds); !roles.empty())
+  if (const auto roles = incomplete_roles(kinds); !roles.empty())
     lacks.push_back(fmt::format("its rights in {}", fmt::join(roles, ", ")));
   if (level_ && !absent(core::plugin_guards(kinds, *level_)).empty()) {
     lacks.emplace_back("its guards");

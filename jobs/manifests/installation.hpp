@@ -24,8 +24,8 @@ inline constexpr std::array checked_roles = {core::operators_role, core::workloa
 [[nodiscard]] kube::Request list_our_policies();
 [[nodiscard]] kube::Request list_our_bindings();
 
-using Right = std::array<std::string, 4>;  // API group, resource, verb, and the object's name or ""
-[[nodiscard]] std::set<Right> rights_of(const nlohmann::json& role);
+using Permission = std::array<std::string, 4>;  // API group, resource, verb, and the object's name or ""
+[[nodiscard]] std::set<Permission> permissions_of(const nlohmann::json& role);
 
 /// The roles and admission policies of Konductor that a cluster has.
 class Installation {
@@ -42,7 +42,7 @@ class Installation {
   [[nodiscard]] std::string apply_command(const core::KindDeclaration& kind) const;
 
   /// Returns the names of the roles that lack a rule for one plugin.
-  [[nodiscard]] std::vector<std::string> short_roles(std::span<const core::KindDeclaration> kinds) const;
+  [[nodiscard]] std::vector<std::string> incomplete_roles(std::span<const core::KindDeclaration> kinds) const;
   /// Takes policies and their bindings, and returns the names of those that the cluster lacks. Hints are optional.
   [[nodiscard]] std::set<std::string> absent(const std::vector<nlohmann::json>& objects) const;
   /// Returns whether a policy and a binding have this name.
@@ -52,7 +52,7 @@ class Installation {
   [[nodiscard]] std::optional<core::GuardLevel> guard_level() const { return level_; }
 
  private:
-  std::map<std::string, std::set<Right>> roles_;
+  std::map<std::string, std::set<Permission>> roles_;
   std::set<std::string> policies_;
   std::set<std::string> bindings_;
   std::optional<core::GuardLevel> level_;  // none: the installation has chosen no guards

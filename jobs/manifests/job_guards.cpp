@@ -297,7 +297,7 @@ std::vector<json> job_suspension() {
        core::named("again", "object.spec.?suspend.orValue(false) && !oldObject.spec.?suspend.orValue(false)"),
        core::named("not-meant", "!(" + has_key("object.metadata.?annotations.orValue({})", stop_annotation) + ")"),
        core::named("not-of-kueue", "!(" + has_key(labels, queue_label) + ")")});
-  const auto& job = workload_types().front().resource;
+  const auto& job = default_types().front().resource;
   std::vector<json> documents = {
       mutating_policy(suspend_policy, core::resource_rule(job, json::array({"CREATE"})), asks(labels),
                       "Object{spec: Object.spec{suspend: true}}"),

@@ -27,7 +27,7 @@ std::string job_manifests(std::span<const core::KindDeclaration> given, JobManif
       core::append_objects(documents, core::of_plugin(own.front(), {jobs_role(own)}));
     core::append_objects(documents, {jobs_base_role(types), shared_jobs_role()});
   }
-  for (const auto& type : types.subspan(only_additions ? workload_types().size() : 0)) {
+  for (const auto& type : types.subspan(only_additions ? default_types().size() : 0)) {
     if (only_additions) documents.push_back(workload_role(type));
     core::append_objects(documents, job_guards(kinds, type));
   }

@@ -47,7 +47,7 @@ void append_blocked(std::string& out, const WorkloadType& type, const JobNumbers
 
 }  // namespace
 
-JobNumbers job_numbers(const JobMachine& machine, kube::WallTime now) {
+JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now) {
   JobNumbers numbers{.blocked = machine.blocked_jobs(), .now = now};
   for (const auto& [uid, known] : machine.view().jobs()) {
     if (std::ranges::any_of(known.claims, &KeptClaim::holds)) ++numbers.holding;

@@ -15,7 +15,7 @@ struct JobNumbers {
   kube::WallTime now = {};
 };
 
-[[nodiscard]] JobNumbers job_numbers(const JobMachine& machine, kube::WallTime now);
+[[nodiscard]] JobNumbers job_numbers(const WorkloadMachine& machine, kube::WallTime now);
 
 /// Writes the metrics of the program that serves this type, in Prometheus' text exposition format 0.0.4.
 [[nodiscard]] std::string render(const WorkloadType& type, const JobNumbers& numbers, bool leading, bool synced);

@@ -44,7 +44,7 @@ JobRunner::JobRunner(asio::any_io_executor executor, kube::KubeClient& client, k
       all_jobs.field_selector = core::running_pods;  // no selector finds those with a gate, or those that had one
       all_jobs.page = pods_in_a_page;
     }
-    add_watch(all_jobs, [this, type](const kube::ViewEvent& event) { machine_.on_job(event, type); });
+    add_watch(all_jobs, [this, type](const kube::ViewEvent& event) { machine_.on_workload(event, type); });
     watches_.back()->is_optional = !types[type].is_native();
     watches_.back()->type = &types[type];
   }
@@ -137,7 +137,7 @@ asio::awaitable<void> JobRunner::send(Outgoing outgoing) {
   const auto answer = co_await client_.send(outgoing.request, answer_deadline);
   spdlog::debug("{} {} -> {}", kube::to_string(outgoing.request.method), outgoing.request.target,
                 answer ? std::to_string(answer->status) : answer.error().detail);
-  machine_.on_answer(outgoing.id, answer, client_.exact_now());
+  machine_.on_response(outgoing.id, answer, client_.exact_now());
   schedule();
 }
 

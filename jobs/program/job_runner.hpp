@@ -18,8 +18,8 @@
 
 namespace konductor::jobs {
 
-/// Drives a JobMachine: feeds it events of its watches, sends its requests, and wakes it in time. It decides nothing.
-/// The client, the pacer, the types and the executor must outlive it. Keep it until the event loop has ended.
+/// Drives a WorkloadMachine: feeds it events of its watches, sends its requests, and wakes it in time. It decides
+/// nothing. The client, the pacer, the types and the executor must outlive it. Keep it until the event loop has ended.
 class JobRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests.
@@ -33,7 +33,7 @@ class JobRunner {
   void on_leadership_change() { schedule(); }
   void stop();
 
-  [[nodiscard]] const JobMachine& machine() const { return machine_; }
+  [[nodiscard]] const WorkloadMachine& machine() const { return machine_; }
   /// Returns why a view may be out of date. Empty if all is well.
   [[nodiscard]] std::string problem() const;
 
@@ -55,7 +55,7 @@ class JobRunner {
   boost::asio::any_io_executor executor_;
   kube::KubeClient& client_;
   kube::Pacer& pacer_;
-  JobMachine machine_;
+  WorkloadMachine machine_;
   std::function<bool()> may_lead_;
   std::vector<std::unique_ptr<Watch>> watches_;
   kube::BootTimer timer_;

@@ -13,7 +13,7 @@
 namespace konductor::jobs {
 namespace {
 
-/// Reads one byte more than a file may have, so that chosen_types() refuses a longer one.
+/// Reads one byte more than a file may have, so that enabled_types() refuses a longer one.
 Result<TypeFile> read_type_file(const std::string& path) {
   const auto unreadable = [&path] {
     const auto why = std::generic_category().message(errno);
@@ -39,7 +39,7 @@ Result<std::vector<WorkloadType>> read_workload_types(const std::vector<std::str
     if (!file) return file.error();
     files.push_back(std::move(*file));
   }
-  return chosen_types(built_in, files);
+  return enabled_types(built_in, files);
 }
 
 std::optional<kube::ViewEvent> with_advice(kube::ViewEvent event, const WorkloadType& type) {

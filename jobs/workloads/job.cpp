@@ -51,7 +51,7 @@ std::int64_t pods_at_once(const json& object, const WorkloadType::Count& count) 
 }
 
 /// Reads whether the Job waits, runs or has ended. Needs its labels and annotations.
-void read_state(const json& object, Job& job) {
+void read_state(const json& object, Workload& job) {
   const auto& type = *job.type;
   const auto& hold = type.hold;
   job.is_held = has_value(object, hold.path, hold.value);
@@ -66,7 +66,7 @@ void read_state(const json& object, Job& job) {
   if (unmet != type.required.end()) job.unmet = &*unmet;
 }
 
-void read_batch_job(const json& object, Job& job) {
+void read_batch_job(const json& object, Workload& job) {
   job.was_started = !kube::text_at(object, "status.startTime").empty();
   job.pods = std::clamp<std::int64_t>(kube::integer_at(object, "spec.completions").value_or(job.pods), 0, job.pods);
   job.wants_pods = job.pods != 0;
@@ -82,28 +82,28 @@ void read_batch_job(const json& object, Job& job) {
 
 }  // namespace
 
-bool Job::is_queued() const {
+bool Workload::is_managed_by_kueue() const {
   return type->started_by_kueue && labels.contains(queue_label);
 }
 
-bool Job::holds_off_queue() const {
+bool Workload::blocks_kueue_admission() const {
   return std::ranges::count(split_list(annotation(admission_annotation)), admission_name) > 0;
 }
 
-bool Job::is_child() const {
+bool Workload::is_child() const {
   return std::ranges::any_of(type->skip_if_label, [this](const std::string& key) { return labels.contains(key); });
 }
 
-bool Job::must_be_held_again() const {
+bool Workload::must_be_held_again() const {
   if (deleting) return false;
   // Kueue would resume a stopped Job at once.
-  if (is_running && is_held && has_annotation(stop_annotation) && !is_queued()) return true;
+  if (is_running && is_held && has_annotation(stop_annotation) && !is_managed_by_kueue()) return true;
   if (!finished || !type->can_restart) return false;
-  return is_running || (!is_held && !is_queued() && !is_child() && has_annotation(started_annotation));
+  return is_running || (!is_held && !is_managed_by_kueue() && !is_child() && has_annotation(started_annotation));
 }
 
-Texts annotations_of(const json& object) {
-  Texts texts;
+StringMap annotations_of(const json& object) {
+  StringMap texts;
   const json* all = kube::find_path(object, "metadata.annotations");
   if (all == nullptr || !all->is_object()) return texts;
   for (const auto& [key, value] : all->items())
@@ -111,10 +111,10 @@ Texts annotations_of(const json& object) {
   return texts;
 }
 
-Result<Job> parse_job(const json& object, const WorkloadType& type) {
+Result<Workload> parse_workload(const json& object, const WorkloadType& type) {
   auto meta = kube::parse_meta(object);
   if (!meta) return meta.error();
-  Job job;
+  Workload job;
   job.type = &type;
   job.name = meta->key();
   job.uid = meta->uid;

@@ -15,14 +15,14 @@
 
 namespace konductor::jobs {
 
-using Texts = std::map<std::string, std::string, std::less<>>;
+using StringMap = std::map<std::string, std::string, std::less<>>;
 
 /// The condition of a Job that is going to fail.
 inline constexpr const char* failing_condition = "FailureTarget";
 
 /// A Job, or an object of another type of workloads, reduced to what decides whether it may run.
-struct Job {
-  const WorkloadType* type = &workload_types().front();
+struct Workload {
+  const WorkloadType* type = &default_types().front();
   kube::NamespacedName name;
   std::string uid;
   std::string resource_version;
@@ -44,8 +44,8 @@ struct Job {
   bool wants_pods = true;       // neither parallelism nor completions is 0
   bool own_selector = false;    // its Pods lack the label with the UID of the Job
   const Sign* unmet = nullptr;  // the first of WorkloadType::required that it lacks
-  Texts labels;
-  Texts annotations;      // only those that trim() keeps
+  StringMap labels;
+  StringMap annotations;  // only those that trim() keeps
   std::string too_large;  // which limit of trim() it exceeds, for people; empty: none
   // Only a batch/v1 Job has these.
   std::string end_reason;        // of the condition that has ended it
@@ -62,13 +62,15 @@ struct Job {
   /// Returns whether no more Pods are created for this Job. Some may still run.
   [[nodiscard]] bool is_over() const { return finished || deleting; }
   /// Returns whether Kueue suspends and resumes the Job.
-  [[nodiscard]] bool is_queued() const;
+  [[nodiscard]] bool is_managed_by_kueue() const;
   /// Returns whether Kueue must wait for this program before it admits the Job.
-  [[nodiscard]] bool holds_off_queue() const;
+  [[nodiscard]] bool blocks_kueue_admission() const;
   /// Returns whether the Job is a part of another workload, which has the claims.
   [[nodiscard]] bool is_child() const;
   /// Returns whether the Job waits until this program starts it.
-  [[nodiscard]] bool is_waiting() const { return suspended && !is_over() && (!is_queued() || holds_off_queue()); }
+  [[nodiscard]] bool is_waiting() const {
+    return suspended && !is_over() && (!is_managed_by_kueue() || blocks_kueue_admission());
+  }
   /// Returns whether the Job's run is over, but people could let it go on without a start by this program.
   [[nodiscard]] bool must_be_held_again() const;
   [[nodiscard]] bool has_annotation(std::string_view key) const { return annotations.contains(key); }
@@ -80,9 +82,10 @@ struct Job {
 };
 
 /// The error is Errc::protocol_violation if the metadata cannot be read.
-[[nodiscard]] Result<Job> parse_job(const nlohmann::json& object, const WorkloadType& type = workload_types().front());
+[[nodiscard]] Result<Workload> parse_workload(const nlohmann::json& object,
+                                              const WorkloadType& type = default_types().front());
 
 /// Returns the annotations of an object that are strings.
-[[nodiscard]] Texts annotations_of(const nlohmann::json& object);
+[[nodiscard]] StringMap annotations_of(const nlohmann::json& object);
 
 }  // namespace konductor::jobs

@@ -50,7 +50,7 @@ inline constexpr const char* admission_name = "sync.konductor.io/jobs";
 /// As a number of units: as many as the Job runs Pods at once.
 inline constexpr const char* one_for_each_pod = "pods";
 
-inline constexpr std::array written_by_people = {for_annotation,        stop_annotation,       priority_annotation,
+inline constexpr std::array input_annotations = {for_annotation,        stop_annotation,       priority_annotation,
                                                  timeout_annotation,    on_failure_annotation, on_replace_annotation,
                                                  replacement_annotation};
 inline constexpr std::array written_by_program = {started_annotation,   running_annotation, waiting_annotation,
@@ -60,7 +60,7 @@ inline constexpr std::array written_by_program = {started_annotation,   running_
 constexpr bool is_reserved_key(std::string_view key) {
   return core::is_reserved_key(key.substr(std::string_view(prefix).size()));
 }
-static_assert(is_reserved_key(wait_label) && std::ranges::all_of(written_by_people, is_reserved_key) &&
+static_assert(is_reserved_key(wait_label) && std::ranges::all_of(input_annotations, is_reserved_key) &&
               std::ranges::all_of(written_by_program, is_reserved_key));
 
 }  // namespace konductor::jobs

@@ -13,7 +13,7 @@ namespace konductor::jobs {
 namespace {
 
 /// Reads the marks of kube-scheduler, its plugin Coscheduling, Kueue, LeaderWorkerSet, YuniKorn and Volcano.
-std::string pod_group_of(const nlohmann::json& object, const Job& pod) {
+std::string pod_group_of(const nlohmann::json& object, const Workload& pod) {
   for (const char* path : {"spec.schedulingGroup.podGroupName", "spec.workloadRef.podGroup"})
     if (const std::string& name = kube::text_at(object, path); !name.empty()) return name;
   for (const char* key : {"scheduling.x-k8s.io/pod-group", "kueue.x-k8s.io/pod-group-name"})
@@ -47,13 +47,13 @@ std::optional<GateName> parse_gate_name(std::string_view gate) {
   return GateName{gate.substr(0, at > 0 ? at - 1 : 0), gate.substr(at + std::string_view(prefix).size())};
 }
 
-std::vector<std::string> other_gates(const Job& pod) {
+std::vector<std::string> other_gates(const Workload& pod) {
   auto others = pod.scheduling_gates;
   std::erase_if(others, [](const std::string& gate) { return parse_gate_name(gate).has_value(); });
   return others;
 }
 
-std::vector<std::string> uids_to_hold(const Job& pod) {
+std::vector<std::string> uids_to_hold(const Workload& pod) {
   std::vector<std::string> uids;
   if (pod.has_annotation(until_annotation)) return uids;
   for (const std::string& mark : split_list(pod.annotation(started_annotation)))
@@ -61,14 +61,14 @@ std::vector<std::string> uids_to_hold(const Job& pod) {
   return uids;
 }
 
-void read_pod_state(const nlohmann::json& object, Job& pod) {
-  pod.is_of_job = pod.labels.contains(workload_types().front().pods.uid_label);
+void read_pod_state(const nlohmann::json& object, Workload& pod) {
+  pod.is_of_job = pod.labels.contains(default_types().front().pods.uid_label);
   if (const auto* gates = kube::find_path(object, "spec.schedulingGates"))
     for (const auto& gate : *gates) pod.scheduling_gates.push_back(kube::text_at(gate, "name"));
   pod.suspended = pod.is_held =
       std::ranges::any_of(pod.scheduling_gates, [](const auto& gate) { return parse_gate_name(gate).has_value(); });
   if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
-  for (Texts* texts : {&pod.labels, &pod.annotations})
+  for (StringMap* texts : {&pod.labels, &pod.annotations})
     std::erase_if(*texts, [](const auto& one) { return !one.first.starts_with(prefix); });
   // The API server binds no Pod that is being deleted. A Pod on a node works until it has ended.
   pod.deleting = pod.deleting && kube::text_at(object, "spec.nodeName").empty();

@@ -39,12 +39,12 @@ struct GateName {
 [[nodiscard]] std::optional<GateName> parse_gate_name(std::string_view gate);
 
 /// Returns the Pod's scheduling gates of other controllers.
-[[nodiscard]] std::vector<std::string> other_gates(const Job& pod);
+[[nodiscard]] std::vector<std::string> other_gates(const Workload& pod);
 
 /// Returns the UIDs of the claims that the Pod was started with, and holds until it has ended.
-[[nodiscard]] std::vector<std::string> uids_to_hold(const Job& pod);
+[[nodiscard]] std::vector<std::string> uids_to_hold(const Workload& pod);
 
-/// The part of parse_job() for Pods. It keeps only Konductor's labels and annotations.
-void read_pod_state(const nlohmann::json& object, Job& pod);
+/// The part of parse_workload() for Pods. It keeps only Konductor's labels and annotations.
+void read_pod_state(const nlohmann::json& object, Workload& pod);
 
 }  // namespace konductor::jobs

@@ -33,15 +33,15 @@ bool is_uncounted(const std::string& key) {
 bool is_state(const std::string& key) {
   constexpr std::array others = {until_annotation, ready_timeout_annotation, opened_annotation, admission_annotation};
   return is_uncounted(key) || std::ranges::count(others, key) > 0 ||
-         (key != for_annotation && std::ranges::count(written_by_people, key) > 0);
+         (key != for_annotation && std::ranges::count(input_annotations, key) > 0);
 }
 
-bool names_other_controller(const Job& job, const std::string& label) {
+bool names_other_controller(const Workload& job, const std::string& label) {
   return label == queue_label || std::ranges::count(job.type->skip_if_label, label) > 0;
 }
 
 /// Returns an empty string if the Job is within the limits.
-std::string why_too_large(const Job& job) {
+std::string why_too_large(const Workload& job) {
   std::size_t keys = 0;
   std::size_t bytes = 0;
   std::pair<std::size_t, std::string_view> largest;
@@ -77,7 +77,7 @@ void replace(std::string& text, std::string shorter) {
 
 /// A Pod does not start while it has a gate of another controller, except for the later_gates. So no patch is ever
 /// made from a shortened list.
-void trim_gates(Job& pod) {
+void trim_gates(Workload& pod) {
   std::vector<std::string> kept;
   std::size_t own = 0;
   std::size_t others = 0;
@@ -91,7 +91,7 @@ void trim_gates(Job& pod) {
 
 }  // namespace
 
-void trim(Job& job) {
+void trim(Workload& job) {
   job.too_large = why_too_large(job);
   const bool fits = job.too_large.empty();
   std::erase_if(job.annotations, [fits](const auto& one) { return fits ? !is_own(one.first) : !is_state(one.first); });
@@ -106,7 +106,7 @@ void trim(Job& job) {
   for (std::string* name : {&job.pod_group, &job.end_reason}) replace(*name, kube::cut_text(*name, max_name_bytes));
 }
 
-void drop_unread_labels(Job& job) {
+void drop_unread_labels(Workload& job) {
   std::erase_if(job.labels,
                 [&job](const auto& one) { return !is_own(one.first) && !names_other_controller(job, one.first); });
 }

@@ -14,12 +14,12 @@ namespace konductor::jobs {
 inline constexpr std::size_t max_own_bytes = std::size_t{32} << 10U;
 inline constexpr std::size_t max_own_keys = 128;
 
-/// Drops the annotations and scheduling gates that no decision reads. Beyond the limits it sets Job::too_large, and
-/// keeps only what is needed to end a run. This is the last step of parse_job().
-void trim(Job& job);
+/// Drops the annotations and scheduling gates that no decision reads. Beyond the limits it sets Workload::too_large,
+/// and keeps only what is needed to end a run. This is the last step of parse_workload().
+void trim(Workload& job);
 
-/// Drops the labels that no decision reads. parse_job() keeps them, for callers that apply selectors.
-void drop_unread_labels(Job& job);
+/// Drops the labels that no decision reads. parse_workload() keeps them, for callers that apply selectors.
+void drop_unread_labels(Workload& job);
 
 /// Returns a short string as it is, and a hash of a long one. Users can forge equal hashes, so compare only the
 /// fingerprints of one namespace.

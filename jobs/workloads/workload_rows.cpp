@@ -281,8 +281,8 @@ WorkloadType::Pods read_pods(const Place& place, std::span<const WorkloadType> e
     pods.labels[key] = place["labels"][key].text(a_label_value);
   }
   if (const auto name = place["through"].optional_text(any_text); !name.empty()) {
-    const auto* type = type_called(name, earlier);
-    if (type == nullptr) type = type_called(name, others);
+    const auto* type = find_workload_type(name, earlier);
+    if (type == nullptr) type = find_workload_type(name, others);
     if (type != nullptr) pods.through = std::make_shared<const WorkloadType>(*type);
     if (type == nullptr)
       place["through"].refuse(fmt::format("is {}: write the kind of a built-in or earlier row", kube::quoted(name)));
@@ -356,7 +356,7 @@ Result<std::vector<WorkloadType>> append_rows(std::vector<WorkloadType> earlier,
   return earlier;
 }
 
-const WorkloadType* type_called(const std::string& name, std::span<const WorkloadType> types) {
+const WorkloadType* find_workload_type(const std::string& name, std::span<const WorkloadType> types) {
   const std::string word = kube::in_lower_case(name);
   const auto found = std::ranges::find_if(types, [&word](const WorkloadType& type) {
     const auto& resource = type.resource;

@@ -15,6 +15,6 @@ namespace konductor::jobs {
                                                             std::span<const WorkloadType> others = {});
 
 /// Returns the type with this kind or plural, with or without its group, in any letter case. Null if there is none.
-[[nodiscard]] const WorkloadType* type_called(const std::string& name, std::span<const WorkloadType> types);
+[[nodiscard]] const WorkloadType* find_workload_type(const std::string& name, std::span<const WorkloadType> types);
 
 }  // namespace konductor::jobs

@@ -31,19 +31,19 @@ std::span<const WorkloadType> built_in_types() {
   return types;
 }
 
-std::span<const WorkloadType> workload_types() {
+std::span<const WorkloadType> default_types() {
   return built_in_types().first(rows_always_on);
 }
 
 bool is_always_on(const WorkloadType& type) {
-  return std::ranges::count(workload_types(), type.resource, &WorkloadType::resource) > 0;
+  return std::ranges::count(default_types(), type.resource, &WorkloadType::resource) > 0;
 }
 
-Result<std::vector<WorkloadType>> chosen_types(std::span<const std::string> names, std::span<const TypeFile> files) {
+Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> names, std::span<const TypeFile> files) {
   std::vector<const WorkloadType*> named;
   for (const auto& list : names) {
     for (const auto& name : split_list(list)) {
-      named.push_back(type_called(name, built_in_types()));
+      named.push_back(find_workload_type(name, built_in_types()));
       if (named.back() == nullptr) return no_such_type(name);
     }
   }

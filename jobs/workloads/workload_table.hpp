@@ -9,11 +9,11 @@
 
 namespace konductor::jobs {
 
-/// Returns the rows of workload_types.yaml.
+/// Returns the rows of default_types.yaml.
 [[nodiscard]] std::span<const WorkloadType> built_in_types();
 
 /// Returns the built-in types that are always on. The first one is the batch/v1 Job.
-[[nodiscard]] std::span<const WorkloadType> workload_types();
+[[nodiscard]] std::span<const WorkloadType> default_types();
 
 [[nodiscard]] bool is_always_on(const WorkloadType& type);
 
@@ -25,9 +25,9 @@ struct TypeFile {
 
 inline constexpr std::size_t largest_type_file = std::size_t{256} * 1024;  // bytes
 
-/// Returns workload_types(), then the built-in types that `names` turns on, then the rows of the files. Each of `names`
+/// Returns default_types(), then the built-in types that `names` turns on, then the rows of the files. Each of `names`
 /// is a list as people type it. The error names the file, the row and the cause.
-[[nodiscard]] Result<std::vector<WorkloadType>> chosen_types(std::span<const std::string> names,
-                                                             std::span<const TypeFile> files);
+[[nodiscard]] Result<std::vector<WorkloadType>> enabled_types(std::span<const std::string> names,
+                                                              std::span<const TypeFile> files);
 
 }  // namespace konductor::jobs

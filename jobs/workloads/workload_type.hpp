@@ -25,7 +25,7 @@ struct Sign {
 };
 
 /// A type of objects that create no Pods while one of their fields holds them. Comments call all of them Jobs, and
-/// say "suspended" for held. workload_types.yaml has the built-in types.
+/// say "suspended" for held. default_types.yaml has the built-in types.
 struct WorkloadType {
   /// Values of the hold's field that end the object, but still run its cleanup.
   struct GracefulCancel {

@@ -56,10 +56,10 @@ struct Evidence {
   kube::WallTime now{};                    // by the API server, before the Leases were read
   std::map<std::string, Reply> elections;  // each of controller_names
 
-  std::string ns;                        // whose permissions are checked
-  kube::NamespacedName account;          // without a name: the caller's permissions are checked
-  Reply subject = Error{};               // the service account, or else the namespace
-  std::map<jobs::Right, Reply> reviews;  // ends with the first error
+  std::string ns;                             // whose permissions are checked
+  kube::NamespacedName account;               // without a name: the caller's permissions are checked
+  Reply subject = Error{};                    // the service account, or else the namespace
+  std::map<jobs::Permission, Reply> reviews;  // ends with the first error
 
   std::string objects_ns;  // empty: all namespaces
   std::vector<ObjectLists> objects;

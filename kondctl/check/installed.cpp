@@ -141,7 +141,7 @@ CheckLines check_plugins(const Evidence& seen) {
 CheckLines check_roles(const Evidence& seen) {
   const jobs::Installation installation = installation_in(seen);
   CheckLines lines = lacks_of_plugins(seen, "roles", "its rules in the ClusterRole",
-                                      [&](const auto& kinds) { return installation.short_roles(kinds); });
+                                      [&](const auto& kinds) { return installation.incomplete_roles(kinds); });
   for (const auto& [name, role] : seen.roles) {
     if (role) continue;
     if (!is_not_found(role)) {

@@ -35,19 +35,20 @@ std::string permissions_in_words(const VerbsByResource& permissions) {
 
 }  // namespace
 
-std::set<jobs::Right> needed_permissions(const Evidence& seen, const Invocation& check) {
-  if (check.with.empty()) return jobs::rights_of(core::user_role(served_kinds(seen)));
+std::set<jobs::Permission> needed_permissions(const Evidence& seen, const Invocation& check) {
+  if (check.with.empty()) return jobs::permissions_of(core::user_role(served_kinds(seen)));
   const Invocation& tried = check.with.front();
   const bool is_near = tried.name_ns.empty() || tried.name_ns == seen.ns;  // kondctl reads no other primitive
-  std::set<jobs::Right> rights;
-  for (const auto& [group, resource, verb, name] : jobs::rights_of(core::user_role({tried.kind, 1}))) {
+  std::set<jobs::Permission> rights;
+  for (const auto& [group, resource, verb, name] : jobs::permissions_of(core::user_role({tried.kind, 1}))) {
     const bool is_primitive = resource == tried.kind->names.plural;
-    if (is_near || !is_primitive) rights.insert(jobs::Right{group, resource, verb, is_primitive ? tried.name : name});
+    if (is_near || !is_primitive)
+      rights.insert(jobs::Permission{group, resource, verb, is_primitive ? tried.name : name});
   }
   return rights;
 }
 
-kube::Request access_review(const Evidence& seen, const jobs::Right& right) {
+kube::Request access_review(const Evidence& seen, const jobs::Permission& right) {
   const auto& [group, resource, verb, name] = right;
   json review = {{"apiVersion", "authorization.k8s.io/v1"}, {"kind", "SelfSubjectAccessReview"}};
   review["spec"]["resourceAttributes"] = {

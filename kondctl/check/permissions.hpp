@@ -9,10 +9,10 @@
 namespace konductor::kondctl {
 
 /// Returns the permissions of konductor-user for the kinds of the cluster, or only those that the claim of --try needs.
-[[nodiscard]] std::set<jobs::Right> needed_permissions(const Evidence& seen, const Invocation& check);
+[[nodiscard]] std::set<jobs::Permission> needed_permissions(const Evidence& seen, const Invocation& check);
 
 /// Asks whether the service account, or else the caller, has a permission in the namespace.
-[[nodiscard]] kube::Request access_review(const Evidence& seen, const jobs::Right& right);
+[[nodiscard]] kube::Request access_review(const Evidence& seen, const jobs::Permission& right);
 
 [[nodiscard]] CheckLine check_permissions(const Evidence& seen);
 

@@ -82,7 +82,7 @@ void read_permissions(EvidenceReader& read, const Session& session, Evidence& se
   seen.subject = seen.account.name.empty()
                      ? read(kube::get({"", "v1", "namespaces"}, {"", seen.ns}), "get the namespace")
                      : read(kube::get({"", "v1", "serviceaccounts"}, seen.account), "get the service account");
-  for (const jobs::Right& right : needed_permissions(seen, session.invocation)) {
+  for (const jobs::Permission& right : needed_permissions(seen, session.invocation)) {
     const Reply review = read(access_review(seen, right), "review a permission");
     seen.reviews.emplace(right, review);
     if (!review) break;

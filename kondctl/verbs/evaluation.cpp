@@ -47,7 +47,7 @@ std::set<std::string> unknown_types_of(const Session& session, std::span<const c
        core::dependencies_in_spec(*session.invocation.kind, session.ns(), evaluated_spec(session).dump())) {
     const std::string word = kube::in_lower_case(one.type) + (one.group.empty() ? "" : "." + one.group);
     const bool is_known = kind_named(kinds, word) != nullptr || builtin_type(word) ||
-                          jobs::type_called(word, jobs::built_in_types()) != nullptr;
+                          jobs::find_workload_type(word, jobs::built_in_types()) != nullptr;
     if (!is_known && !word.empty()) words.insert(word);
   }
   return words;

@@ -24,7 +24,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
     if (!text) return Error{Errc::bad_config, "--workload-types: " + text.error().detail};
     files.push_back({path, std::move(*text)});
   }
-  return jobs::chosen_types(names, files);
+  return jobs::enabled_types(names, files);
 }
 
 Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {

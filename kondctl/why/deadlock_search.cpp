@@ -43,7 +43,7 @@ bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimWish& wish,
 }  // namespace
 
 DeadlockSearch::DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds)
-    : session_(session), catalogue_{kinds, jobs::workload_types()}, timer_(session.io.get_executor()) {}
+    : session_(session), catalogue_{kinds, jobs::default_types()}, timer_(session.io.get_executor()) {}
 
 void DeadlockSearch::add(Console& console, Awaited awaited) {
   waiters_[&console] = {std::move(awaited), first_pause, kube::mono_now() + first_pause};

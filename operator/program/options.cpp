@@ -224,7 +224,7 @@ void add_stage(CLI::App& app, Options& options) {
 
 void add_workloads(CLI::App& command, Options& options) {
   std::string names;
-  for (const auto& type : jobs::built_in_types().subspan(jobs::workload_types().size()))
+  for (const auto& type : jobs::built_in_types().subspan(jobs::default_types().size()))
     names += (names.empty() ? "" : ", ") + type.singular;
   command
       .add_option("--workloads", options.workloads,

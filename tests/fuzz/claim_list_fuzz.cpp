@@ -18,16 +18,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto with = kondctl::parse_with_flags({&text, 1}, {}, kinds);
   fuzz::expect(with ? !with->empty() : with.error().detail.starts_with("--with"), "a flag is read, or refused by name");
 
-  jobs::Job job;
+  jobs::Workload job;
   job.suspended = true;
   job.labels[jobs::wait_label] = "true";
   job.annotations[jobs::for_annotation] = text;
-  const auto needs = jobs::needs_of(job, kinds).all;
+  const auto needs = jobs::requirements_of(job, kinds).all;
   // Blanks and braces split the two in different ways.
   if (!with || needs.empty() || text.find_first_of("{ \t\r\n") != std::string::npos) return 0;
   const auto is_needed = [&needs](const kondctl::Invocation& one) {
     const auto units = kube::integer_at(kondctl::compose_change(one.fields), "spec.permits").value_or(1);
-    return std::ranges::any_of(needs, [&](const jobs::Need& need) {
+    return std::ranges::any_of(needs, [&](const jobs::Requirement& need) {
       return need.ns == one.name_ns && need.primitive == one.name && need.units == units &&
              (need.fields.empty() ? "" : need.fields.at("key")) == one.claim.identity;
     });

@@ -14,10 +14,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const auto& item : items) fuzz::expect(!item.empty(), "no item is empty");
   fuzz::expect(jobs::split_list(jobs::joined(items, "\n")) == items, "items stay the same, each on a line");
 
-  for (const char* key : jobs::written_by_people) {
-    jobs::Job job;
+  for (const char* key : jobs::input_annotations) {
+    jobs::Workload job;
     job.annotations[key] = text;
-    const std::string mistake = jobs::terms_of(job).mistake;
+    const std::string mistake = jobs::wait_options_of(job).error;
     fuzz::expect(mistake.empty() || mistake.find(key) != std::string::npos, "an error names the annotation");
   }
   if (const auto age = core::parse_work_age(text))
@@ -28,19 +28,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   kind.identity_field = "key";
   kind.claim_spec_schema = R"({"properties": {"key": {}}})";
   kind.claim_fields = {{"spec.key"}};
-  jobs::Job job;
+  jobs::Workload job;
   job.suspended = true;
   job.labels[jobs::wait_label] = "true";
   job.annotations[jobs::for_annotation] = "w/a," + text;
-  const auto needs = jobs::needs_of(job, {&kind, 1});
+  const auto needs = jobs::requirements_of(job, {&kind, 1});
   fuzz::expect(needs.all.empty() == needs.event.warning, "a list is read, or refused with a Warning");
 
-  jobs::Job pod;
+  jobs::Workload pod;
   pod.type = &jobs::pod_type();
   pod.suspended = true;
   for (const std::string& gate : {text, text + ".sync.konductor.io/a", "w.sync.konductor.io/" + text}) {
     pod.scheduling_gates = {gate};
-    const auto of_pod = jobs::needs_of(pod, {&kind, 1});
+    const auto of_pod = jobs::requirements_of(pod, {&kind, 1});
     fuzz::expect(of_pod.all.empty() != of_pod.event.reason.empty(), "a gate is read, or the Pod says why it waits");
   }
   return 0;

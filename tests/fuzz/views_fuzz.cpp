@@ -54,7 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::vector<std::string> lines = fuzz::split(fuzz::text_of(data, size));
   if (lines.empty()) return 0;
   const std::string& typed = lines.front();
-  const Catalogue catalogue{{&fuzz::semaphore_kind(), 1}, jobs::workload_types()};
+  const Catalogue catalogue{{&fuzz::semaphore_kind(), 1}, jobs::default_types()};
   const Inventory inventory = inventory_of(lines, catalogue);
   Graph graph = build_graph(inventory, Workers::all, now);
   const std::optional<Staleness> fresh;

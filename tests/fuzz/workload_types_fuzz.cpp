@@ -9,7 +9,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace konductor;
   const std::vector<jobs::TypeFile> files = {{"types.yaml", std::string(fuzz::text_of(data, size))}};
-  const auto types = jobs::chosen_types({}, files);
+  const auto types = jobs::enabled_types({}, files);
   if (!types) {
     const auto& message = types.error().detail;
     fuzz::expect(message.starts_with("--workload-types types.yaml: "), "an error names the file");

@@ -60,12 +60,12 @@ class Cluster {
 
   void start_program() {
     flush();
-    program_ = std::make_unique<jobs::JobMachine>(std::vector{kind_});
-    list(jobs_type, [this](const ViewEvent& event) { program_->on_job(event); });
+    program_ = std::make_unique<jobs::WorkloadMachine>(std::vector{kind_});
+    list(jobs_type, [this](const ViewEvent& event) { program_->on_workload(event); });
     ViewEvent missing;
     missing.kind = ViewEvent::Kind::failed;
     missing.code = Errc::not_installed;
-    program_->on_job(missing, 1);
+    program_->on_workload(missing, 1);
     list(tickets, [this](const ViewEvent& event) { program_->on_claim(0, event); });
     if (watches_widgets()) list(widgets, [this](const ViewEvent& event) { program_->on_primitive(0, event); });
     program_->lead(true);
@@ -168,7 +168,7 @@ class Cluster {
           commit.after ? about(ViewEvent::Kind::apply, commit.after) : about(ViewEvent::Kind::remove, commit.before);
       if (commit.resource == widgets) operator_.on_primitive(event, now_);
       if (commit.resource == tickets) operator_.on_claim(event, now_);
-      if (program_ && commit.resource == jobs_type) program_->on_job(event);
+      if (program_ && commit.resource == jobs_type) program_->on_workload(event);
       if (program_ && commit.resource == tickets) program_->on_claim(0, event);
       if (program_ && commit.resource == widgets && watches_widgets()) program_->on_primitive(0, event);
     }
@@ -234,7 +234,7 @@ class Cluster {
   const core::KindDeclaration kind_;
   ApiModel api_;
   engine::KindMachine operator_;
-  std::unique_ptr<jobs::JobMachine> program_;
+  std::unique_ptr<jobs::WorkloadMachine> program_;
   std::vector<Commit> commits_;
   std::map<kube::NamespacedName, kube::MonoTime> ends_;  // when the Pods that run will end, by Job
   std::vector<std::string> started_;

@@ -47,7 +47,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
   std::string message = subject_in(cluster.inventory.home(), node) + " does not exist" + where;
   std::vector<Cure> cures;
   if (node.role == Node::Role::worker) {
-    const bool is_job = ref.type == jobs::workload_types().front().singular;
+    const bool is_job = ref.type == jobs::default_types().front().singular;
     cures.push_back(hint(fmt::format("If the name is right, create it. It may also have run already and been deleted{}",
                                      is_job ? ", by its ttlSecondsAfterFinished" : "")));
   } else if (near.empty()) {

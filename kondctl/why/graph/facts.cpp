@@ -33,12 +33,12 @@ std::optional<Incarnation> workload_of(const json& claim, const Catalogue& catal
   const std::size_t dot = written.find('.');
   const std::string type =
       written.empty()
-          ? jobs::workload_types().front().singular
+          ? jobs::default_types().front().singular
           : type_word(written.substr(0, dot), dot == std::string::npos ? "" : written.substr(dot + 1), catalogue);
   return Incarnation{{type, text_at(claim, "metadata.namespace"), name}, uid};
 }
 
-std::string failure_of(const json& workload, const jobs::Job& job) {
+std::string failure_of(const json& workload, const jobs::Workload& job) {
   // The controller of a cancelled run does not know why it was cancelled.
   const std::string_view note = job.annotation(jobs::waiting_annotation);
   if (job.is_cancelled && note.starts_with(jobs::wait_timed_out)) return std::string(note);
@@ -93,9 +93,9 @@ std::string type_word(const std::string& kind, const std::string& group, const C
   const std::string word = kube::in_lower_case(kind);
   const std::string full = group.empty() ? word : word + "." + group;
   if (const auto* primitive = kind_named(catalogue.kinds, full)) return primitive->display_name();
-  if (const auto* type = jobs::type_called(full, catalogue.types)) return type->singular;
+  if (const auto* type = jobs::find_workload_type(full, catalogue.types)) return type->singular;
   const bool is_taken =
-      kind_named(catalogue.kinds, word) != nullptr || jobs::type_called(word, catalogue.types) != nullptr;
+      kind_named(catalogue.kinds, word) != nullptr || jobs::find_workload_type(word, catalogue.types) != nullptr;
   return is_taken ? full : builtin_type(word).value_or(word);
 }
 
@@ -174,10 +174,10 @@ std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclar
 
 std::optional<WorkloadFacts> read_workload(const json& object, const jobs::WorkloadType& type,
                                            const Catalogue& catalogue) {
-  auto job = jobs::parse_job(object, type);
+  auto job = jobs::parse_workload(object, type);
   if (!job) return std::nullopt;
   if (type.is_pod()) jobs::hide_later_gates(*job);
-  auto needs = jobs::needs_of(*job, catalogue.kinds);
+  auto needs = jobs::requirements_of(*job, catalogue.kinds);
   // Other tools keep whole manifests in annotations, and the inventory has every workload that exists.
   std::erase_if(job->annotations, [](const auto& one) {
     return !one.first.starts_with(jobs::prefix) && one.first != jobs::admission_annotation;

@@ -36,8 +36,8 @@ struct ClaimRecord {
 };
 
 struct WorkloadFacts {
-  jobs::Job job;
-  jobs::Needs needs;
+  jobs::Workload job;
+  jobs::Requirements needs;
   std::string failure;  // the message of its failure
   std::optional<Incarnation> owner;
   bool is_superseded = false;                          // it has failed because newer work has displaced it

@@ -60,8 +60,9 @@ std::string likeness_of(const Graph& graph, NodeId id, const WorkloadFacts& fact
   for (const LinkId waits : graph.open_links(id)) {
     const Link& link = graph.links[waits];
     const Node& awaited = graph.nodes[link.to];
-    const auto own = std::ranges::find_if(
-        facts.needs.all, [&](const jobs::Need& need) { return need.is_own() && need.primitive == awaited.ref.name; });
+    const auto own = std::ranges::find_if(facts.needs.all, [&](const jobs::Requirement& need) {
+      return need.is_own() && need.primitive == awaited.ref.name;
+    });
     text += fmt::format("\n{} {} {}", own == facts.needs.all.end() ? awaited.id : jobs::joined(own->items), link.key,
                         link.cause ? link.cause->reason : "");
   }
@@ -81,7 +82,7 @@ void add_gated_pod(Graph& graph, const Snapshot& cluster, const WorkloadFacts& f
   const kube::NamespacedName& name = facts.job.name;
   add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
   add_waits(graph, cluster, facts, firsts);
-  for (const jobs::Need& need : facts.needs.all) {
+  for (const jobs::Requirement& need : facts.needs.all) {
     const auto own = graph.ids.find(id_of({need.kind->display_name(), name.ns, need.primitive}));
     if (!need.is_own() || own == graph.ids.end()) continue;
     if (auto& cause = graph.nodes[own->second].cause; cause && cause->reason == failed_reason)

@@ -95,11 +95,11 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
 void Inventory::follow_references(const Source& source, const Facts& facts) {
   if (const auto* claim = std::get_if<ClaimRecord>(&facts)) look_into(source.kind, claim->view.claim.spec.primitive.ns);
   if (const auto* workload = std::get_if<WorkloadFacts>(&facts); workload != nullptr && !workload->job.is_over())
-    for (const jobs::Need& need : workload->needs.all) look_into(need.kind, need.ns);
+    for (const jobs::Requirement& need : workload->needs.all) look_into(need.kind, need.ns);
   if (const auto* pod = std::get_if<PodFacts>(&facts)) {
     for (const RunningClient& client : pod->clients) look_into(client.kind, client.primitive.ns);
     if (pod->gated)
-      for (const jobs::Need& need : pod->gated->needs.all) look_into(need.kind, need.ns);
+      for (const jobs::Requirement& need : pod->gated->needs.all) look_into(need.kind, need.ns);
   }
   if (const auto* primitive = std::get_if<PrimitiveFacts>(&facts)) {
     if (core::may_be_held_elsewhere(primitive->primitive)) look_everywhere();

@@ -36,7 +36,7 @@ void read_type(const std::string& word, const Catalogue& catalogue, Question& qu
   question.claim_of = is_primitive ? nullptr : kind_of_claims(word, catalogue);
   question.ref.type = question.claim_of != nullptr ? question.claim_of->claim.singular : type_word(word, {}, catalogue);
   question.is_known_type = is_primitive || question.claim_of != nullptr || word == holder_type || builtin_type(word) ||
-                           jobs::type_called(word, catalogue.types) != nullptr;
+                           jobs::find_workload_type(word, catalogue.types) != nullptr;
 }
 
 Error no_such_type(const std::string& word, const Catalogue& catalogue) {

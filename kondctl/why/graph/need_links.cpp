@@ -25,9 +25,9 @@ using nlohmann::json;
 constexpr std::size_t longest_result = 300;
 
 /// Reads "a=b,c==d". Returns nothing for a selector with other operators.
-std::optional<jobs::Texts> required_labels(std::string_view selector) {
+std::optional<jobs::StringMap> required_labels(std::string_view selector) {
   if (selector.empty() || selector.find_first_of("!()<>") != std::string_view::npos) return std::nullopt;
-  jobs::Texts labels;
+  jobs::StringMap labels;
   while (!selector.empty()) {
     const std::string_view term = selector.substr(0, selector.find(','));
     if (term.find('=') == std::string_view::npos) return std::nullopt;
@@ -120,7 +120,7 @@ void offer_right(Cause& cause, const Catalogue& catalogue, const std::vector<cor
   for (const core::DependencyStatus& one : dependencies) {
     const std::string word = type_word(one.type, one.group, catalogue);
     const bool is_allowed =
-        kind_named(catalogue.kinds, word) != nullptr || word == jobs::workload_types().front().singular;
+        kind_named(catalogue.kinds, word) != nullptr || word == jobs::default_types().front().singular;
     if (one.progress != Stage::met && !one.type.empty() && !is_allowed)
       types.insert(kube::in_lower_case(one.type) + (one.group.empty() ? "" : "." + one.group));
   }

@@ -140,7 +140,7 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   if (read->job.suspended || (opened_at.empty() && read->needs.event.warning)) {
     facts.gated = std::make_shared<const WorkloadFacts>(std::move(*read));
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
-    const jobs::Terms& terms = read->needs.terms;
+    const jobs::WaitOptions& terms = read->needs.options;
     facts.opened = OpenedPod{*since, terms.holds_until_ready, terms.ready_timeout.has_value(), read->job.is_ready,
                              std::ssize(jobs::uids_to_hold(read->job))};
     if (!has_gates) return;

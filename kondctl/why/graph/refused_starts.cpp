@@ -25,7 +25,7 @@ Cure how_to_admit(const ObjectRef& ref, std::string_view refusal) {
 }
 
 /// No Event says that an outage has ended. After outage_grace it either has, or counts as a refused start.
-bool is_current(const RefusalFacts& failure, const jobs::Job& job, kube::WallTime now) {
+bool is_current(const RefusalFacts& failure, const jobs::Workload& job, kube::WallTime now) {
   return failure.resource_version == job.resource_version && failure.time > now - jobs::outage_grace - usual_silence;
 }
 

@@ -32,7 +32,7 @@ void remark_on_priority_classes(Graph& graph, const Snapshot& cluster, NodeId pr
     const NodeId waiter = graph.links[id].from;
     const WorkloadFacts* workload = workload_facts_at(cluster, graph.nodes[waiter]);
     const ClaimRecord* known = cluster.claim_at(graph, id);
-    if (workload != nullptr && workload->needs.terms.priority) continue;
+    if (workload != nullptr && workload->needs.options.priority) continue;
     if (known != nullptr && !known->view.claim.spec.by_default) continue;
     const std::string means = workload != nullptr ? fmt::format("the annotation {}", jobs::priority_annotation)
                                                   : "a priority for its claim, as by kondctl's --priority";
@@ -57,7 +57,7 @@ void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive,
   for (const LinkId id : graph.open_links(primitive, Link::Kind::needs)) {
     const Node& awaited = graph.nodes[graph.links[id].to];
     if (awaited.presence == Node::Presence::missing) continue;
-    for (const jobs::Need& need : pod->gated->needs.all) {
+    for (const jobs::Requirement& need : pod->gated->needs.all) {
       const auto item = std::ranges::find_if(
           need.items, [&awaited](const std::string& one) { return names_only_deployment(one, awaited.ref); });
       if (item == need.items.end()) continue;

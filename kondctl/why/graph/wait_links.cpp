@@ -15,7 +15,7 @@ namespace {
 
 using core::Mode;
 
-Incarnation incarnation_of(const jobs::Job& job) {
+Incarnation incarnation_of(const jobs::Workload& job) {
   return {{job.type->singular, job.name.ns, job.name.name}, job.uid};
 }
 
@@ -23,14 +23,14 @@ bool is_held(const core::KindDeclaration& kind) {
   return kind.mode == Mode::granted && !kind.consumes();
 }
 
-ObjectRef primitive_of(const jobs::Need& need, const jobs::Job& job) {
+ObjectRef primitive_of(const jobs::Requirement& need, const jobs::Workload& job) {
   return {need.kind->display_name(), need.ns.empty() ? job.name.ns : need.ns, need.primitive};
 }
 
 /// Links a workload that does not wait to the primitives that it has passed, or at which it has failed.
 void add_passed(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
-  const jobs::Job& job = facts.job;
-  for (const jobs::Need& need : facts.needs.all) {
+  const jobs::Workload& job = facts.job;
+  for (const jobs::Requirement& need : facts.needs.all) {
     const auto known = graph.ids.find(id_of(primitive_of(need, job)));
     if (need.kind->holders_report && known != graph.ids.end() && job.finished && !job.succeeded)
       graph.nodes[known->second].doubt = graph.label(incarnation_of(job).ref) + " has asked for it, and has failed";
@@ -60,7 +60,7 @@ std::string queue_key(const WorkloadFacts& facts, bool is_throttled = false) {
 /// A primitive has refused a Pod if the message of `konductor pods` begins with its name.
 Cure advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
   const std::string_view message = kube::trimmed(note.substr(note.find(':') + 1));
-  for (const jobs::Need& need : facts.needs.all) {
+  for (const jobs::Requirement& need : facts.needs.all) {
     const std::string name = to_string(need);
     const bool is_named = message.starts_with(name + ":") || message.starts_with(name + " ");
     if (!facts.job.type->is_pod() || need.is_own() || !is_named) continue;
@@ -75,7 +75,7 @@ Cure advice_on_refusal(const WorkloadFacts& facts, std::string_view note) {
 
 /// Without a claim, the annotation "REASON: MESSAGE" of its controller says why a workload waits.
 void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
-  const jobs::Job& job = facts.job;
+  const jobs::Workload& job = facts.job;
   Node& node = graph.nodes[id];
   const std::string_view note = job.annotation(jobs::waiting_annotation);
   const std::string reason(note.substr(0, note.find(':')));
@@ -102,7 +102,7 @@ void judge_note(Graph& graph, NodeId id, const WorkloadFacts& facts) {
 }
 
 /// Links a workload without a claim to where the first one with its needs waits. Returns false if there is none.
-bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Need& next,
+bool follow_first(Graph& graph, NodeId id, const WorkloadFacts& facts, const jobs::Requirement& next,
                   const FirstWaits& firsts) {
   if (firsts.empty() || !is_held(*next.kind)) return false;
   auto first = firsts.find(queue_key(facts, /*is_throttled=*/true));
@@ -135,7 +135,7 @@ void note_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits&
   }
 }
 
-bool is_need_met(const Graph& graph, const Snapshot& cluster, NodeId job, NodeId asked, const jobs::Need& need) {
+bool is_need_met(const Graph& graph, const Snapshot& cluster, NodeId job, NodeId asked, const jobs::Requirement& need) {
   // Most Jobs have a waiting claim, which spares them the search through all holders.
   if (graph.link_between(job, asked)) return false;
   return need.kind->mode == Mode::granted ? graph.link_between(asked, job).has_value()
@@ -143,13 +143,13 @@ bool is_need_met(const Graph& graph, const Snapshot& cluster, NodeId job, NodeId
 }
 
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
-  const jobs::Job& job = facts.job;
+  const jobs::Workload& job = facts.job;
   if (!job.is_waiting()) return add_passed(graph, cluster, facts);
   if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
-  std::vector<std::pair<const jobs::Need*, NodeId>> needs;
+  std::vector<std::pair<const jobs::Requirement*, NodeId>> needs;
   std::vector<bool> met;
-  for (const jobs::Need& need : facts.needs.all) {
+  for (const jobs::Requirement& need : facts.needs.all) {
     const ObjectRef ref = primitive_of(need, job);
     // Konductor makes the Job's own primitive. It is nobody's mistake if that does not exist yet.
     if (need.is_own() && !graph.ids.contains(id_of(ref))) continue;
@@ -164,10 +164,10 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     const bool grants = need->kind->mode == Mode::granted;
     if (graph.link_between(id, asked)) continue;
     if (const auto held = grants ? graph.link_between(asked, id) : std::nullopt) {
-      graph.links[*held].may_end |= stages[i] == jobs::NeedStage::out_of_order;
-    } else if (stages[i] == jobs::NeedStage::next && follow_first(graph, id, facts, *need, firsts)) {
+      graph.links[*held].may_end |= stages[i] == jobs::RequirementStage::out_of_order;
+    } else if (stages[i] == jobs::RequirementStage::next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
-    } else if (!grants || stages[i] == jobs::NeedStage::next ||
+    } else if (!grants || stages[i] == jobs::RequirementStage::next ||
                graph.nodes[asked].presence == Node::Presence::missing) {
       graph.connect({.from = id,
                      .to = asked,
@@ -213,10 +213,10 @@ void add_waits(Graph& graph, const Snapshot& cluster, const kube::NamespacedName
 }
 
 void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts) {
-  const jobs::Job& job = facts.job;
+  const jobs::Workload& job = facts.job;
   if (job.is_held || job.is_over()) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
-  for (const jobs::Need& need : facts.needs.all) {
+  for (const jobs::Requirement& need : facts.needs.all) {
     if (!is_held(*need.kind) ||
         cluster.inventory.listing_of(Source::Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
       continue;

@@ -11,7 +11,7 @@ namespace konductor::kondctl {
 namespace {
 
 /// Returns a sentence about the plugin without which kondctl takes this workload for wrong, or an empty text.
-std::string plugin_missing_for(const jobs::Job& job, const Catalogue& catalogue) {
+std::string plugin_missing_for(const jobs::Workload& job, const Catalogue& catalogue) {
   if (catalogue.missing.empty()) return {};
   std::vector<std::string> words;
   for (const auto& [key, value] : job.labels)
@@ -31,7 +31,7 @@ std::string plugin_missing_for(const jobs::Job& job, const Catalogue& catalogue)
 
 std::optional<Cause> why_not_followed(const WorkloadFacts& facts, const std::string& subject,
                                       const Catalogue& catalogue) {
-  const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_queued();
+  const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_managed_by_kueue();
   const std::string lack = seems_wrong ? plugin_missing_for(facts.job, catalogue) : "";
   if (lack.empty()) return std::nullopt;
   const std::string said = after_colon(facts.job.annotation(jobs::waiting_annotation));
@@ -49,12 +49,12 @@ Cause why_stopped(const ObjectRef& ref, const std::string& subject) {
 
 /// Returns why a suspended workload asks for nothing. `subject` names it.
 Cause why_suspended(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
-  const jobs::Job& job = facts.job;
-  if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_queued())
+  const jobs::Workload& job = facts.job;
+  if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_managed_by_kueue())
     return {jobs::invalid_request,
             subject + " cannot start" + after_colon(event.message),
             {fix("Correct it", kubectl_command("edit", ref))}};
-  if (job.is_queued())
+  if (job.is_managed_by_kueue())
     return {"Suspended",
             subject + " waits until Kueue admits it",
             {hint("Ask Kueue why", "kubectl describe workloads -n " + shell_word(ref.ns))}};
@@ -116,7 +116,7 @@ std::vector<Cure> cures_for_failure(const WorkloadFacts& facts, const ObjectRef&
 }
 
 Node workload_node(Node node, const std::string& label, const WorkloadFacts& facts, const Catalogue& catalogue) {
-  const jobs::Job& job = facts.job;
+  const jobs::Workload& job = facts.job;
   node.presence = Node::Presence::exists;
   node.is_done = job.succeeded;
   const auto is = [&node](const char* state, Colour tone) {
@@ -181,7 +181,7 @@ Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::
 
 }  // namespace
 
-kube::WallTime waiting_since(const jobs::Job& job) {
+kube::WallTime waiting_since(const jobs::Workload& job) {
   return job.suspended_since.value_or(kube::WallTime{kube::Duration{job.created}});
 }
 

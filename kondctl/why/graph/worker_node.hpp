@@ -9,6 +9,6 @@ namespace konductor::kondctl {
 NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& who);
 NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& known);
 
-[[nodiscard]] kube::WallTime waiting_since(const jobs::Job& job);
+[[nodiscard]] kube::WallTime waiting_since(const jobs::Workload& job);
 
 }  // namespace konductor::kondctl

@@ -24,7 +24,7 @@ constexpr Duration turbulent = seconds{90};
 constexpr Duration longest = std::chrono::hours{1};
 
 const kube::Resource& job_type() {
-  return jobs::workload_types().front().resource;
+  return jobs::default_types().front().resource;
 }
 
 json job_for(const Cast& cast, const Work& work) {
@@ -93,7 +93,7 @@ class Play {
     serve_workloads(jobs::pod_type().resource, "Pod");
     world_.api().observe([this](const Commit& commit) { on_commit(commit); });
     for (auto& one : operators_) one.start();
-    jobs_.emplace(world_, kinds_, jobs::workload_types());
+    jobs_.emplace(world_, kinds_, jobs::default_types());
     if (has_pods()) pods_[0].emplace(world_, kinds_, jobs::pod_types());
     if (has_pods() && cast_.has_faults) plan_faults_of_pods();
     for (Work& work : cast_.works) world_.after(seconds{3} + work.arrives, [this, &work] { submit(work); });
@@ -198,7 +198,7 @@ class Play {
     for (auto left = rng.between(1, 6); left > 0; --left)
       world_.after(rng.between(Duration{0}, turbulent), [this] { crash_one(); });
     if (!has_refusals()) return;
-    second_jobs_.emplace(world_, kinds_, jobs::workload_types());
+    second_jobs_.emplace(world_, kinds_, jobs::default_types());
     world_.after(turbulent, [this] { second_jobs_.reset(); });
   }
 
@@ -237,7 +237,7 @@ class Play {
     world_.count_harm();
     if (jobs_ && rng.chance(400)) {
       jobs_.reset();
-      world_.after(away, [this] { jobs_.emplace(world_, kinds_, jobs::workload_types()); });
+      world_.after(away, [this] { jobs_.emplace(world_, kinds_, jobs::default_types()); });
     } else if (!runs_.empty() && rng.chance(400)) {
       one_of(runs_)->kill();
     } else if (auto* one = one_of(operators_); one->running()) {
@@ -323,10 +323,10 @@ class Play {
   }
 
   [[nodiscard]] bool may_start_with(const Work& work, const core::Claim& claim) const {
-    const auto& type = work.is_pod ? jobs::pod_type() : jobs::workload_types().front();
+    const auto& type = work.is_pod ? jobs::pod_type() : jobs::default_types().front();
     const auto stored = world_.api().find(type.resource, {home, work.name});
     if (!stored) return false;
-    const auto job = jobs::parse_job(*stored, type).value();
+    const auto job = jobs::parse_workload(*stored, type).value();
     return job.is_waiting() && job.annotation(jobs::started_annotation).find(claim.metadata.uid) == std::string::npos;
   }
 

@@ -16,10 +16,10 @@ SimJobs::SimJobs(World& world, const std::vector<core::KindDeclaration>& kinds,
                 what();
                 pump();
               }};
-  watch(type.resource, "", [this](const kube::ViewEvent& event) { machine_.on_job(event); });
+  watch(type.resource, "", [this](const kube::ViewEvent& event) { machine_.on_workload(event); });
   kube::ViewEvent no_job_sets;
   no_job_sets.kind = kube::ViewEvent::Kind::failed;
-  if (!type.is_pod()) machine_.on_job(no_job_sets, 1);
+  if (!type.is_pod()) machine_.on_workload(no_job_sets, 1);
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     watch(kinds[i].claim_resource(), jobs::uid_label_of(type),
           [this, i](const kube::ViewEvent& event) { machine_.on_claim(i, event); });

@@ -22,7 +22,7 @@ class SimJobs {
 
   World& world_;
   SimClock clock_;
-  jobs::JobMachine machine_;
+  jobs::WorkloadMachine machine_;
   std::shared_ptr<bool> life_ = std::make_shared<bool>();
   Process process_;
   std::vector<std::unique_ptr<SimWatch>> watches_;

@@ -29,9 +29,9 @@ core::KindDeclaration tagged_widgets() {
 }
 
 jobs::Step::Kind step_with(const core::KindDeclaration& kind, const nlohmann::json& ticket, kube::WallTime now = {}) {
-  const auto job = *jobs::parse_job(JobObject{}.object());
+  const auto job = *jobs::parse_workload(JobObject{}.object());
   const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
-  return jobs::next_step(&job, claims, jobs::needs_of(job, {&kind, 1}), {.now = now}).kind;
+  return jobs::next_step(&job, claims, jobs::requirements_of(job, {&kind, 1}), {.now = now}).kind;
 }
 
 TEST(JobGrants, end_a_waiting_job_whose_work_is_done_or_taken_over) {
@@ -80,7 +80,8 @@ TEST(JobGrants, report_the_outcome_of_a_job_that_is_deleted_as_it_finishes) {
 TEST(JobGrants, take_the_fields_of_a_claim_from_annotations) {
   const std::vector kinds = {tagged_widgets()};
   const auto read = [&kinds](const Annotations& annotations) {
-    const auto needs = jobs::needs_of(*jobs::parse_job(JobObject{.annotations = annotations}.object()), kinds);
+    const auto needs =
+        jobs::requirements_of(*jobs::parse_workload(JobObject{.annotations = annotations}.object()), kinds);
     if (needs.all.empty()) return needs.event.message;
     std::string text;
     for (const auto& [name, value] : needs.all.front().fields) text += name + "=" + value + ";";
@@ -99,17 +100,17 @@ TEST(JobGrants, name_annotations_that_are_for_another_kind) {
   std::vector kinds = {widgets(), tagged_widgets()};
   kinds[1].names.singular = "other";
   const JobObject job{.annotations = {{"sync.konductor.io/units", "2"}, {"sync.konductor.io/tag", "a"}}};
-  EXPECT_THAT(jobs::needs_of(*jobs::parse_job(job.object()), kinds).idle,
+  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds).idle,
               testing::ElementsAre("sync.konductor.io/tag"));
 }
 
 TEST(JobGrants, name_a_label_that_is_spelled_like_a_scheduling_gate) {
   const std::vector kinds = {widgets()};
   JobObject job{.labels = {{"widget.sync.konductor.io/db", "true"}}};
-  EXPECT_THAT(jobs::needs_of(*jobs::parse_job(job.object()), kinds).event.message,
+  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds).event.message,
               testing::HasSubstr("write sync.konductor.io/widget: db"));
   job.labels.emplace_back("sync.konductor.io/widget", "w");
-  const auto needs = jobs::needs_of(*jobs::parse_job(job.object()), kinds);
+  const auto needs = jobs::requirements_of(*jobs::parse_workload(job.object()), kinds);
   EXPECT_EQ(needs.all.size(), 1U);
   EXPECT_THAT(needs.idle, testing::ElementsAre("widget.sync.konductor.io/db"));
 }
@@ -117,14 +118,14 @@ TEST(JobGrants, name_a_label_that_is_spelled_like_a_scheduling_gate) {
 TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
   std::vector kinds = {widgets()};
   kinds.front().given_word = "seat";
-  auto job = *jobs::parse_job(JobObject{}.object());
+  auto job = *jobs::parse_workload(JobObject{}.object());
   auto ticket = KeptTicket{.phase = "Granted"}.object();
   ticket["status"]["given"] = "7a";
   const auto start = jobs::start_job(job, {*jobs::parse_kept_claim(ticket, kinds.front())});
   EXPECT_EQ(nlohmann::json::parse(start.body)["spec"]["template"]["metadata"]["annotations"]["sync.konductor.io/seat"],
             "7a");
   job.was_started = true;
-  EXPECT_THAT(jobs::needs_of(job, kinds).event.message, testing::HasSubstr("the Job was started before"));
+  EXPECT_THAT(jobs::requirements_of(job, kinds).event.message, testing::HasSubstr("the Job was started before"));
 }
 
 TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_last) {
@@ -133,15 +134,15 @@ TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_l
   kinds[0].use_within = 5'000'000;
   kinds[1].names.singular = "b";
   kinds[2].names.singular = "c";
-  const auto needs_of = [&kinds](const char* list) {
+  const auto requirements_of = [&kinds](const char* list) {
     const JobObject job{.labels = {{jobs::wait_label, "true"}}, .annotations = {{jobs::for_annotation, list}}};
-    return jobs::needs_of(*jobs::parse_job(job.object()), kinds);
+    return jobs::requirements_of(*jobs::parse_workload(job.object()), kinds);
   };
   std::string order;
-  for (const auto& need : needs_of("a/x, b/x, c/x").all) order += need.kind->display_name();
+  for (const auto& need : requirements_of("a/x, b/x, c/x").all) order += need.kind->display_name();
   EXPECT_EQ(order, "cba");
-  EXPECT_EQ(needs_of("a/x, a/y").all.size(), 2U);
-  EXPECT_THAT(needs_of("c/x, c/y").event.message, testing::HasSubstr("can have only one of them"));
+  EXPECT_EQ(requirements_of("a/x, a/y").all.size(), 2U);
+  EXPECT_THAT(requirements_of("c/x, c/y").event.message, testing::HasSubstr("can have only one of them"));
 }
 
 }  // namespace

@@ -68,7 +68,7 @@ JobBench::JobBench(std::vector<core::KindDeclaration> kinds, std::span<const job
 
 void JobBench::start(const std::vector<json>& jobs, const std::vector<json>& tickets) {
   for (const auto& object : jobs) jobs_[object["metadata"]["uid"]] = object;
-  list(jobs, [this](const ViewEvent& event) { machine.on_job(event); });
+  list(jobs, [this](const ViewEvent& event) { machine.on_workload(event); });
   jobsets_missing();
   list(tickets, [this](const ViewEvent& event) { machine.on_claim(0, event); });
   machine.lead(true);
@@ -76,22 +76,22 @@ void JobBench::start(const std::vector<json>& jobs, const std::vector<json>& tic
 
 void JobBench::job(const json& object) {
   jobs_[object["metadata"]["uid"]] = object;
-  machine.on_job(event_about(ViewEvent::Kind::apply, object));
+  machine.on_workload(event_about(ViewEvent::Kind::apply, object));
 }
 
 void JobBench::job_gone(const json& object) {
-  machine.on_job(event_about(ViewEvent::Kind::remove, object));
+  machine.on_workload(event_about(ViewEvent::Kind::remove, object));
 }
 
 void JobBench::jobset(const json& object) {
   jobs_[object["metadata"]["uid"]] = object;
-  machine.on_job(event_about(ViewEvent::Kind::apply, object), 1);
+  machine.on_workload(event_about(ViewEvent::Kind::apply, object), 1);
 }
 
 void JobBench::jobsets_missing() {
   auto missing = mark(ViewEvent::Kind::failed);
   missing.code = Errc::not_installed;
-  machine.on_job(missing, 1);
+  machine.on_workload(missing, 1);
 }
 
 void JobBench::ticket(const json& object) {
@@ -116,12 +116,12 @@ void JobBench::name_space(const std::string& name, const Annotations& labels) {
 }
 
 void JobBench::answer(const jobs::Outgoing& to, const json& object) {
-  machine.on_answer(to.id, kube::Response{.status = 200, .body = object.dump(), .date = {}}, now);
+  machine.on_response(to.id, kube::Response{.status = 200, .body = object.dump(), .date = {}}, now);
 }
 
 void JobBench::refuse(const jobs::Outgoing& to, int status, const std::string& reason, const std::string& message) {
   const json words = {{"kind", "Status"}, {"reason", reason}, {"message", message}, {"details", {{"name", "x"}}}};
-  machine.on_answer(to.id, kube::Response{.status = status, .body = words.dump(), .date = {}}, now);
+  machine.on_response(to.id, kube::Response{.status = status, .body = words.dump(), .date = {}}, now);
 }
 
 void JobBench::pods(const jobs::Outgoing& to, int running) {

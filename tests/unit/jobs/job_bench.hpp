@@ -48,11 +48,11 @@ struct KeptTicket {
   [[nodiscard]] nlohmann::json object() const;
 };
 
-/// A JobMachine on a table: a test plays watches, server and clock by hand.
+/// A WorkloadMachine on a table: a test plays watches, server and clock by hand.
 class JobBench {
  public:
   explicit JobBench(std::vector<core::KindDeclaration> kinds = {widgets()},
-                    std::span<const jobs::WorkloadType> types = jobs::workload_types());
+                    std::span<const jobs::WorkloadType> types = jobs::default_types());
 
   /// Lists everything and makes it the leader. The cluster has no other type than Jobs.
   void start(const std::vector<nlohmann::json>& jobs, const std::vector<nlohmann::json>& tickets = {});
@@ -80,7 +80,7 @@ class JobBench {
   jobs::Outgoing only();
   void pass(kube::Duration time);
 
-  jobs::JobMachine machine;
+  jobs::WorkloadMachine machine;
   std::vector<std::string> events;  // "Warning Reason: message"
   kube::Now now{kube::MonoTime{std::chrono::seconds{50}}, kube::WallTime{std::chrono::seconds{3000}}};
   std::vector<std::string> notes;  // the values that the waiting_annotation got

@@ -138,9 +138,9 @@ TEST(JobMachineEnd, asks_again_about_a_job_that_a_newer_list_lacks) {
     JobBench bench;
     bench.start({}, {KeptTicket{.phase = "Granted"}.object()});
     const auto first = bench.only();
-    bench.machine.on_job(mark(Kind::begin));
+    bench.machine.on_workload(mark(Kind::begin));
     if (is_between_pages) bench.answer(first, running.object());
-    bench.machine.on_job(mark(Kind::synced, 400));
+    bench.machine.on_workload(mark(Kind::synced, 400));
     if (!is_between_pages) bench.answer(first, running.object());
     const auto second = bench.only();
     ASSERT_EQ(about(second), "GET jobs/nightly") << is_between_pages;

@@ -23,7 +23,7 @@ std::vector<std::string> all_about(const std::vector<jobs::Outgoing>& sent) {
   return all;
 }
 
-TEST(JobMachine, creates_a_claim_and_starts_the_job_when_it_is_granted) {
+TEST(WorkloadMachine, creates_a_claim_and_starts_the_job_when_it_is_granted) {
   JobBench bench;
   const auto job = JobObject{.annotations = {{"sync.konductor.io/units", "2"}}};
   bench.start({job.object()});
@@ -59,14 +59,14 @@ TEST(JobMachine, creates_a_claim_and_starts_the_job_when_it_is_granted) {
   EXPECT_THAT(bench.events, ElementsAre("Normal Started: started with widget w (token 7)"));
 }
 
-TEST(JobMachine, does_not_start_a_job_whose_claim_was_deleted_meanwhile) {
+TEST(WorkloadMachine, does_not_start_a_job_whose_claim_was_deleted_meanwhile) {
   JobBench bench;
   bench.start({JobObject{}.object()}, {KeptTicket{.phase = "Granted"}.object()});
   bench.refuse(bench.only(), 404, "NotFound");
   EXPECT_EQ(about(bench.only()), "POST tickets");
 }
 
-TEST(JobMachine, asks_again_if_its_claim_was_deleted_before_the_answer_came) {
+TEST(WorkloadMachine, asks_again_if_its_claim_was_deleted_before_the_answer_came) {
   JobBench bench;
   bench.start({JobObject{}.object()});
   const auto asks = bench.only();
@@ -78,7 +78,7 @@ TEST(JobMachine, asks_again_if_its_claim_was_deleted_before_the_answer_came) {
 }
 
 // Anybody can create a claim in a namespace of their own, and put any UID on it.
-TEST(JobMachine, ignores_claims_of_other_namespaces_that_name_the_job) {
+TEST(WorkloadMachine, ignores_claims_of_other_namespaces_that_name_the_job) {
   JobBench bench;
   auto forged = KeptTicket{.phase = "Granted"}.object();
   forged["metadata"]["namespace"] = "elsewhere";
@@ -86,7 +86,7 @@ TEST(JobMachine, ignores_claims_of_other_namespaces_that_name_the_job) {
   EXPECT_THAT(all_about(bench.work()), testing::Contains("POST tickets"));
 }
 
-TEST(JobMachine, starts_a_job_once_if_another_replica_was_faster) {
+TEST(WorkloadMachine, starts_a_job_once_if_another_replica_was_faster) {
   JobBench bench;
   const auto ticket = KeptTicket{.phase = "Granted"}.object();
   bench.start({JobObject{}.object()}, {ticket});
@@ -97,7 +97,7 @@ TEST(JobMachine, starts_a_job_once_if_another_replica_was_faster) {
   EXPECT_THAT(bench.work(), IsEmpty());
 }
 
-TEST(JobMachine, logs_a_refused_request_as_a_warning) {
+TEST(WorkloadMachine, logs_a_refused_request_as_a_warning) {
   JobBench bench;
   bench.start({JobObject{}.object()});
   bench.refuse(bench.only(), 403, "Forbidden");
@@ -107,7 +107,7 @@ TEST(JobMachine, logs_a_refused_request_as_a_warning) {
   EXPECT_THAT(log.front().text, testing::HasSubstr("for job ns/nightly"));
 }
 
-TEST(JobMachine, goes_on_soon_after_a_passing_refusal_of_any_request) {
+TEST(WorkloadMachine, goes_on_soon_after_a_passing_refusal_of_any_request) {
   const auto ticket = KeptTicket{.phase = "Granted"}.object();
   // A ResourceQuota answers a create with Conflict.
   for (const auto& [status, reason] : {std::pair{401, "Unauthorized"}, {403, "Forbidden"}, {409, "Conflict"}}) {
@@ -132,7 +132,7 @@ TEST(JobMachine, goes_on_soon_after_a_passing_refusal_of_any_request) {
   }
 }
 
-TEST(JobMachine, asks_for_old_jobs_first_when_it_begins) {
+TEST(WorkloadMachine, asks_for_old_jobs_first_when_it_begins) {
   JobBench bench;
   bench.start({JobObject{.name = "a", .uid = "ja", .created_s = 2003}.object(),
                JobObject{.name = "b", .uid = "jb", .created_s = 2001}.object(),
@@ -147,7 +147,7 @@ TEST(JobMachine, asks_for_old_jobs_first_when_it_begins) {
   EXPECT_TRUE(std::ranges::is_sorted(times, std::ranges::less_equal{})) << "they are created in the same second";
 }
 
-TEST(JobMachine, does_nothing_before_the_jobs_are_listed_or_while_another_replica_leads) {
+TEST(WorkloadMachine, does_nothing_before_the_jobs_are_listed_or_while_another_replica_leads) {
   JobBench bench;
   bench.machine.lead(true);
   bench.job(JobObject{}.object());
@@ -160,7 +160,7 @@ TEST(JobMachine, does_nothing_before_the_jobs_are_listed_or_while_another_replic
   EXPECT_THAT(all_about(bench.work()), ElementsAre("POST tickets"));
 }
 
-TEST(JobMachine, starts_jobs_although_it_may_not_list_the_objects_of_another_kind) {
+TEST(WorkloadMachine, starts_jobs_although_it_may_not_list_the_objects_of_another_kind) {
   auto doors = widgets();
   doors.names = {"Door", "doors", "door", {}};
   doors.claim = {"Key", "keys", "key", {}};
@@ -180,7 +180,7 @@ TEST(JobMachine, starts_jobs_although_it_may_not_list_the_objects_of_another_kin
   EXPECT_THAT(all_about(bench.work()), ElementsAre("POST keys"));
 }
 
-TEST(JobMachine, renews_its_claims_every_five_minutes) {
+TEST(WorkloadMachine, renews_its_claims_every_five_minutes) {
   JobBench bench;
   const JobObject runs{.suspended = false, .annotations = {{"sync.konductor.io/started", "t1"}}};
   bench.start({runs.object()}, {KeptTicket{.phase = "Granted"}.object()});
@@ -192,7 +192,7 @@ TEST(JobMachine, renews_its_claims_every_five_minutes) {
   EXPECT_EQ(body(renewal)["spec"]["renewTime"], "1970-01-01T00:55:00.000000Z");
 }
 
-TEST(JobMachine, pauses_and_tells_if_a_claim_no_longer_names_its_job) {
+TEST(WorkloadMachine, pauses_and_tells_if_a_claim_no_longer_names_its_job) {
   JobBench bench;
   const JobObject runs{.suspended = false, .annotations = {{"sync.konductor.io/started", "t1"}}};
   auto ticket = KeptTicket{.phase = "Granted"}.object();
@@ -206,7 +206,7 @@ TEST(JobMachine, pauses_and_tells_if_a_claim_no_longer_names_its_job) {
   EXPECT_THAT(bench.events, ElementsAre(testing::HasSubstr("annotation sync.konductor.io/job-name")));
 }
 
-TEST(JobMachine, does_not_start_a_job_with_a_claim_that_it_can_no_longer_read) {
+TEST(WorkloadMachine, does_not_start_a_job_with_a_claim_that_it_can_no_longer_read) {
   JobBench bench;
   bench.start({JobObject{}.object()}, {KeptTicket{.phase = "Granted"}.object()});
   auto revoking = KeptTicket{.rv = 310, .phase = "Revoking"}.object();
@@ -218,7 +218,7 @@ TEST(JobMachine, does_not_start_a_job_with_a_claim_that_it_can_no_longer_read) {
   EXPECT_EQ(about(bench.only()), "GET tickets/nightly-w-j1");
 }
 
-TEST(JobMachine, warns_of_a_claim_that_does_not_name_its_job_and_that_nobody_would_release) {
+TEST(WorkloadMachine, warns_of_a_claim_that_does_not_name_its_job_and_that_nobody_would_release) {
   auto ticket = KeptTicket{.phase = "Granted"}.object();
   JobBench bench;
   bench.start({}, {ticket});
@@ -238,7 +238,7 @@ TEST(JobMachine, warns_of_a_claim_that_does_not_name_its_job_and_that_nobody_wou
 }
 
 // The watch selects claims by their label. So a claim that loses it looks deleted.
-TEST(JobMachine, keeps_a_claim_again_whose_label_was_restored) {
+TEST(WorkloadMachine, keeps_a_claim_again_whose_label_was_restored) {
   JobBench bench;
   const JobObject runs{.suspended = false, .annotations = {{"sync.konductor.io/started", "t1"}}};
   bench.start({runs.object()}, {KeptTicket{.phase = "Granted"}.object()});
@@ -249,7 +249,7 @@ TEST(JobMachine, keeps_a_claim_again_whose_label_was_restored) {
   EXPECT_EQ(about(bench.only()), "PATCH tickets/nightly-w-j1");
 }
 
-TEST(JobMachine, does_not_believe_a_watch_that_lags_behind_the_deletion_of_a_claim) {
+TEST(WorkloadMachine, does_not_believe_a_watch_that_lags_behind_the_deletion_of_a_claim) {
   JobBench bench;
   bench.start({JobObject{}.object()}, {KeptTicket{.phase = "Granted"}.object()});
   bench.refuse(bench.only(), 404, "NotFound");
@@ -258,7 +258,7 @@ TEST(JobMachine, does_not_believe_a_watch_that_lags_behind_the_deletion_of_a_cla
   EXPECT_EQ(about(bench.only()), "POST tickets");
 }
 
-TEST(JobMachine, shows_each_reason_to_wait_once) {
+TEST(WorkloadMachine, shows_each_reason_to_wait_once) {
   JobBench bench;
   auto ticket = KeptTicket{.phase = "Pending", .reason = "LimitReached", .message = "not its turn"};
   bench.start({JobObject{}.object()}, {ticket.object()});
@@ -270,7 +270,7 @@ TEST(JobMachine, shows_each_reason_to_wait_once) {
   EXPECT_THAT(bench.notes, ElementsAre("Waiting: widget w: not its turn"));
 }
 
-TEST(JobMachine, warns_after_30_s_of_a_name_that_does_not_exist_and_of_a_silent_operator) {
+TEST(WorkloadMachine, warns_after_30_s_of_a_name_that_does_not_exist_and_of_a_silent_operator) {
   const KeptTicket misspelt{.phase = "Pending", .reason = "WidgetNotFound", .message = "no such"};
   for (const auto& [ticket, reason] : {std::pair(misspelt, "NotFound: "), std::pair(KeptTicket{}, "NoOperator: ")}) {
     JobBench bench;
@@ -291,7 +291,7 @@ TEST(JobMachine, warns_after_30_s_of_a_name_that_does_not_exist_and_of_a_silent_
   }
 }
 
-TEST(JobMachine, shows_the_place_in_line_of_a_job_that_waits) {
+TEST(WorkloadMachine, shows_the_place_in_line_of_a_job_that_waits) {
   JobBench bench;
   std::vector<nlohmann::json> jobs;
   std::vector<nlohmann::json> tickets;
@@ -308,7 +308,7 @@ TEST(JobMachine, shows_the_place_in_line_of_a_job_that_waits) {
                                         "Normal Waiting: widget w: not yet; 2 Jobs wait before it"));
 }
 
-TEST(JobMachine, says_on_the_job_why_the_server_refuses_its_claim) {
+TEST(WorkloadMachine, says_on_the_job_why_the_server_refuses_its_claim) {
   JobBench bench;
   bench.start({JobObject{}.object()});
   bench.refuse(bench.only(), 422, "Invalid");
@@ -317,7 +317,7 @@ TEST(JobMachine, says_on_the_job_why_the_server_refuses_its_claim) {
   EXPECT_THAT(bench.events.front(), testing::StartsWith("Warning RequestFailed: create tickets.sync.konductor.io"));
 }
 
-TEST(JobMachine, starts_a_job_when_its_round_has_opened_even_if_a_later_one_waits) {
+TEST(WorkloadMachine, starts_a_job_when_its_round_has_opened_even_if_a_later_one_waits) {
   auto kind = counting_widgets();
   kind.wait = {.open_phase = "Open",
                .failed_phase = "Failed",
@@ -344,7 +344,7 @@ TEST(JobMachine, starts_a_job_when_its_round_has_opened_even_if_a_later_one_wait
   EXPECT_EQ(about(bench.only()), "PATCH jobs/nightly");
 }
 
-TEST(JobMachine, starts_jobs_when_a_primitive_opens_that_grants_nothing) {
+TEST(WorkloadMachine, starts_jobs_when_a_primitive_opens_that_grants_nothing) {
   auto kind = widgets();
   kind.mode = core::Mode::observed;
   kind.wait.open_phase = "Open";

@@ -42,7 +42,7 @@ std::vector<core::KindDeclaration> lamps_and_bells() {
 }
 
 std::vector<jobs::WorkloadType> types_with(const std::string& names) {
-  return jobs::chosen_types({&names, 1}, {}).value();
+  return jobs::enabled_types({&names, 1}, {}).value();
 }
 
 std::vector<std::string> printed_objects(JobManifests which, std::span<const jobs::WorkloadType> types) {
@@ -61,7 +61,7 @@ std::vector<std::string> rights_in(const json& role) {
 }
 
 TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
-  const auto names = [](JobManifests which) { return printed_objects(which, jobs::workload_types()); };
+  const auto names = [](JobManifests which) { return printed_objects(which, jobs::default_types()); };
   EXPECT_THAT(
       names(JobManifests::role),
       ElementsAre("ClusterRole konductor-jobs.lamps", "ClusterRole konductor-jobs-base", "ClusterRole konductor-jobs",
@@ -74,7 +74,7 @@ TEST(JobManifests, are_a_role_and_policies_in_a_fixed_order) {
                           "MutatingAdmissionPolicyBinding konductor-jobs-suspend",
                           "MutatingAdmissionPolicyBinding konductor-jobs-keep",
                           "MutatingAdmissionPolicyBinding konductor-jobs-cron"));
-  EXPECT_EQ(job_manifests({}, JobManifests::role, jobs::workload_types()), "");
+  EXPECT_EQ(job_manifests({}, JobManifests::role, jobs::default_types()), "");
 }
 
 TEST(JobManifests, for_workloads_have_only_the_types_that_are_not_always_on) {
@@ -89,7 +89,7 @@ TEST(JobManifests, add_rights_for_a_type_its_children_and_its_own_definition) {
   const auto added = rights_in(workload_role(types.back()));
   EXPECT_THAT(added, ElementsAre(R"(["pipelineruns"][]["get","list","watch","patch"])", R"(["taskruns"][]["list"])",
                                  R"(["customresourcedefinitions"]["pipelineruns.tekton.dev"]["get"])"));
-  auto both = rights_in(jobs_base_role(jobs::workload_types()));
+  auto both = rights_in(jobs_base_role(jobs::default_types()));
   both.insert(both.end(), added.begin(), added.end());
   EXPECT_THAT(rights_in(jobs_base_role(types)), ::testing::UnorderedElementsAreArray(both));
 }
@@ -142,7 +142,7 @@ TEST(JobManifests, allow_to_read_namespaces_if_a_kind_has_no_claims) {
 }
 
 TEST(JobManifests, cover_each_type_of_workloads) {
-  const auto default_role = jobs_base_role(jobs::workload_types()).dump();
+  const auto default_role = jobs_base_role(jobs::default_types()).dump();
   for (const auto& type : jobs::built_in_types()) {
     const auto plural = json::array({type.resource.plural}).dump();
     EXPECT_EQ(default_role.find(plural) != std::string::npos, jobs::is_always_on(type)) << plural;
@@ -151,7 +151,7 @@ TEST(JobManifests, cover_each_type_of_workloads) {
 }
 
 TEST(JobManifests, know_the_label_of_each_kind_and_the_annotation_of_its_units) {
-  const auto text = plugin_job_guards(lamps_and_bells(), jobs::workload_types().front()).front().dump();
+  const auto text = plugin_job_guards(lamps_and_bells(), jobs::default_types().front()).front().dump();
   for (const char* name : {"sync.konductor.io/lamp'", "sync.konductor.io/bell'", "sync.konductor.io/bulbs'"})
     EXPECT_THAT(text, HasSubstr(name));
 }

@@ -18,12 +18,12 @@ using Kind = kube::ViewEvent::Kind;
 class JobViewList : public testing::Test {
  protected:
   JobViewList() {
-    view_.on_job(event_about(Kind::apply, job_), 0);
+    view_.on_workload(event_about(Kind::apply, job_), 0);
     view_.on_claim(0, event_about(Kind::apply, claim_));
   }
   [[nodiscard]] const jobs::KnownJob& known() const { return view_.jobs().begin()->second; }
   void answer_with_job(std::uint64_t list_when_asked) {
-    view_.put_job(job_, jobs::workload_types()[0], list_when_asked);
+    view_.put_job(job_, jobs::default_types()[0], list_when_asked);
   }
 
   json job_ = JobObject{}.object();
@@ -61,20 +61,20 @@ TEST_F(JobViewList, keeps_a_claim_that_is_newer) {
 }
 
 TEST_F(JobViewList, loses_a_job_although_an_older_answer_comes_between_its_pages) {
-  view_.on_job(mark(Kind::begin), 0);
+  view_.on_workload(mark(Kind::begin), 0);
   answer_with_job(0);
-  view_.on_job(mark(Kind::synced, 400), 0);
+  view_.on_workload(mark(Kind::synced, 400), 0);
   EXPECT_TRUE(known().is_gone);
 }
 
 TEST_F(JobViewList, keeps_a_job_that_it_has_passed_before_a_claim_led_to_it) {
   view_.forget(std::string(view_.jobs().begin()->first));
   job_ = JobObject{.labels = {}}.object();
-  view_.on_job(mark(Kind::begin), 0);
-  view_.on_job(event_about(Kind::apply, job_), 0);
+  view_.on_workload(mark(Kind::begin), 0);
+  view_.on_workload(event_about(Kind::apply, job_), 0);
   view_.on_claim(0, event_about(Kind::apply, claim_));
   answer_with_job(1);
-  view_.on_job(mark(Kind::synced, 400), 0);
+  view_.on_workload(mark(Kind::synced, 400), 0);
   EXPECT_FALSE(known().is_gone);
 }
 

@@ -19,7 +19,7 @@ std::vector<std::string> keys_in_table(const std::vector<core::KindDeclaration>&
 }
 
 TEST(KeyTable, explains_each_annotation_that_the_controller_reads) {
-  for (const char* key : written_by_people)
+  for (const char* key : input_annotations)
     EXPECT_THAT(keys_in_table({}, KeyRow::Form::annotation), ::testing::Contains(std::string(key)));
 }
 

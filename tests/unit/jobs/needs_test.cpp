@@ -22,18 +22,18 @@ core::KindDeclaration doors() {
   return kind;
 }
 
-jobs::Needs needs(const JobObject& job, const std::vector<core::KindDeclaration>& kinds) {
-  return jobs::needs_of(*jobs::parse_job(job.object()), kinds);
+jobs::Requirements needs(const JobObject& job, const std::vector<core::KindDeclaration>& kinds) {
+  return jobs::requirements_of(*jobs::parse_workload(job.object()), kinds);
 }
 
-std::string shown(const jobs::Needs& needs) {
+std::string shown(const jobs::Requirements& needs) {
   std::string text;
   for (const auto& one : needs.all)
     text += (text.empty() ? "" : ", ") + to_string(one) + "=" + std::to_string(one.units);
   return text;
 }
 
-TEST(Needs, come_from_the_label_of_any_declared_kind) {
+TEST(Requirements, come_from_the_label_of_any_declared_kind) {
   const std::vector kinds = {widgets(), doors()};
   struct Case {
     JobObject job;
@@ -74,7 +74,7 @@ TEST(Needs, come_from_the_label_of_any_declared_kind) {
   }
 }
 
-TEST(Needs, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation) {
+TEST(Requirements, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation) {
   const std::vector kinds = {widgets(), doors()};
   const auto listed = [](const char* list) {
     return JobObject{.labels = {{"sync.konductor.io/wait", "true"}}, .annotations = {{"sync.konductor.io/for", list}}};
@@ -122,7 +122,7 @@ TEST(Needs, that_are_wrong_are_refused_with_the_name_of_the_label_or_annotation)
   }
 }
 
-TEST(Needs, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_shared) {
+TEST(Requirements, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_shared) {
   for (auto kind : {widgets(), counting_widgets(), doors()}) {
     kind.own_namespaces = true;
     const std::vector kinds = {kind};
@@ -134,34 +134,34 @@ TEST(Needs, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_shared) {
   }
 }
 
-TEST(Needs, can_have_a_timeout_in_days) {
+TEST(Requirements, can_have_a_timeout_in_days) {
   const std::vector kinds = {widgets()};
   const JobObject job{.annotations = {{jobs::timeout_annotation, "2d"}}};
-  EXPECT_EQ(needs(job, kinds).terms.timeout, kube::Duration{std::chrono::hours{48}});
+  EXPECT_EQ(needs(job, kinds).options.timeout, kube::Duration{std::chrono::hours{48}});
 }
 
-TEST(Needs, are_none_for_a_job_that_runs_no_pods) {
+TEST(Requirements, are_none_for_a_job_that_runs_no_pods) {
   const std::vector kinds = {widgets()};
   for (const char* field : {"parallelism", "completions"}) {
     auto object = JobObject{}.object();
     object["spec"][field] = 0;
-    const auto found = jobs::needs_of(*jobs::parse_job(object), kinds);
+    const auto found = jobs::requirements_of(*jobs::parse_workload(object), kinds);
     EXPECT_TRUE(found.all.empty()) << field;
     EXPECT_FALSE(found.event.warning);
   }
 }
 
-TEST(Needs, can_be_one_unit_for_each_pod) {
+TEST(Requirements, can_be_one_unit_for_each_pod) {
   const std::vector kinds = {widgets()};
   auto job = JobObject{.annotations = {{units_annotation, "pods"}}}.object();
   job["spec"]["parallelism"] = 4;
-  EXPECT_EQ(shown(jobs::needs_of(*jobs::parse_job(job), kinds)), "widget w=4");
+  EXPECT_EQ(shown(jobs::requirements_of(*jobs::parse_workload(job), kinds)), "widget w=4");
   job["spec"] = nlohmann::json::parse(R"({"suspend": true, "replicatedJobs": [
       {"replicas": 3, "template": {"spec": {"parallelism": 2}}}, {"template": {"spec": {}}}]})");
-  EXPECT_EQ(shown(jobs::needs_of(*jobs::parse_job(job, jobs::workload_types()[1]), kinds)), "widget w=7");
+  EXPECT_EQ(shown(jobs::requirements_of(*jobs::parse_workload(job, jobs::default_types()[1]), kinds)), "widget w=7");
 }
 
-TEST(Needs, name_the_round_if_the_kind_has_rounds) {
+TEST(Requirements, name_the_round_if_the_kind_has_rounds) {
   auto kind = counting_widgets();
   kind.wait.round_field = "lap";
   const std::vector kinds = {kind};
@@ -172,27 +172,27 @@ TEST(Needs, name_the_round_if_the_kind_has_rounds) {
   EXPECT_THAT(wrong.event.message, HasSubstr("annotation sync.konductor.io/lap is \"last\""));
 }
 
-TEST(Needs, count_no_more_pods_than_a_job_has_completions) {
+TEST(Requirements, count_no_more_pods_than_a_job_has_completions) {
   const auto kind = widgets();
   auto job = JobObject{.annotations = {{units_annotation, "pods"}}}.object();
   job["spec"]["parallelism"] = 10;
   for (const auto& [completions, units] : {std::pair(3, 3), std::pair(10, 10), std::pair(50, 10)}) {
     job["spec"]["completions"] = completions;
-    EXPECT_EQ(jobs::needs_of(*jobs::parse_job(job), {&kind, 1}).all.at(0).units, units);
+    EXPECT_EQ(jobs::requirements_of(*jobs::parse_workload(job), {&kind, 1}).all.at(0).units, units);
   }
 }
 
-TEST(Needs, are_refused_for_a_job_whose_pods_cannot_be_found) {
+TEST(Requirements, are_refused_for_a_job_whose_pods_cannot_be_found) {
   const std::vector kinds = {widgets()};
   auto object = JobObject{}.object();
   object["spec"]["manualSelector"] = true;
-  const auto found = jobs::needs_of(*jobs::parse_job(object), kinds);
+  const auto found = jobs::requirements_of(*jobs::parse_workload(object), kinds);
   EXPECT_TRUE(found.all.empty());
   EXPECT_THAT(found.event.message, HasSubstr("spec.manualSelector"));
 }
 
 // A plugin with a lifetime of its own could end the claim while the Job runs.
-TEST(Needs, are_refused_for_a_kind_whose_claims_cannot_last_until_they_are_released) {
+TEST(Requirements, are_refused_for_a_kind_whose_claims_cannot_last_until_they_are_released) {
   auto kind = widgets();
   kind.own_lifetime = true;
   const auto found = needs({}, {kind});

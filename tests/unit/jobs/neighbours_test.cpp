@@ -46,7 +46,7 @@ std::size_t count_in(const std::string& ns, const std::vector<jobs::Outgoing>& s
   }));
 }
 
-const jobs::Job& only_job(const JobBench& bench) {
+const jobs::Workload& only_job(const JobBench& bench) {
   return bench.machine.view().jobs().begin()->second.job.value();
 }
 
@@ -92,7 +92,7 @@ TEST(LargeJob, keeps_its_claim_until_its_pods_have_ended) {
 TEST(LargeJob, keeps_the_newest_marks_of_its_starts) {
   const JobObject object{
       .annotations = {{jobs::started_annotation, large + ",t0,t1"}, {jobs::waiting_annotation, large}}};
-  const auto job = jobs::parse_job(object.object()).value();
+  const auto job = jobs::parse_workload(object.object()).value();
   EXPECT_EQ(job.too_large, "");
   EXPECT_EQ(job.annotation(jobs::started_annotation), "t0,t1");
   EXPECT_LT(job.annotations.at(jobs::waiting_annotation).capacity(), 4096U);
@@ -102,11 +102,11 @@ TEST(LargePod, still_waits_for_other_gates_if_most_are_dropped) {
   json object = JobObject{.labels = {}, .annotations = {{"scheduling.k8s.io/group-name", large}}}.object();
   for (int i = 0; i < 3000; ++i) object["spec"]["schedulingGates"].push_back({{"name", "g" + std::to_string(i)}});
   object["spec"]["schedulingGates"].push_back({{"name", "widget.sync.konductor.io/w"}});
-  const auto pod = jobs::parse_job(object, jobs::pod_type()).value();
+  const auto pod = jobs::parse_workload(object, jobs::pod_type()).value();
   EXPECT_LT(pod.scheduling_gates.capacity(), 200U);
   EXPECT_LT(pod.pod_group.capacity(), 1000U);
   const std::vector kinds = {widgets()};
-  const auto needs = jobs::needs_of(pod, kinds);
+  const auto needs = jobs::requirements_of(pod, kinds);
   EXPECT_THAT(needs.all, IsEmpty());
   EXPECT_THAT(needs.event.message, HasSubstr("must first remove the scheduling gate g0"));
 }
@@ -213,7 +213,8 @@ TEST(Neighbour, is_served_in_each_of_1000_namespaces) {
 
 TEST(JobView, wakes_only_the_jobs_of_a_namespace_that_has_changed) {
   jobs::JobView view({widgets()});
-  for (const char* ns : {"a", "a-b", "a0", "b"}) view.on_job(event_about(Kind::apply, in(ns, JobObject{}.object())), 0);
+  for (const char* ns : {"a", "a-b", "a0", "b"})
+    view.on_workload(event_about(Kind::apply, in(ns, JobObject{}.object())), 0);
   EXPECT_THAT(view.on_namespace(event_about(Kind::apply, {{"metadata", {{"name", "a"}, {"resourceVersion", "5"}}}})),
               ElementsAre("a/j1"));
 }

@@ -15,10 +15,10 @@ const Annotations started_with_t1 = {{"sync.konductor.io/started", "t1"}};
 /// The step in words, such as "remove t1".
 std::string step_of(const std::optional<JobObject>& object, const std::vector<KeptTicket>& tickets,
                     const std::vector<core::KindDeclaration>& kinds) {
-  std::optional<jobs::Job> job;
-  jobs::Needs needs;
-  if (object) job = *jobs::parse_job(object->object());
-  if (job) needs = jobs::needs_of(*job, kinds);
+  std::optional<jobs::Workload> job;
+  jobs::Requirements needs;
+  if (object) job = *jobs::parse_workload(object->object());
+  if (job) needs = jobs::requirements_of(*job, kinds);
   std::vector<jobs::KeptClaim> claims;
   for (const auto& ticket : tickets) claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
   const auto step = jobs::next_step(job ? &*job : nullptr, claims, needs);
@@ -110,7 +110,7 @@ TEST(NextStep, reports_the_outcome_of_a_suspended_job_unless_this_program_has_en
                                                    {"FailureTarget", "WaitTimedOut", nullptr}}) {
     auto object = JobObject{.annotations = started_with_t1, .condition = condition}.object();
     object["status"]["conditions"][0]["reason"] = reason;
-    const auto job = *jobs::parse_job(object);
+    const auto job = *jobs::parse_workload(object);
     EXPECT_STREQ(jobs::next_step(&job, claims, {}).outcome, outcome) << reason;
   }
 }
@@ -154,10 +154,10 @@ TEST(NextStep, asks_for_several_widgets_one_after_the_other) {
 TEST(NextStep, waits_until_a_primitive_that_grants_nothing_is_open) {
   auto kind = counting_widgets();
   kind.wait.open_phase = "Open";
-  const auto job = *jobs::parse_job(JobObject{}.object());
+  const auto job = *jobs::parse_workload(JobObject{}.object());
   auto ticket = KeptTicket{}.object();
   const std::vector claims = {*jobs::parse_kept_claim(ticket, kind)};
-  jobs::Need need{.kind = &kind, .primitive = "w"};
+  jobs::Requirement need{.kind = &kind, .primitive = "w"};
   using Kind = jobs::Step::Kind;
   EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::rest) << "there is no such widget yet";
   need.primitive_uid = "w-1";
@@ -172,8 +172,8 @@ TEST(NextStep, waits_until_a_primitive_that_grants_nothing_is_open) {
 TEST(NextStep, follows_the_answer_on_the_claim_that_a_widget_of_another_namespace_counts) {
   auto kind = counting_widgets();
   kind.wait.open_phase = "Open";
-  const auto job = *jobs::parse_job(JobObject{}.object());
-  const jobs::Need need{.kind = &kind, .ns = "team-a", .primitive = "w"};
+  const auto job = *jobs::parse_workload(JobObject{}.object());
+  const jobs::Requirement need{.kind = &kind, .ns = "team-a", .primitive = "w"};
   using Kind = jobs::Step::Kind;
   EXPECT_EQ(jobs::next_step(&job, {}, {.all = {need}}).kind, Kind::ask)
       << "the Job cannot see whether there is such a widget";

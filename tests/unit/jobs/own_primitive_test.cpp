@@ -66,7 +66,7 @@ TEST(AwaitedItem, has_a_warning_if_it_looks_like_a_limit) {
   kinds[2].names = {"Chore", "chores", "chore", ""};
   kinds[2].holders_report = true;
   const auto warning = [&kinds](const char* list) {
-    return jobs::needs_of(*jobs::parse_job(follower(list).object()), kinds).not_taken;
+    return jobs::requirements_of(*jobs::parse_workload(follower(list).object()), kinds).not_taken;
   };
   for (const char* list : {"seat/a", "job/a, Seats/team/a", "st.sync.konductor.io/a"})
     EXPECT_THAT(warning(list), HasSubstr("move it to sync.konductor.io/for")) << list;
@@ -120,7 +120,7 @@ TEST_F(OwnPrimitive, is_made_from_the_list_and_owned_by_the_job) {
 }
 
 TEST_F(OwnPrimitive, has_a_name_that_is_a_dns_label) {
-  auto job = *jobs::parse_job(follower("job/a", {}, "a.b" + std::string(100, 'c')).object());
+  auto job = *jobs::parse_workload(follower("job/a", {}, "a.b" + std::string(100, 'c')).object());
   job.uid = "0b9ae5a2-7d0c-4c1e-9f57-3a1b2c3d4e5f";
   EXPECT_EQ(jobs::name_of_own_primitive(job), "a-b" + std::string(49, 'c') + "-1b2c3d4e5f");
 }

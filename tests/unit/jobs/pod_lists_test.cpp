@@ -94,7 +94,7 @@ TEST(JobMachineJobSet, reads_its_jobs_in_pages_and_counts_those_of_every_page) {
   bench.refuse(bench.only(), 404, "NotFound");
   EXPECT_THAT(bench.work(), IsEmpty());
   bench.pass(1s);
-  bench.machine.on_answer(bench.only().id, kube::response_too_large("https://server", 1), bench.now);
+  bench.machine.on_response(bench.only().id, kube::response_too_large("https://server", 1), bench.now);
   const JobObject runs{.suspended = false, .labels = {{uid_label, "j1"}}};
   bench.answer(bench.only(), {{"metadata", {{"continue", "c1"}}}, {"items", nlohmann::json::array({runs.object()})}});
   const auto second = bench.only();
@@ -113,8 +113,8 @@ const JobObject running_jobset{.suspended = false, .annotations = {{jobs::starte
 
 void answer_that_there_is_no_such_type(JobBench& bench, const jobs::Outgoing& question) {
   EXPECT_EQ(about(question), "GET jobsets/nightly");
-  bench.machine.on_answer(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},
-                          bench.now);
+  bench.machine.on_response(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},
+                            bench.now);
 }
 
 TEST(JobMachineJobSet, keeps_the_claim_if_the_type_was_missing_only_for_a_while) {

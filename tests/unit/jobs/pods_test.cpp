@@ -57,9 +57,9 @@ std::vector<core::KindDeclaration> kinds() {
   return all;
 }
 
-jobs::Needs needs(const json& object) {
+jobs::Requirements needs(const json& object) {
   static const auto all = kinds();
-  return jobs::needs_of(*jobs::parse_job(object, jobs::pod_type()), all);
+  return jobs::requirements_of(*jobs::parse_workload(object, jobs::pod_type()), all);
 }
 
 class PodBench : public JobBench {
@@ -67,7 +67,7 @@ class PodBench : public JobBench {
   explicit PodBench(const json& object, const std::vector<json>& claims = {},
                     std::vector<core::KindDeclaration> of_kinds = kinds())
       : JobBench(std::move(of_kinds), jobs::pod_types()) {
-    machine.on_job(mark(kube::ViewEvent::Kind::synced, 100));
+    machine.on_workload(mark(kube::ViewEvent::Kind::synced, 100));
     machine.on_claim(0, mark(kube::ViewEvent::Kind::synced, 100));
     widgets_listed();
     for (const auto& one : claims) ticket(one);
@@ -133,11 +133,11 @@ TEST(GatedPod, does_not_wait_for_a_later_gate_and_leaves_it_closed) {
   auto type = jobs::pod_type();
   type.later_gates = {"Last"};
   const auto all = kinds();
-  const auto last = *jobs::parse_job(pod({"Last", gate}), type);
-  EXPECT_EQ(jobs::needs_of(last, all).all.size(), 1U);
+  const auto last = *jobs::parse_workload(pod({"Last", gate}), type);
+  EXPECT_EQ(jobs::requirements_of(last, all).all.size(), 1U);
   EXPECT_EQ(json::parse(jobs::start_workload(last, {}, {}, {}).body)["spec"].dump(),
             R"({"schedulingGates":[{"name":"Last"}]})");
-  EXPECT_THAT(jobs::needs_of(*jobs::parse_job(pod({"Last", "First", gate}), type), all).event.message,
+  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(pod({"Last", "First", gate}), type), all).event.message,
               testing::EndsWith("gate First"));
 }
 

@@ -15,9 +15,9 @@ namespace konductor::test {
 namespace {
 
 using core::Phase;
-using jobs::Job;
 using jobs::KeptClaim;
 using jobs::Step;
+using jobs::Workload;
 
 /// A Job that waits for widgets a and b, and replicas that all lead. Each decides on any earlier states of the Job and
 /// of each claim. The server executes only writes on the present state. Between a look at the claims and the write
@@ -59,8 +59,8 @@ class Replicas {
   /// Returns the index of the last state, or of one shortly before.
   std::size_t look(std::size_t states) { return states - 1 - std::min(states - 1, pick(2) * pick(8)); }
 
-  static Job new_job() {
-    Job job;
+  static Workload new_job() {
+    Workload job;
     job.name = {"ns", "nightly"};
     job.uid = "j1";
     job.suspended = true;
@@ -78,7 +78,7 @@ class Replicas {
 
   void change_job() {
     constexpr std::array wishes = {"widget/a, widget/b", "widget/a", "widget/b"};
-    Job job = jobs_.back();
+    Workload job = jobs_.back();
     if (!job.suspended) {
       job.suspended = true;
     } else {
@@ -92,7 +92,7 @@ class Replicas {
     const Write one = std::move(*next);
     writes_.erase(next);
     if (one.version != jobs_.size()) return;  // conflict
-    Job job = jobs_.back();
+    Workload job = jobs_.back();
     const bool starts = one.kind == Step::Kind::start;
     const auto request = starts ? jobs::start_job(job, one.claims) : jobs::spend_claim(job, one.claims.front());
     const auto patch = nlohmann::json::parse(request.body);
@@ -109,8 +109,8 @@ class Replicas {
     std::vector<KeptClaim> claims = claims_[0].at(seen[0]);
     const auto& b = claims_[1].at(seen[1]);
     claims.insert(claims.end(), b.begin(), b.end());
-    const Job& job = jobs_.at(seen_job);
-    const auto needs = jobs::needs_of(job, kinds_);
+    const Workload& job = jobs_.at(seen_job);
+    const auto needs = jobs::requirements_of(job, kinds_);
     const Step step = jobs::next_step(&job, claims, needs, {.insists = pick(2) == 0, .has_waited = pick(2) == 0});
     if (step.kind == Step::Kind::ask) {
       auto& states = claims_.at(step.need->primitive == "a" ? 0 : 1);
@@ -141,7 +141,7 @@ class Replicas {
   }
 
   const std::vector<core::KindDeclaration> kinds_ = {widgets()};
-  std::vector<Job> jobs_ = {new_job()};
+  std::vector<Workload> jobs_ = {new_job()};
   std::array<States, 2> claims_ = {States(1), States(1)};
   std::vector<Write> writes_;
   std::vector<std::string> started_with_;

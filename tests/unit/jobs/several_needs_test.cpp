@@ -11,9 +11,9 @@ namespace {
 /// Granted, Pending, or eXceeds the limit.
 std::string step_with(std::string_view phases, const jobs::Situation& situation) {
   const std::vector kinds = {widgets()};
-  const auto job = *jobs::parse_job(JobObject{.labels = {{jobs::wait_label, "true"}},
-                                              .annotations = {{jobs::for_annotation, "widget/c, widget/a, widget/b"}}}
-                                        .object());
+  const auto job = *jobs::parse_workload(JobObject{
+      .labels = {{jobs::wait_label, "true"}}, .annotations = {{jobs::for_annotation, "widget/c, widget/a, widget/b"}}}
+                                             .object());
   std::vector<jobs::KeptClaim> claims;
   for (std::size_t i = 0; i < phases.size(); ++i) {
     const std::string name(1, "abc"[i]);
@@ -23,7 +23,7 @@ std::string step_with(std::string_view phases, const jobs::Situation& situation)
                             .reason = phases[i] == 'X' ? "ExceedsLimit" : "Queued"};
     if (phases[i] != '-') claims.push_back(*jobs::parse_kept_claim(ticket.object(), kinds.front()));
   }
-  const auto needs = jobs::needs_of(job, kinds);
+  const auto needs = jobs::requirements_of(job, kinds);
   const auto step = jobs::next_step(&job, claims, needs, situation);
   if (step.kind == jobs::Step::Kind::ask) return "ask " + step.need->primitive;
   if (step.kind == jobs::Step::Kind::give_back) return "give back " + step.claim->claim.metadata.uid;
@@ -56,7 +56,7 @@ std::string step_at_meter(std::string_view states, const jobs::Situation& situat
   std::vector kinds = {widgets(), widgets()};
   kinds[1].names = {"Meter", "meters", "meter", {}};
   kinds[1].use_within = 5'000'000;
-  const auto job = *jobs::parse_job(
+  const auto job = *jobs::parse_workload(
       JobObject{.labels = {{"sync.konductor.io/widget", "a"}, {"sync.konductor.io/meter", "b"}}}.object());
   std::vector<jobs::KeptClaim> claims;
   for (std::size_t i = 0; i < states.size(); ++i) {
@@ -70,7 +70,7 @@ std::string step_at_meter(std::string_view states, const jobs::Situation& situat
     if (state == 'D' || state == 'R') core::describe_work(ticket, core::Intent::reserve, {});
     if (state != '-') claims.push_back(*jobs::parse_kept_claim(ticket, kinds[i]));
   }
-  const auto needs = jobs::needs_of(job, kinds);
+  const auto needs = jobs::requirements_of(job, kinds);
   const auto step = jobs::next_step(&job, claims, needs, situation);
   if (step.kind == Kind::ask)
     return (step.intent == core::Intent::reserve ? "reserve " : "ask ") + step.need->primitive;
@@ -103,11 +103,11 @@ TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
   door.names = {"Door", "doors", "door", {}};
   door.mode = core::Mode::observed;
   const std::vector kinds = {widgets(), door};
-  const auto job = *jobs::parse_job(
+  const auto job = *jobs::parse_workload(
       JobObject{.labels = {{"sync.konductor.io/widget", "w"}, {"sync.konductor.io/door", "d"}}}.object());
   const auto step_in = [&](const char* phase) {
     const std::vector claims = {*jobs::parse_kept_claim(KeptTicket{.phase = phase}.object(), kinds.front())};
-    return jobs::next_step(&job, claims, jobs::needs_of(job, kinds)).kind;
+    return jobs::next_step(&job, claims, jobs::requirements_of(job, kinds)).kind;
   };
   EXPECT_EQ(step_in("Granted"), jobs::Step::Kind::spend);
   EXPECT_EQ(step_in("Pending"), jobs::Step::Kind::remove);

@@ -19,8 +19,8 @@ std::string logged_failure(const jobs::WorkloadType& type, Errc code) {
 }
 
 TEST(Workloads, that_are_missing_or_forbidden_get_advice_in_the_log) {
-  const auto& job = jobs::workload_types().front();
-  const auto& always_on = jobs::workload_types().back();
+  const auto& job = jobs::default_types().front();
+  const auto& always_on = jobs::default_types().back();
   const auto& chosen = jobs::built_in_types().back();
   EXPECT_EQ(logged_failure(always_on, Errc::not_installed), "nothing");
   EXPECT_THAT(logged_failure(always_on, Errc::forbidden), testing::HasSubstr("may not read it"));

@@ -22,7 +22,7 @@ constexpr const char* render_row = R"(- kind: Render
 
 Result<std::vector<jobs::WorkloadType>> types_with(const std::string& file,
                                                    const std::vector<std::string>& names = {}) {
-  return jobs::chosen_types(names, std::vector<jobs::TypeFile>{{"types.yaml", file}});
+  return jobs::enabled_types(names, std::vector<jobs::TypeFile>{{"types.yaml", file}});
 }
 
 std::vector<std::string> kinds_of(const Result<std::vector<jobs::WorkloadType>>& types) {
@@ -43,7 +43,7 @@ std::string row_with(const std::string& old, const std::string& fresh) {
 }
 
 TEST(WorkloadTable, turns_on_the_types_that_people_name) {
-  const auto chosen = [](const std::vector<std::string>& names) { return kinds_of(jobs::chosen_types(names, {})); };
+  const auto chosen = [](const std::vector<std::string>& names) { return kinds_of(jobs::enabled_types(names, {})); };
   EXPECT_THAT(chosen({}), ElementsAre("Job", "JobSet"));
   EXPECT_THAT(chosen({"", "job,jobset"}), ElementsAre("Job", "JobSet"));
   EXPECT_THAT(chosen({"Workflow, pipelineruns,", "workflows.argoproj.io", "mpijob.kubeflow.org"}),

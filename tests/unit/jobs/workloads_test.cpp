@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 constexpr const char* completed_label = "workflows.argoproj.io/completed";
 
 const jobs::WorkloadType& built_in(const std::string& name) {
-  return *jobs::type_called(name, jobs::built_in_types());
+  return *jobs::find_workload_type(name, jobs::built_in_types());
 }
 
 json granted_for(const jobs::WorkloadType& type, const std::string& uid = "t1") {
@@ -34,21 +34,21 @@ json granted_for(const jobs::WorkloadType& type, const std::string& uid = "t1") 
 }
 
 /// An object of a built-in type that asks for widget w, and its claim, which is granted.
-struct Workload {
-  Workload(const std::string& name, const json& spec) : type(&built_in(name)), object(JobObject{}.object()) {
+struct WorkloadBench {
+  WorkloadBench(const std::string& name, const json& spec) : type(&built_in(name)), object(JobObject{}.object()) {
     object["spec"] = spec;
     claims = {jobs::parse_kept_claim(granted_for(*type), kinds.front(), jobs::built_in_types()).value()};
   }
-  Workload(const Workload&) = delete;
-  Workload& operator=(const Workload&) = delete;
+  WorkloadBench(const WorkloadBench&) = delete;
+  WorkloadBench& operator=(const WorkloadBench&) = delete;
 
-  [[nodiscard]] jobs::Job job() const { return jobs::parse_job(object, *type).value(); }
+  [[nodiscard]] jobs::Workload job() const { return jobs::parse_workload(object, *type).value(); }
   [[nodiscard]] Step::Kind step() const {
     const auto now = job();
-    return jobs::next_step(&now, claims, jobs::needs_of(now, kinds), {.now = kube::WallTime{3000s}}).kind;
+    return jobs::next_step(&now, claims, jobs::requirements_of(now, kinds), {.now = kube::WallTime{3000s}}).kind;
   }
   [[nodiscard]] std::string remark() const {
-    const auto event = jobs::explain(job(), claims, jobs::needs_of(job(), kinds)).event;
+    const auto event = jobs::explain(job(), claims, jobs::requirements_of(job(), kinds)).event;
     return event.reason.empty() ? "" : event.reason + ": " + event.message;
   }
   void write(const kube::Request& request) { object.merge_patch(json::parse(request.body)); }
@@ -98,7 +98,7 @@ TEST(Workloads, start_and_end_by_their_rows) {
   };
   for (const auto& one : cases) {
     SCOPED_TRACE(one.type);
-    Workload workload(one.type, json::parse(one.held));
+    WorkloadBench workload(one.type, json::parse(one.held));
     EXPECT_EQ(workload.step(), Step::Kind::start);
     workload.start();
     EXPECT_EQ(workload.object["spec"].dump(), one.started);
@@ -113,7 +113,7 @@ TEST(Workloads, start_and_end_by_their_rows) {
 
 TEST(Workloads, a_failure_overrules_a_success_only_if_the_row_says_so) {
   for (const std::string& type : std::vector<std::string>{"pytorchjob", "mpijob"}) {
-    Workload workload(type, json::object());
+    WorkloadBench workload(type, json::object());
     workload.object.merge_patch(with_condition("Succeeded", "True"));
     EXPECT_TRUE(workload.job().succeeded) << type;
     workload.object["status"]["conditions"].push_back({{"type", "Failed"}, {"status", "True"}});
@@ -123,16 +123,16 @@ TEST(Workloads, a_failure_overrules_a_success_only_if_the_row_says_so) {
 }
 
 TEST(Workloads, a_child_asks_for_nothing) {
-  Workload child("taskrun", json::object());
+  WorkloadBench child("taskrun", json::object());
   child.claims.clear();
   EXPECT_THAT(child.remark(), HasSubstr("Create such TaskRuns with spec.status: TaskRunPending"));
   child.labels()["tekton.dev/pipelineRunUID"] = "parent";
   EXPECT_EQ(child.remark(), "");
-  EXPECT_THAT(jobs::needs_of(child.job(), child.kinds).all, IsEmpty());
+  EXPECT_THAT(jobs::requirements_of(child.job(), child.kinds).all, IsEmpty());
 }
 
 TEST(Workloads, a_parent_keeps_its_place_while_a_child_can_create_a_pod) {
-  const Workload parent("pipelinerun", json::object());
+  const WorkloadBench parent("pipelinerun", json::object());
   const auto& claim = parent.claims.front();
   EXPECT_THAT(jobs::list_members(claim, kube::PagedList(500)).target, HasSubstr("/taskruns?"));
   json child = JobObject{.labels = {{"tekton.dev/pipelineRunUID", "j1"}}}.object();
@@ -143,7 +143,7 @@ TEST(Workloads, a_parent_keeps_its_place_while_a_child_can_create_a_pod) {
 }
 
 TEST(Workloads, a_copy_of_a_started_parent_waits_and_gets_a_label_of_its_own) {
-  Workload copy("pipelinerun", {{"status", "PipelineRunPending"}});
+  WorkloadBench copy("pipelinerun", {{"status", "PipelineRunPending"}});
   copy.labels()[jobs::run_label] = "of-the-original";
   EXPECT_EQ(copy.step(), Step::Kind::start);
   copy.start();
@@ -153,7 +153,7 @@ TEST(Workloads, a_copy_of_a_started_parent_waits_and_gets_a_label_of_its_own) {
 TEST(Workloads, a_deleted_parent_keeps_its_place_while_a_nested_run_or_its_pod_goes_on) {
   JobBench bench({widgets()}, jobs::built_in_types());
   for (std::size_t type = 2; type < jobs::built_in_types().size(); ++type)
-    bench.machine.on_job(mark(kube::ViewEvent::Kind::failed), type);
+    bench.machine.on_workload(mark(kube::ViewEvent::Kind::failed), type);
   bench.start({}, {granted_for(built_in("pipelinerun"))});
   bench.refuse(bench.only(), 404, "NotFound");
   EXPECT_THAT(bench.work(), IsEmpty());
@@ -175,7 +175,7 @@ TEST(Workloads, a_deleted_parent_keeps_its_place_while_a_nested_run_or_its_pod_g
 
 TEST(Workloads, a_graceful_cancel_is_no_start) {
   for (const char* status : {"CancelledRunFinally", "StoppedRunFinally"}) {
-    Workload run("pipelinerun", {{"status", status}});
+    WorkloadBench run("pipelinerun", {{"status", status}});
     run.claims.clear();
     EXPECT_EQ(run.step(), Step::Kind::rest);
     EXPECT_EQ(run.remark(), "");
@@ -186,22 +186,22 @@ TEST(Workloads, start_without_kueue_if_it_admits_only_their_pods) {
   for (const char* name : {"pipelinerun", "taskrun", "workflow"}) {
     for (const bool is_gated : {false, true}) {
       SCOPED_TRACE(name);
-      Workload workload(name, json::object());
+      WorkloadBench workload(name, json::object());
       workload.write(jobs::hold_job(workload.job()));
       workload.labels()[jobs::queue_label] = "q";
       if (is_gated) workload.annotations()[jobs::admission_annotation] = jobs::admission_name;
       EXPECT_EQ(workload.step(), Step::Kind::start);
       workload.start();
       EXPECT_FALSE(workload.job().is_held);
-      EXPECT_FALSE(workload.job().holds_off_queue());
+      EXPECT_FALSE(workload.job().blocks_kueue_admission());
       EXPECT_EQ(workload.remark(), "");
     }
   }
 }
 
 TEST(Workloads, one_that_waits_in_vain_is_cancelled_if_its_type_allows_that) {
-  Workload workflow("workflow", {{"suspend", true}});
-  Workload run("pipelinerun", {{"status", "PipelineRunPending"}});
+  WorkloadBench workflow("workflow", {{"suspend", true}});
+  WorkloadBench run("pipelinerun", {{"status", "PipelineRunPending"}});
   for (auto* one : {&workflow, &run}) {
     one->claims.clear();
     one->annotations()[jobs::timeout_annotation] = "1m";
@@ -215,14 +215,14 @@ TEST(Workloads, one_that_waits_in_vain_is_cancelled_if_its_type_allows_that) {
 }
 
 TEST(Workloads, a_pause_keeps_the_claim_and_a_stop_gives_it_up) {
-  Workload workflow("workflow", {{"suspend", true}});
+  WorkloadBench workflow("workflow", {{"suspend", true}});
   workflow.start();
   workflow.object["spec"]["suspend"] = true;
   EXPECT_EQ(workflow.step(), Step::Kind::rest);
   EXPECT_THAT(workflow.remark(), HasSubstr("Paused: the Workflow is suspended, and keeps widget w"));
   json copy = workflow.object;
   copy["metadata"]["uid"] = "j2";
-  EXPECT_TRUE(jobs::parse_job(copy, *workflow.type)->is_waiting());
+  EXPECT_TRUE(jobs::parse_workload(copy, *workflow.type)->is_waiting());
   workflow.annotations()[jobs::stop_annotation] = "";
   EXPECT_EQ(workflow.step(), Step::Kind::hold);
   workflow.write(jobs::hold_job(workflow.job()));
@@ -230,7 +230,7 @@ TEST(Workloads, a_pause_keeps_the_claim_and_a_stop_gives_it_up) {
 }
 
 TEST(Workloads, a_success_is_reported_after_the_object_is_held_again) {
-  Workload workflow("workflow", {{"suspend", true}});
+  WorkloadBench workflow("workflow", {{"suspend", true}});
   workflow.kinds.front().holders_report = true;
   workflow.start();
   workflow.labels()[completed_label] = "true";
@@ -241,9 +241,9 @@ TEST(Workloads, a_success_is_reported_after_the_object_is_held_again) {
 }
 
 TEST(Workloads, are_refused_if_their_place_could_not_be_counted_or_freed) {
-  const Workload lasting("mpijob", {{"runPolicy", {{"suspend", true}}}});
+  const WorkloadBench lasting("mpijob", {{"runPolicy", {{"suspend", true}}}});
   EXPECT_THAT(lasting.remark(), HasSubstr("InvalidRequest: spec.runPolicy.cleanPodPolicy must be Running or All"));
-  Workload spark("sparkapplication", {{"suspend", true}});
+  WorkloadBench spark("sparkapplication", {{"suspend", true}});
   spark.annotations()["sync.konductor.io/units"] = "pods";
   EXPECT_THAT(spark.remark(), HasSubstr("cannot count the Pods of a SparkApplication"));
   spark.annotations().clear();
@@ -253,7 +253,7 @@ TEST(Workloads, are_refused_if_their_place_could_not_be_counted_or_freed) {
 
 TEST(QueuedJob, lets_kueue_admit_it_and_keeps_its_claim_through_evictions) {
   for (const std::string others : {"", "example.com/a"}) {
-    Workload queued("job", {{"suspend", true}});
+    WorkloadBench queued("job", {{"suspend", true}});
     queued.labels()[jobs::queue_label] = "q";
     queued.annotations()[jobs::admission_annotation] = (others.empty() ? "" : others + ", ") + jobs::admission_name;
     EXPECT_EQ(queued.step(), Step::Kind::start);
@@ -271,7 +271,7 @@ TEST(QueuedJob, lets_kueue_admit_it_and_keeps_its_claim_through_evictions) {
 }
 
 TEST(QueuedJob, says_when_it_does_not_wait_as_its_author_believes) {
-  Workload queued("job", {{"suspend", true}});
+  WorkloadBench queued("job", {{"suspend", true}});
   queued.annotations()[jobs::admission_annotation] = jobs::admission_name;
   EXPECT_THAT(queued.remark(), HasSubstr("lacks the label kueue.x-k8s.io/queue-name"));
   queued.labels()[jobs::queue_label] = "q";
@@ -285,11 +285,11 @@ TEST(QueuedJob, says_when_it_does_not_wait_as_its_author_believes) {
 /// Shows the machine a claim of a Workflow while no type but Job is served. Returns what it asks then.
 std::vector<jobs::Outgoing> restart_without_the_type(JobBench& bench) {
   for (std::size_t type = 2; type < bench.machine.view().types().size(); ++type)
-    bench.machine.on_job(mark(kube::ViewEvent::Kind::failed), type);
+    bench.machine.on_workload(mark(kube::ViewEvent::Kind::failed), type);
   bench.start({}, {granted_for(built_in("workflow"))});
   for (const auto& question : bench.work())
-    bench.machine.on_answer(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},
-                            bench.now);
+    bench.machine.on_response(question.id, kube::Response{.status = 404, .body = "404 page not found", .date = {}},
+                              bench.now);
   return bench.work();
 }
 
@@ -323,7 +323,7 @@ class Restarts {
 
   void turn() { return pick(3) == 0 ? change() : decide(); }
   [[nodiscard]] bool exceeds() const {
-    const auto job = jobs::parse_job(objects_.back(), *first_.type).value();
+    const auto job = jobs::parse_workload(objects_.back(), *first_.type).value();
     return !job.is_held && !job.finished && claims_.back() != started_with_;
   }
 
@@ -353,8 +353,8 @@ class Restarts {
     const std::string uid = claims_.at(look(claims_.size()));
     auto claims = uid.empty() ? std::vector<jobs::KeptClaim>{} : first_.claims;
     for (auto& claim : claims) claim.claim.metadata.uid = uid;
-    const auto job = jobs::parse_job(objects_.at(seen), *first_.type).value();
-    const auto step = jobs::next_step(&job, claims, jobs::needs_of(job, first_.kinds)).kind;
+    const auto job = jobs::parse_workload(objects_.at(seen), *first_.type).value();
+    const auto step = jobs::next_step(&job, claims, jobs::requirements_of(job, first_.kinds)).kind;
     const bool is_confirmed = uid == claims_.back();
     if (step == Step::Kind::ask && claims_.back().empty()) claims_.push_back("t" + std::to_string(claims_.size()));
     if (step == Step::Kind::remove && is_confirmed) claims_.emplace_back();
@@ -369,7 +369,7 @@ class Restarts {
 
   void write(const kube::Request& request) { objects_.push_back(patched(objects_.back(), request.body, 1)); }
 
-  const Workload first_{"workflow", {{"suspend", true}}};
+  const WorkloadBench first_{"workflow", {{"suspend", true}}};
   std::vector<json> objects_ = {first_.object};
   std::vector<std::string> claims_ = {""};  // the UID of the claim in each state; empty: there is none
   std::string started_with_;

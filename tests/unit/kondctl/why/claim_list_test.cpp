@@ -54,14 +54,14 @@ std::string read_as_flag(const std::string& list) {
 
 std::string read_as_annotation(const std::string& list) {
   const auto declared = kinds_for_lists();
-  jobs::Job listing;
+  jobs::Workload listing;
   listing.suspended = true;
   listing.pods = 7;
   listing.labels[jobs::wait_label] = "true";
   listing.annotations[jobs::for_annotation] = list;
-  const jobs::Needs found = jobs::needs_of(listing, declared);
+  const jobs::Requirements found = jobs::requirements_of(listing, declared);
   std::vector<std::string> all;
-  for (const jobs::Need& one : found.all)
+  for (const jobs::Requirement& one : found.all)
     all.push_back(claim_in_short({one.ns, one.primitive}, one.units, nlohmann::json(one.fields)));
   return found.event.message + jobs::joined(all, "; ");
 }

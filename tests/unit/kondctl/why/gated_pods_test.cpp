@@ -23,7 +23,7 @@ using Strings = std::vector<std::string>;
 
 constexpr const char* db_gate = "widget.sync.konductor.io/db";
 
-void annotate(json& pod, const jobs::Texts& annotations) {
+void annotate(json& pod, const jobs::StringMap& annotations) {
   for (const auto& [key, value] : annotations) pod["metadata"]["annotations"][jobs::prefix + key] = value;
 }
 
@@ -56,7 +56,7 @@ json& replica(json& pod, const std::string& deployment = "web") {
 TEST(GatedPod, without_a_claim_is_listed_with_its_cause_and_cure) {
   struct Case {
     Strings gates;
-    jobs::Texts annotations;
+    jobs::StringMap annotations;
     std::string reason, words;
   };
   const Case cases[] = {
@@ -168,7 +168,7 @@ TEST(GatedPod, blames_konductor_pods_only_if_it_needs_that_program) {
 
 TEST(GatedPod, learns_why_a_holder_does_not_start) {
   struct Case {
-    jobs::Texts annotations;
+    jobs::StringMap annotations;
     std::string status;
     Strings reasons;
   };

@@ -86,7 +86,7 @@ std::map<std::string, std::string> objects_in(const std::string& text) {
 }
 
 TEST(Manifests, of_a_plugin_share_no_object_with_konductor_or_another_plugin) {
-  const auto types = jobs::workload_types();
+  const auto types = jobs::default_types();
   for (const char* group : {"sync.konductor.io", "example.com"}) {
     auto given = kinds();
     given[0].group = group;
