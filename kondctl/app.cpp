@@ -308,13 +308,13 @@ int run(const std::string& program, const std::vector<std::string>& args, kube::
   const std::string called = program.substr(program.rfind('/') + 1);
   if (called.starts_with(kubectl_completion)) return complete(args, started, Asker::kubectl);
   if (!args.empty() && args.front() == completion_word) return complete(args, started, Asker::script);
-  std::optional<Inheritance> inheritance;
+  std::optional<InheritedState> inheritance;
   if (std::ranges::find(args, "--") != args.end()) inheritance.emplace();
   std::vector<std::string> next;
   const int code = run_own_part(called, args, started, next);
   if (code != 0 || next.empty() || !inheritance) return code;
   // By now the processes of the plugins have ended, and were collected.
-  return report_not_run(become_command(std::move(next), *inheritance));
+  return report_not_run(exec_command(std::move(next), *inheritance));
 }
 
 }  // namespace konductor::kondctl

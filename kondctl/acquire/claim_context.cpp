@@ -22,16 +22,16 @@ constexpr Duration shortest_ttl = std::chrono::seconds{1};  // that the CRDs all
 
 void ClaimContext::assume_primitive() {
   primitive.emplace();
-  primitive->name = wish.primitive;
+  primitive->name = request.primitive;
   primitive->ttl = assumed_ttl.count();
 }
 
 void ClaimContext::assume_shorter_ttl() {
-  if (wish.is_elsewhere()) primitive->ttl = std::max<std::int64_t>(primitive->ttl / 4, shortest_ttl.count());
+  if (request.crosses_namespaces()) primitive->ttl = std::max<std::int64_t>(primitive->ttl / 4, shortest_ttl.count());
 }
 
-Result<nlohmann::json> ClaimContext::read(const Answered& event, Ask asked) {
-  Result<nlohmann::json> answer = kube::parse_response(event.answer, doing(asked, wish));
+Result<nlohmann::json> ClaimContext::read(const ResponseReceived& event, Operation asked) {
+  Result<nlohmann::json> answer = kube::parse_response(event.answer, describe_operation(asked, request));
   if (answer) {
     delay.reset();
     last_error.reset();
@@ -41,8 +41,8 @@ Result<nlohmann::json> ClaimContext::read(const Answered& event, Ask asked) {
   return answer;
 }
 
-void ClaimContext::retry(RequestSlot& slot, Ask ask, const Error& error) {
-  plan(slot, {ask, error});
+void ClaimContext::retry(RequestSlot& slot, Operation op, const Error& error) {
+  plan(slot, {op, error});
   if (!std::exchange(said_unreachable, true)) note_waiting(error.detail + "; trying again", Topic::retry);
 }
 

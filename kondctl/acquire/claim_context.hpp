@@ -11,11 +11,11 @@
 namespace konductor::kondctl {
 
 /// The state that the stages of ClaimMachine share: the wish, and what the machine has learned so far.
-struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
-  ClaimContext(ClaimWish of, ClaimSettings with, MonoTime at)
-      : DialogueState(std::move(with), at), wish(std::move(of)) {}
+struct ClaimContext : MachineState<ClaimStep, ClaimSettings> {
+  ClaimContext(ClaimRequest of, ClaimSettings with, MonoTime at)
+      : MachineState(std::move(with), at), request(std::move(of)) {}
 
-  ClaimWish wish;
+  ClaimRequest request;
   // As it was when the claim was created. If it is in another namespace, only `ttl` is set, to an assumption.
   std::optional<core::Primitive> primitive;
   MonoTime primitive_read_at;       // when `primitive` was read
@@ -41,11 +41,11 @@ struct ClaimContext : DialogueState<ClaimStep, ClaimSettings> {
   }
 
   /// Reads the answer to a request, and remembers whether the request succeeded.
-  Result<nlohmann::json> read(const Answered& event, Ask asked);
+  Result<nlohmann::json> read(const ResponseReceived& event, Operation asked);
   /// Takes the answer to another look at the primitive.
   void on_second_look(const Result<nlohmann::json>& answer);
   /// Plans the same request again after a pause. Tells the user the first time.
-  void retry(RequestSlot& slot, Ask ask, const Error& error);
+  void retry(RequestSlot& slot, Operation op, const Error& error);
 };
 
 }  // namespace konductor::kondctl

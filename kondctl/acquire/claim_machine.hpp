@@ -17,23 +17,23 @@ namespace konductor::kondctl {
 
 /// For so long kondctl tries to delete a claim that it gives up, also beyond --timeout. A claim that is left behind may
 /// be granted, and would then block others for its whole TTL.
-inline constexpr Duration withdrawal_patience = std::chrono::seconds{5};
+inline constexpr Duration withdrawal_timeout = std::chrono::seconds{5};
 
 /// Whether claims of ended processes were in the way of a claim (claim/orphans.hpp).
 enum class Orphans { unknown, none, deleted };
 
-struct ClaimSettings : DialogueSettings {
+struct ClaimSettings : MachineSettings {
   Duration default_ttl = core::default_claim_ttl;
   Duration waited{0};         // the part of --timeout that was over when the machine started, for messages
   bool stays_in_line = true;  // after SIGTERM the waiting claim of a Pod stays
   /// Begins to delete the orphans of the wish's kind, unless that has begun. Only deletions after `since` count for the
   /// result. A wish with a mark needs this function.
-  std::function<Orphans(const ClaimWish& wish, MonoTime since)> delete_orphans;
+  std::function<Orphans(const ClaimRequest& request, MonoTime since)> delete_orphans;
   /// Returns words for the place in line of the waiting claim with this UID. `claims` is a list of the primitive's
   /// claims. `primitive` is as it was when the claim was created. If this function is absent, kondctl does not list the
   /// claims.
   std::function<std::string(const nlohmann::json& primitive, const nlohmann::json& claims, const std::string& uid)>
-      place_in_line;
+      describe_position;
 };
 
 /// The result of a ClaimMachine.
@@ -73,7 +73,7 @@ struct ClaimStanding {
   std::string uid = {};  // likewise
 };
 
-struct ClaimStep : DialogueStep {
+struct ClaimStep : MachineStep {
   std::optional<ClaimOutcome> finish;  // set once, when the machine has ended
   std::optional<std::string> claim;    // UID of the claim that this process uses or deletes from now on
   std::string claim_name;              // the name of the claim, which is not always the wished one
@@ -87,14 +87,14 @@ class ClaimMachine {
  public:
   using Outcome = ClaimOutcome;
 
-  ClaimMachine(ClaimWish wish, ClaimSettings settings, MonoTime started);
+  ClaimMachine(ClaimRequest request, ClaimSettings settings, MonoTime started);
   ~ClaimMachine();
   ClaimMachine(ClaimMachine&&) noexcept;
   ClaimMachine& operator=(ClaimMachine&&) noexcept;
 
-  [[nodiscard]] ClaimStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] ClaimStep resume(const MachineEvent& event, Now now);
   /// Lets a claim that is announced or reserved ask for its grant, in the next resume(). `enclosing` is that of
-  /// ClaimWish by now.
+  /// ClaimRequest by now.
   void confirm(std::vector<std::string> enclosing);
   [[nodiscard]] ClaimStanding standing() const;
 

@@ -8,9 +8,9 @@
 namespace konductor::kondctl {
 
 /// Names the primitive, such as "widget team/q".
-[[nodiscard]] std::string subject_of(const ClaimWish& wish);
+[[nodiscard]] std::string subject_of(const ClaimRequest& request);
 /// Names a request in errors: "create tickets.sync.konductor.io team/q-1".
-[[nodiscard]] std::string doing(Ask ask, const ClaimWish& wish);
+[[nodiscard]] std::string describe_operation(Operation op, const ClaimRequest& request);
 
 /// Says why no operator has replied.
 [[nodiscard]] std::string why_silent(const ClaimContext& known);
@@ -23,23 +23,23 @@ namespace konductor::kondctl {
                                          const std::string& place);
 
 /// Warns that the claim was granted to an earlier process of this holder, which may still rely on it.
-[[nodiscard]] std::string shared_claim_warning(const ClaimWish& wish);
+[[nodiscard]] std::string shared_claim_warning(const ClaimRequest& request);
 
 /// Names the command that releases the claim.
-[[nodiscard]] std::string how_to_release(const ClaimWish& wish);
+[[nodiscard]] std::string how_to_release(const ClaimRequest& request);
 
 /// Says that the claim stays as it was found, in which phase it is, and how to release it.
-[[nodiscard]] std::string what_stays(const ClaimWish& wish, const ClaimSnapshot& view);
+[[nodiscard]] std::string what_stays(const ClaimRequest& request, const ClaimSnapshot& view);
 
 // The functions below return how a ClaimMachine ends, each for one reason.
 
 [[nodiscard]] ClaimOutcome failure(const Error& error);
 /// The claim has ended without a grant. `holders` is held_by() for the claim's identity.
-[[nodiscard]] ClaimOutcome decided_against(const ClaimWish& wish, const ClaimSnapshot& view,
+[[nodiscard]] ClaimOutcome decided_against(const ClaimRequest& request, const ClaimSnapshot& view,
                                            const std::string& holders = {});
 /// `because` is empty, or begins with a colon.
-[[nodiscard]] ClaimOutcome not_available_now(const ClaimWish& wish, const std::string& because);
-[[nodiscard]] ClaimOutcome deleted_by_somebody(const ClaimWish& wish);
+[[nodiscard]] ClaimOutcome not_available_now(const ClaimRequest& request, const std::string& because);
+[[nodiscard]] ClaimOutcome deleted_by_somebody(const ClaimRequest& request);
 /// Without --wait: nothing was granted in time. `view` is the existing claim, or null.
 [[nodiscard]] ClaimOutcome out_of_patience(const ClaimContext& known, const ClaimSnapshot* view);
 /// The time of --timeout is over. `view` is the existing claim, or null. `asking` says whether a request is in flight.

@@ -41,9 +41,9 @@ GrantWait::Next GrantWait::begin(const EstablishedClaim& claim, MonoTime sent) {
   context_.step.claim = view().claim.metadata.uid;
   watch_.look_at(context_.now.mono);
   // An adopted claim may end soon, because the earlier process has stopped renewing it.
-  if (!context_.wish.pod || context_.wish.intent == core::Intent::reserve)
-    renewal_.plan(Ask::renew, claim_.adopted ? context_.now.mono : sent + renewal_pause());
-  if (context_.wish.intent == core::Intent::acquire) confirm();
+  if (!context_.request.pod || context_.request.intent == core::Intent::reserve)
+    renewal_.plan(Operation::renew, claim_.adopted ? context_.now.mono : sent + renewal_pause());
+  if (context_.request.intent == core::Intent::acquire) confirm();
   if (!view().claim.metadata.resource_version.empty()) watch();
   return observe(claim.view, sent);
 }
@@ -59,36 +59,37 @@ void GrantWait::end() {
 
 void GrantWait::confirm() {
   claim_.is_confirmed = true;
-  if (claim_.must_confirm()) renewal_.plan(Ask::renew, context_.now.mono);
+  if (claim_.must_confirm()) renewal_.plan(Operation::renew, context_.now.mono);
 }
 
 Duration GrantWait::renewal_pause() const {
-  return (context_.wish.intent == core::Intent::reserve ? std::min(ttl(), core::reservation_ttl) : ttl()) / 3;
+  return (context_.request.intent == core::Intent::reserve ? std::min(ttl(), core::reservation_ttl) : ttl()) / 3;
 }
 
 // ---- events
 
-GrantWait::Next GrantWait::resume(const DialogueEvent& event) {
-  const auto* answered = std::get_if<Answered>(&event);
+GrantWait::Next GrantWait::resume(const MachineEvent& event) {
+  const auto* answered = std::get_if<ResponseReceived>(&event);
   if (answered != nullptr) holders_.take(*answered, context_, view().claim);
   if (is_refused_) return refuse();
-  if (answered != nullptr) return on_answer(*answered);
+  if (answered != nullptr) return on_response(*answered);
   const auto news = context_.follow(watch_, event);
   if (!news) return {};
-  if (!news->object) return deleted_by_somebody(context_.wish);
+  if (!news->object) return deleted_by_somebody(context_.request);
   context_.delay.reset();
-  const auto seen = view_of_claim(*news->object, *context_.wish.kind);
+  const auto seen = parse_claim_snapshot(*news->object, *context_.request.kind);
   return seen ? observe(*seen, std::nullopt) : Next{};
 }
 
-GrantWait::Next GrantWait::on_answer(const Answered& event) {
+GrantWait::Next GrantWait::on_response(const ResponseReceived& event) {
   if (line_.take(event, context_, view().claim.metadata.uid)) return {};
-  if (const auto renewal = renewal_.take(event.id)) return on_renewal(context_.read(event, Ask::renew), renewal->at);
+  if (const auto renewal = renewal_.take(event.id))
+    return on_renewal(context_.read(event, Operation::renew), renewal->at);
   const auto asked = slot_.take(event.id);
   if (!asked) return {};
-  const Result<json> answer = context_.read(event, asked->ask);
-  if (asked->ask == Ask::refresh) return on_refresh(answer, asked->at);
-  if (asked->ask == Ask::renew) return on_confirm(answer, asked->at);
+  const Result<json> answer = context_.read(event, asked->op);
+  if (asked->op == Operation::refresh) return on_refresh(answer, asked->at);
+  if (asked->op == Operation::renew) return on_confirm(answer, asked->at);
   context_.on_second_look(answer);
   return {};
 }
@@ -96,9 +97,9 @@ GrantWait::Next GrantWait::on_answer(const Answered& event) {
 GrantWait::Next GrantWait::on_refresh(const Result<json>& answer, MonoTime sent) {
   if (!answer) {
     if (answer.error().code == Errc::not_found) return on_gone();
-    return retry(Ask::refresh, answer.error());
+    return retry(Operation::refresh, answer.error());
   }
-  const auto view = view_of_claim(*answer, *context_.wish.kind);
+  const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
   if (!view) return GiveUp{failure(view.error())};
   watch_.plan_look(context_.now.mono);
   Next next = observe(*view, sent);
@@ -110,19 +111,19 @@ GrantWait::Next GrantWait::on_refresh(const Result<json>& answer, MonoTime sent)
 GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent) {
   if (!answer) {
     const Error& error = answer.error();
-    if (error.code == Errc::not_found) return deleted_by_somebody(context_.wish);
+    if (error.code == Errc::not_found) return deleted_by_somebody(context_.request);
     if (error.code == Errc::conflict) {
-      slot_.plan(Ask::refresh, context_.now.mono + conflict_delay_.next());
+      slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());
       return {};
     }
-    if (error.code != Errc::invalid) return retry(Ask::renew, error);
+    if (error.code != Errc::invalid) return retry(Operation::renew, error);
     // The claim may have been created again under the same name, which a GET will show. If it is still the same claim,
     // the API server refuses to renew it.
     claim_.not_renewable = error;
-    slot_.plan(Ask::refresh, context_.now.mono);
+    slot_.plan(Operation::refresh, context_.now.mono);
     return {};
   }
-  const auto view = view_of_claim(*answer, *context_.wish.kind);
+  const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
   if (!view) return GiveUp{failure(view.error())};
   const core::Claim& before = claim_.view.claim;
   if (!view->is_granted(before.metadata.uid, before.status.token)) return observe(*view, std::nullopt);
@@ -133,12 +134,12 @@ GrantWait::Next GrantWait::on_confirm(const Result<json>& answer, MonoTime sent)
 GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent) {
   const Duration third = renewal_pause();
   if (answer) {
-    renewal_.plan(Ask::renew, sent + third);
-    const auto view = view_of_claim(*answer, *context_.wish.kind);
+    renewal_.plan(Operation::renew, sent + third);
+    const auto view = parse_claim_snapshot(*answer, *context_.request.kind);
     if (!view) return {};
     // This renewal was under way before confirm().
     if (claim_.must_confirm() && view->claim.spec.intent != core::Intent::acquire)
-      renewal_.plan(Ask::renew, context_.now.mono + conflict_delay_.next());
+      renewal_.plan(Operation::renew, context_.now.mono + conflict_delay_.next());
     const bool granted =
         view->claim.status.phase == Phase::granted && view->claim.metadata.uid == claim_.view.claim.metadata.uid;
     if (!granted) return observe(*view, sent);
@@ -150,9 +151,9 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
   if (error.code == Errc::conflict || error.code == Errc::invalid) {
     watch_.look_at(context_.now.mono);
     watch_.drop();
-    renewal_.plan(Ask::renew, context_.now.mono + third);
+    renewal_.plan(Operation::renew, context_.now.mono + third);
   } else if (is_retryable(error.code)) {
-    context_.plan(renewal_, {Ask::renew, error});
+    context_.plan(renewal_, {Operation::renew, error});
   } else if (claim_.must_confirm()) {
     return GiveUp{failure(error)};
   } else if (!std::exchange(said_no_renewal_, true)) {
@@ -169,22 +170,23 @@ GrantWait::Next GrantWait::on_renewal(const Result<json>& answer, MonoTime sent)
 /// watch showed the state.
 GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<MonoTime> sent) {
   const core::Claim& claim = view.claim;
-  const ClaimWish& wish = context_.wish;
-  if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(wish);
+  const ClaimRequest& request = context_.request;
+  if (claim.metadata.uid != claim_.view.claim.metadata.uid) return deleted_by_somebody(request);
   // The answer to a renewal may be behind the watch, which shows a reservation only once. Between two watches each
   // version counts, because the cluster may have moved to a store with lower ones.
-  if (wish.intent == core::Intent::reserve && watch_.runs() && claim.metadata.rv < claim_.view.claim.metadata.rv)
+  if (request.intent == core::Intent::reserve && watch_.runs() && claim.metadata.rv < claim_.view.claim.metadata.rv)
     return {};
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
     if (claim_.replace_when_over || claim.status.phase == Phase::finished) return AskAgain{};
     if (auto next = reconsider_denial()) return std::move(*next);
-    const bool silent = wish.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
+    const bool silent =
+        request.wait && claim.status.phase == Phase::expired && claim.status.reason == core::ttl_expired;
     if (!silent) return refuse();
-    const std::string how = wish.is_elsewhere()
+    const std::string how = request.crosses_namespaces()
                                 ? "the claim expired" + view.because()
                                 : fmt::format("the claim was not renewed within its TTL of {}", kube::to_string(ttl()));
-    context_.note(how + ", and it lost its place; asking again for " + subject_of(wish), Topic::retry);
+    context_.note(how + ", and it lost its place; asking again for " + subject_of(request), Topic::retry);
     context_.assume_shorter_ttl();
     return AskAgain{};
   }
@@ -192,7 +194,7 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   // that was restarted. If it waited for the claim to end, it would wait for ever.
   const bool kept = claim_.adopted && claim.status.phase == Phase::revoking && lasts_with_pod();
   if (claim.status.phase == Phase::granted || kept) return hold();
-  if (claim.metadata.deleting) return deleted_by_somebody(wish);
+  if (claim.metadata.deleting) return deleted_by_somebody(request);
   if (claim.status.phase == Phase::revoking) return on_revocation();
   return claim.status.phase == Phase::pending ? on_pending(sent) : Next{};
 }
@@ -200,18 +202,19 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
 GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
   const ClaimSnapshot& view = claim_.view;
   const core::Claim& claim = view.claim;
-  const ClaimWish& wish = context_.wish;
+  const ClaimRequest& request = context_.request;
   if (sent) claim_.not_granted_at = sent;
   if (claim.status.reason == core::exceeds_limit) {
-    return GiveUp{
-        {ExitCode::refused,
-         subject_of(wish) + " can't grant this: " + why_waiting(context_, view) + "; " + exceeding_advice(*wish.kind),
-         std::nullopt}};
+    return GiveUp{{ExitCode::refused,
+                   subject_of(request) + " can't grant this: " + why_waiting(context_, view) + "; " +
+                       exceeding_advice(*request.kind),
+                   std::nullopt}};
   }
   // The claim has lost its reservation, and would use its units up whatever the other needs say.
   const bool asks = claim_.is_confirmed || claim.spec.intent == core::Intent::acquire;
-  if (wish.intent == core::Intent::reserve && asks && view.answered && !claim.status.is_reserved) return AskAgain{};
-  if (!wish.wait || !view.answered || claim.stands_by()) return {};
+  if (request.intent == core::Intent::reserve && asks && view.has_status && !claim.status.is_reserved)
+    return AskAgain{};
+  if (!request.wait || !view.has_status || claim.stands_by()) return {};
   // At a timeout little time is left to withdraw the claim.
   context_.step.prepare = true;
   // If the primitive may be free, tell_progress() does this later.
@@ -222,7 +225,7 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
     holders_.seek(context_, claim);
   }
   // The line of a primitive in another namespace has claims that this user may not list.
-  if (context_.settings.place_in_line && !wish.is_elsewhere()) line_.seek(context_.now.mono);
+  if (context_.settings.describe_position && !request.crosses_namespaces()) line_.seek(context_.now.mono);
   return {};
 }
 
@@ -230,32 +233,32 @@ GrantWait::Next GrantWait::on_pending(std::optional<MonoTime> sent) {
 std::optional<GrantWait::Next> GrantWait::reconsider_denial() {
   const core::Claim& claim = view().claim;
   if (claim.status.phase != Phase::denied || core::is_superseded(claim) ||
-      core::is_done_already(claim, *context_.wish.kind))
+      core::is_done_already(claim, *context_.request.kind))
     return std::nullopt;
   const Orphans orphans = delete_orphans();
   if (orphans == Orphans::none) return std::nullopt;
   if (orphans == Orphans::deleted) return Next{AskAgain{}};
-  slot_.plan(Ask::refresh, context_.now.mono + conflict_delay_.next());
+  slot_.plan(Operation::refresh, context_.now.mono + conflict_delay_.next());
   return Next{};
 }
 
 Orphans GrantWait::delete_orphans() {
-  const ClaimWish& wish = context_.wish;
-  return wish.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(wish, claim_.created_after);
+  const ClaimRequest& request = context_.request;
+  return request.mark.socket.empty() ? Orphans::none : context_.settings.delete_orphans(request, claim_.created_after);
 }
 
 /// The claim has ended without a grant. If its identity may be the cause, the message waits for the holder's name.
 GrantWait::Next GrantWait::refuse() {
   const core::Claim& claim = view().claim;
-  const ClaimWish& wish = context_.wish;
+  const ClaimRequest& request = context_.request;
   is_refused_ = true;
-  if (!wish.wait && claim.status.reason == core::not_now && !core::identity_of(claim, *wish.kind).empty()) {
+  if (!request.wait && claim.status.reason == core::not_now && !core::identity_of(claim, *request.kind).empty()) {
     if (!holders_.has_begun_for(claim)) holders_.seek(context_, claim);
     if (holders_.is_pending(context_.now.mono)) return {};
   }
-  ClaimOutcome verdict = decided_against(wish, view(), context_.occupancy.holders);
+  ClaimOutcome verdict = decided_against(request, view(), context_.occupancy.holders);
   verdict.retry_after_s = claim.status.retry_after_s;
-  if (!wish.wait && !wish.leaves_denial) return GiveUp{std::move(verdict)};
+  if (!request.wait && !request.keeps_denied_claim) return GiveUp{std::move(verdict)};
   return verdict;
 }
 
@@ -264,9 +267,9 @@ GrantWait::Next GrantWait::refuse() {
 GrantWait::Next GrantWait::on_revocation() {
   if (claim_.replace_when_over) return {};
   const std::string words =
-      fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.wish));
+      fmt::format("{} was granted, but the holder is already asked to leave", subject_of(context_.request));
   if (core::is_superseded(view().claim)) return GiveUp{{ExitCode::refused, words + view().because(), std::nullopt}};
-  if (!context_.wish.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
+  if (!context_.request.wait) return GiveUp{{ExitCode::refused, words, std::nullopt}};
   context_.note(words + "; asking again", Topic::retry);
   if (!claim_.adopted) return AskAgain{};
   claim_.replace_when_over = true;
@@ -275,21 +278,21 @@ GrantWait::Next GrantWait::on_revocation() {
 
 /// A request finds no claim. The operator deletes consumed grants, so this process may have missed its grant.
 GrantWait::Next GrantWait::on_gone() {
-  const ClaimWish& wish = context_.wish;
-  if (wish.counts_once)
+  const ClaimRequest& request = context_.request;
+  if (request.counts_once)
     return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer", std::nullopt}};
-  if (!wish.kind->consumes() || !wish.wait) return deleted_by_somebody(wish);
-  context_.note("the claim is gone; asking again for " + subject_of(wish), Topic::retry);
+  if (!request.kind->consumes() || !request.wait) return deleted_by_somebody(request);
+  context_.note("the claim is gone; asking again for " + subject_of(request), Topic::retry);
   return AskAgain{};
 }
 
 /// The grant is consumed, and counts only if the work starts now. After an outage all would start together otherwise.
 GrantWait::Next GrantWait::use_up() {
-  const ClaimWish& wish = context_.wish;
-  if (wish.starts_work && core::is_grant_expired(view().claim, *wish.kind, claim_.operator_time(context_.now))) {
-    const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(wish),
-                                          kube::to_string(Duration{wish.kind->use_within}));
-    if (!wish.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
+  const ClaimRequest& request = context_.request;
+  if (request.starts_work && core::is_grant_expired(view().claim, *request.kind, claim_.operator_time(context_.now))) {
+    const std::string words = fmt::format("the grant of {} is void, because it is older than {}", subject_of(request),
+                                          kube::to_string(Duration{request.kind->use_within}));
+    if (!request.wait) return GiveUp{{ExitCode::not_available, words, std::nullopt}};
     context_.note(words + "; asking again", Topic::retry);
     return AskAgain{};
   }
@@ -297,7 +300,7 @@ GrantWait::Next GrantWait::use_up() {
   outcome.grant->ttl = core::max_ttl;
   outcome.grant->is_used_up = true;
   outcome.grant->remainder = view().claim.status.remainder;
-  const kube::WallTime void_at{Duration{view().claim.status.granted_time + wish.kind->use_within}};
+  const kube::WallTime void_at{Duration{view().claim.status.granted_time + request.kind->use_within}};
   outcome.grant->void_at = context_.now.mono + (void_at - claim_.operator_time(context_.now));
   return outcome;
 }
@@ -314,14 +317,14 @@ GrantWait::Next GrantWait::wait_for_record() {
 GrantWait::Next GrantWait::hold() {
   const MonoTime now = context_.now.mono;
   if (view().claim.awaits_record()) return wait_for_record();
-  if (context_.wish.kind->consumes()) return use_up();
-  if (slot_.is_for(Ask::renew)) return {};
+  if (context_.request.kind->consumes()) return use_up();
+  if (slot_.is_for(Operation::renew)) return {};
   if (lasts_with_pod()) return granted_until(now + ttl());
   if (claim_.not_granted_at && now - *claim_.not_granted_at <= ttl() / 3) {
     return granted_until(*claim_.not_granted_at + ttl());
   }
   if (claim_.not_renewable) return GiveUp{failure(*claim_.not_renewable)};
-  slot_.plan(Ask::renew, now);
+  slot_.plan(Operation::renew, now);
   return {};
 }
 
@@ -331,7 +334,7 @@ GrantWait::Next GrantWait::hold() {
 GrantWait::Next GrantWait::on_grant(MonoTime sent) {
   const MonoTime now = context_.now.mono;
   if (view().claim.awaits_record()) return wait_for_record();
-  if (context_.wish.kind->consumes()) return use_up();
+  if (context_.request.kind->consumes()) return use_up();
   if (now - sent <= ttl() / 2) return granted_until(sent + ttl());
   const std::string slow = fmt::format("the API server answers too slowly for a TTL of {}", kube::to_string(ttl()));
   if (slow_at_ && sent >= *slow_at_) {
@@ -340,10 +343,10 @@ GrantWait::Next GrantWait::on_grant(MonoTime sent) {
   if (!slow_at_) {
     slow_at_ = now;
     context_.note(fmt::format("{}: {} was granted, but the claim may have expired already; asking again", slow,
-                              subject_of(context_.wish)),
+                              subject_of(context_.request)),
                   Topic::retry);
   }
-  slot_.plan(Ask::renew, now);
+  slot_.plan(Operation::renew, now);
   return {};
 }
 
@@ -352,7 +355,7 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
   const core::Claim& claim = view().claim;
   // Nothing else refuses this lifetime to the claim of a Pod.
   const bool refuses_pod =
-      context_.wish.is_elsewhere() && context_.wish.lifetime == ClaimLifetime::pod && !lasts_with_pod();
+      context_.request.crosses_namespaces() && context_.request.lifetime == ClaimLifetime::pod && !lasts_with_pod();
   ClaimOutcome outcome{ExitCode::done, {}, ClaimOutcome::Grant{}};
   outcome.grant = {.uid = claim.metadata.uid,
                    .token = claim.status.token,
@@ -367,15 +370,15 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
   return outcome;
 }
 
-GrantWait::Next GrantWait::retry(Ask ask, const Error& error) {
+GrantWait::Next GrantWait::retry(Operation op, const Error& error) {
   if (!is_retryable(error.code)) return GiveUp{failure(error)};
-  context_.retry(slot_, ask, error);
+  context_.retry(slot_, op, error);
   return {};
 }
 
 Duration GrantWait::ttl() const {
   core::Claim claim = view().claim;
-  if (claim.spec.ttl == 0 && context_.wish.ttl) claim.spec.ttl = context_.wish.ttl->count();
+  if (claim.spec.ttl == 0 && context_.request.ttl) claim.spec.ttl = context_.request.ttl->count();
   return core::effective_ttl(claim, context_.primitive->ttl, context_.settings.default_ttl);
 }
 
@@ -386,9 +389,9 @@ bool GrantWait::lasts_with_pod() const {
 // ---- what to send
 
 std::optional<MonoTime> GrantWait::look_again_at(MonoTime first) const {
-  if (context_.wish.is_elsewhere() || slot_.in_flight()) return std::nullopt;
-  if (view().answered && !view().may_be_undecided()) return std::nullopt;
-  if (!view().answered || !context_.wish.wait) return looked_again_ ? std::nullopt : std::optional(first);
+  if (context_.request.crosses_namespaces() || slot_.in_flight()) return std::nullopt;
+  if (view().has_status && !view().may_be_undecided()) return std::nullopt;
+  if (!view().has_status || !context_.request.wait) return looked_again_ ? std::nullopt : std::optional(first);
   // The claim may be far back in a line, where it does not change when the primitive becomes ready.
   if (context_.not_ready.empty()) return std::nullopt;
   return looked_again_ ? *looked_again_ + between_looks : first;
@@ -396,37 +399,37 @@ std::optional<MonoTime> GrantWait::look_again_at(MonoTime first) const {
 
 void GrantWait::look_again() {
   looked_again_ = context_.now.mono;
-  slot_.plan(Ask::look_again, context_.now.mono);
+  slot_.plan(Operation::look_again, context_.now.mono);
 }
 
 void GrantWait::watch() {
-  const ClaimWish& wish = context_.wish;
-  context_.watch(watch_, wish.kind->claim_resource(), wish.claim, view().claim.metadata.resource_version);
+  const ClaimRequest& request = context_.request;
+  context_.watch(watch_, request.kind->claim_resource(), request.claim, view().claim.metadata.resource_version);
 }
 
 void GrantWait::send_due() {
-  if (!watch_.runs() && slot_.is_idle()) slot_.plan(Ask::refresh, watch_.look_at());
-  const auto compose = [this](Ask ask) { return compose_request(ask); };
+  if (!watch_.runs() && slot_.is_idle()) slot_.plan(Operation::refresh, watch_.look_at());
+  const auto compose = [this](Operation op) { return compose_request(op); };
   context_.send_due_as_holder(slot_, context_.settings.request_time, compose);
   context_.send_due(renewal_, context_.settings.request_time, compose);
   line_.send_due(context_);
   holders_.send_due(context_);
 }
 
-kube::Request GrantWait::compose_request(Ask ask) {
-  const ClaimWish& wish = context_.wish;
-  if (ask == Ask::look_again) return kube::get(wish.kind->primitive_resource(), wish.primitive);
-  if (ask == Ask::refresh) return kube::get(wish.kind->claim_resource(), wish.claim);
+kube::Request GrantWait::compose_request(Operation op) {
+  const ClaimRequest& request = context_.request;
+  if (op == Operation::look_again) return kube::get(request.kind->primitive_resource(), request.primitive);
+  if (op == Operation::refresh) return kube::get(request.kind->claim_resource(), request.claim);
   renew_time_ = renewal_time(view().claim.spec.renew_time, renew_time_, context_.now.server);
   json patch = compose_renewal(view().claim.metadata.uid, renew_time_);
   if (claim_.must_confirm())
     patch["metadata"]["annotations"] = {{core::intent_annotation, nullptr},
-                                        {enclosing_annotation, enclosing_list(wish.enclosing)}};
-  return kube::merge_patch(wish.kind->claim_resource(), wish.claim, patch);
+                                        {enclosing_annotation, enclosing_list(request.enclosing)}};
+  return kube::merge_patch(request.kind->claim_resource(), request.claim, patch);
 }
 
 void GrantWait::tell_progress() {
-  const bool waits = context_.wish.wait && view().answered && view().claim.status.phase == Phase::pending;
+  const bool waits = context_.request.wait && view().has_status && view().claim.status.phase == Phase::pending;
   if (!waits || view().claim.stands_by() || view().claim.status.is_reserved) return progress_.nothing();
   if (holders_.is_pending(context_.now.mono)) return progress_.nothing();
   progress_.about(view().claim.status.reason,

@@ -32,7 +32,7 @@ class GrantWait {
 
   /// Begins to wait. `sent` is when the request was sent whose answer shows the claim.
   [[nodiscard]] Next begin(const EstablishedClaim& claim, MonoTime sent);
-  [[nodiscard]] Next resume(const DialogueEvent& event);
+  [[nodiscard]] Next resume(const MachineEvent& event);
   /// Ends the wait. Late answers about the claim are ignored.
   void end();
   /// Removes the claim's intent, so that it asks for its grant.
@@ -54,7 +54,7 @@ class GrantWait {
   void look_again();
 
  private:
-  Next on_answer(const Answered& event);
+  Next on_response(const ResponseReceived& event);
   Next on_refresh(const Result<nlohmann::json>& answer, MonoTime sent);
   Next on_confirm(const Result<nlohmann::json>& answer, MonoTime sent);
   Next on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
@@ -71,10 +71,10 @@ class GrantWait {
   Next hold();
   Next on_grant(MonoTime sent);
   [[nodiscard]] ClaimOutcome granted_until(MonoTime lost_at) const;
-  Next retry(Ask ask, const Error& error);
+  Next retry(Operation op, const Error& error);
 
   void watch();
-  kube::Request compose_request(Ask ask);
+  kube::Request compose_request(Operation op);
   [[nodiscard]] Duration ttl() const;
   [[nodiscard]] Duration renewal_pause() const;
   [[nodiscard]] bool lasts_with_pod() const;
@@ -85,7 +85,7 @@ class GrantWait {
   RequestSlot renewal_;  // for a claim that waits outside of a Pod, or has an intent
   PlaceInLine line_;
   HolderLookup holders_;
-  WatchTurn watch_;
+  WatchTracker watch_;
   // The pauses between renewals that meet a conflict. They have a back-off of their own, because the looks between them
   // succeed and reset the other one.
   RetryDelay conflict_delay_;

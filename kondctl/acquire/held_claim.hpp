@@ -19,7 +19,7 @@ struct HeldClaim {
 };
 
 /// The claim is lost, or will be soon.
-struct Loss {
+struct ClaimLoss {
   std::string why;          // for people
   MonoTime stop_by;         // everything that relies on the claim must have stopped by then
   bool is_over = false;     // the claim has ended, so there is nothing to release
@@ -28,18 +28,18 @@ struct Loss {
   bool names_renewal_error = false;  // `why` says why renewals have failed
 };
 
-struct HoldStep : DialogueStep {
+struct HoldStep : MachineStep {
   std::optional<MonoTime> lost_at;  // set if a renewal succeeded: the claim is held until then
-  std::optional<Loss> loss;         // set at most once; the machine then renews nothing more
+  std::optional<ClaimLoss> loss;    // set at most once; the machine then renews nothing more
   bool finished = false;            // the attempt to release the claim is over
   std::string problem;              // why the claim may be left behind; empty: it was released
 };
 
-using HoldState = DialogueState<HoldStep, DialogueSettings>;
+using HoldState = MachineState<HoldStep, MachineSettings>;
 
 /// Returns the loss that a state of the claim means. Returns nothing if the claim is still held. Without a renewal it
 /// is lost at `lost_at`.
-[[nodiscard]] std::optional<Loss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now,
-                                                MonoTime lost_at);
+[[nodiscard]] std::optional<ClaimLoss> loss_shown_by(const ClaimSnapshot& seen, const HeldClaim& held, MonoTime now,
+                                                     MonoTime lost_at);
 
 }  // namespace konductor::kondctl

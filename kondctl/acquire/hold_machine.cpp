@@ -28,7 +28,7 @@ Duration bounded_request(Duration most, Duration ttl) {
 }
 
 // Returns the settings with pauses that leave time for other attempts within the TTL.
-DialogueSettings with_short_pauses(DialogueSettings settings, Duration ttl) {
+MachineSettings with_short_pauses(MachineSettings settings, Duration ttl) {
   settings.retry_max = std::clamp<Duration>(ttl / 20, std::chrono::milliseconds{50}, settings.retry_max);
   settings.retry_first = std::min(settings.retry_first, settings.retry_max);
   return settings;
@@ -36,7 +36,7 @@ DialogueSettings with_short_pauses(DialogueSettings settings, Duration ttl) {
 
 }  // namespace
 
-HoldMachine::HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoTime now)
+HoldMachine::HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTime now)
     : held_(std::move(held)),
       state_(with_short_pauses(settings, held_.grant.ttl), now),
       renewals_(held_.grant, state_.delay),
@@ -50,7 +50,7 @@ HoldMachine::HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoT
   renewals_.slot().clear();
 }
 
-HoldStep HoldMachine::resume(const DialogueEvent& event, Now now) {
+HoldStep HoldMachine::resume(const MachineEvent& event, Now now) {
   if (stage_ == Stage::finished) return {};
   state_.begin(now);
   on_event(event);
@@ -81,25 +81,25 @@ void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   renewals_.slot().clear();
   look_.clear();
   release_.until = until;
-  release_.slot.plan(release_.outcome.empty() ? Ask::withdraw : Ask::refresh, MonoTime{});
+  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});
   release_.problem = renewals_.problem() ? renewals_.problem()->detail : "no answer in time";
 }
 
 // ---- events
 
-void HoldMachine::on_event(const DialogueEvent& event) {
-  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+void HoldMachine::on_event(const MachineEvent& event) {
+  if (const auto* answered = std::get_if<ResponseReceived>(&event)) return on_response(*answered);
   if (const auto news = state_.follow(watch_, event)) on_news(*news);
 }
 
-void HoldMachine::on_answer(const Answered& event) {
-  const auto read = [&](Ask ask) { return kube::parse_response(event.answer, doing(ask)); };
-  if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Ask::renew), renewal->at);
-  if (look_.take(event.id)) return on_look(read(Ask::refresh));
+void HoldMachine::on_response(const ResponseReceived& event) {
+  const auto read = [&](Operation op) { return kube::parse_response(event.answer, describe_operation(op)); };
+  if (const auto renewal = renewals_.slot().take(event.id)) return on_renewal(read(Operation::renew), renewal->at);
+  if (look_.take(event.id)) return on_look(read(Operation::refresh));
   const auto sent = release_.slot.take(event.id);
   if (!sent) return;
-  if (sent->ask == Ask::withdraw) return on_removal(read(Ask::withdraw));
-  on_report(sent->ask, read(sent->ask));
+  if (sent->op == Operation::withdraw) return on_removal(read(Operation::withdraw));
+  on_report(sent->op, read(sent->op));
 }
 
 void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
@@ -112,7 +112,7 @@ void HoldMachine::on_renewal(const Result<json>& answer, MonoTime sent) {
     if (code == Errc::conflict || code == Errc::invalid) look_now();
     return renewals_.on_failure(answer.error(), state_);
   }
-  const auto seen = view_of_claim(*answer, *held_.kind);
+  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
   if (!seen) return renewals_.on_failure(seen.error(), state_);
   if (!seen->is_granted(held_.grant.uid, held_.grant.token) || seen->claim.metadata.deleting) {
     renewals_.plan_after(sent, state_.delay);
@@ -131,7 +131,7 @@ void HoldMachine::on_look(const Result<json>& answer) {
     if (!is_retryable(answer.error().code)) return watch_.forbid();
     return watch_.look_at(now + state_.delay.next(answer.error()));
   }
-  const auto seen = view_of_claim(*answer, *held_.kind);
+  const auto seen = parse_claim_snapshot(*answer, *held_.kind);
   if (!seen) return watch_.look_at(now + state_.delay.next());
   observe(*seen);
   if (stage_ != Stage::holding) return;
@@ -140,8 +140,8 @@ void HoldMachine::on_look(const Result<json>& answer) {
 
 /// Takes the claim from the answer to a GET, or to the report. The claim is deleted only after the operator has ended
 /// it, because until then it is the only record of the outcome.
-void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
-  const auto seen = answer ? view_of_claim(*answer, *held_.kind) : answer.error();
+void HoldMachine::on_report(Operation asked, const Result<json>& answer) {
+  const auto seen = answer ? parse_claim_snapshot(*answer, *held_.kind) : answer.error();
   if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict))
     return retry_report(seen.error());
   if (!seen) return on_report_failed(seen.error());
@@ -149,20 +149,20 @@ void HoldMachine::on_report(Ask asked, const Result<json>& answer) {
   const MonoTime now = state_.now.mono;
   if (claim.metadata.uid != held_.grant.uid) return on_report_failed({Errc::not_found, "somebody deleted it", 0});
   if (claim.spec.outcome.empty()) {
-    if (asked == Ask::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome", 0});
+    if (asked == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome", 0});
     if (!core::holds(claim.status.phase))
       return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase)), 0});
     release_.claim = claim;
-    return release_.slot.plan(Ask::report, now);
+    return release_.slot.plan(Operation::report, now);
   }
   if (!std::exchange(release_.is_reported, true)) {
     release_.until = now + state_.settings.patience;
     state_.delay.reset();
   }
   release_.problem = "no operator has answered yet";
-  if (claim.awaits_record()) return release_.slot.plan(Ask::refresh, now + state_.delay.next());
+  if (claim.awaits_record()) return release_.slot.plan(Operation::refresh, now + state_.delay.next());
   release_.outcome.clear();
-  release_.slot.plan(Ask::withdraw, now);
+  release_.slot.plan(Operation::withdraw, now);
 }
 
 void HoldMachine::retry_report(const Error& error) {
@@ -174,7 +174,7 @@ void HoldMachine::retry_report(const Error& error) {
                             time_left(state_.now.mono, release_.until), error.detail),
                 Topic::retry);
   // The outcome is lost with the claim, so it cannot wait for as long as the server asks.
-  release_.slot.plan(Ask::refresh, state_.now.mono + state_.delay.next());
+  release_.slot.plan(Operation::refresh, state_.now.mono + state_.delay.next());
 }
 
 /// A failure need not be recorded: the next holder tries in any case.
@@ -184,7 +184,7 @@ void HoldMachine::on_report_failed(const Error& error) {
     state_.note(fmt::format("the claim {} counts as used, although no work has begun: {}", kube::to_string(held_.claim),
                             error.detail));
   release_.outcome.clear();
-  release_.slot.plan(Ask::withdraw, state_.now.mono);
+  release_.slot.plan(Operation::withdraw, state_.now.mono);
 }
 
 void HoldMachine::on_removal(const Result<json>& answer) {
@@ -193,14 +193,14 @@ void HoldMachine::on_removal(const Result<json>& answer) {
   if (error.code == Errc::not_found || error.code == Errc::conflict) return finish({});
   if (!is_retryable(error.code)) return finish(error.detail);
   release_.problem = error.detail;
-  state_.plan(release_.slot, {Ask::withdraw, error});
+  state_.plan(release_.slot, {Operation::withdraw, error});
 }
 
-void HoldMachine::on_news(const WatchTurn::News& news) {
+void HoldMachine::on_news(const WatchTracker::News& news) {
   if (!news.object) {
     return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
   }
-  const auto seen = view_of_claim(*news.object, *held_.kind);
+  const auto seen = parse_claim_snapshot(*news.object, *held_.kind);
   if (!seen) return;
   const core::Claim& claim = seen->claim;
   const bool holds_ours = core::holds(claim.status.phase) && claim.status.token == held_.grant.token;
@@ -235,34 +235,34 @@ void HoldMachine::on_due(Due due) {
 
 void HoldMachine::send_due() {
   const Duration most = state_.settings.request_time;
-  const auto compose = [this](Ask ask) { return compose_request(ask); };
+  const auto compose = [this](Operation op) { return compose_request(op); };
   if (stage_ == Stage::releasing) {
     return state_.send_due(release_.slot, std::min(most, release_.until - state_.now.mono), compose);
   }
   if (stage_ != Stage::holding) return;
-  if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Ask::refresh, watch_.look_at());
+  if (!watch_.runs() && watch_.is_allowed() && look_.is_idle()) look_.plan(Operation::refresh, watch_.look_at());
   state_.send_due_as_holder(renewals_.slot(), bounded_request(most, held_.grant.ttl), compose);
   state_.send_due(look_, bounded_request(most, held_.grant.ttl), compose);
 }
 
-kube::Request HoldMachine::compose_request(Ask ask) {
+kube::Request HoldMachine::compose_request(Operation op) {
   const kube::Resource claims = held_.kind->claim_resource();
   const std::string& uid = held_.grant.uid;
-  if (ask == Ask::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
-  if (ask == Ask::refresh) return kube::get(claims, held_.claim);
-  if (ask == Ask::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
+  if (op == Operation::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
+  if (op == Operation::refresh) return kube::get(claims, held_.claim);
+  if (op == Operation::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
   return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.stamp(state_.now.server)));
 }
 
-std::string HoldMachine::doing(Ask ask) const {
-  std::string verb = ask == Ask::withdraw ? "delete " : ask == Ask::refresh ? "get " : "renew ";
-  if (ask == Ask::report) verb = "patch ";
+std::string HoldMachine::describe_operation(Operation op) const {
+  std::string verb = op == Operation::withdraw ? "delete " : op == Operation::refresh ? "get " : "renew ";
+  if (op == Operation::report) verb = "patch ";
   return verb + to_string(held_.kind->claim_resource()) + " " + kube::to_string(held_.claim);
 }
 
 // ---- the end
 
-void HoldMachine::lose(Loss loss) {
+void HoldMachine::lose(ClaimLoss loss) {
   if (stage_ != Stage::holding) return;
   stage_ = Stage::lost;
   is_over_ = loss.is_over;

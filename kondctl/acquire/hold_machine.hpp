@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 /// its answer shows the same grant.
 class HoldMachine {
  public:
-  HoldMachine(HeldClaim held, const DialogueSettings& settings, MonoTime now);
+  HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTime now);
 
-  [[nodiscard]] HoldStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] HoldStep resume(const MachineEvent& event, Now now);
   /// Releases the claim in the next resume(). The machine tries that until the given time. If holders of this kind
   /// report, it first reports whether the work has `succeeded`, and waits until the operator has recorded that. It
   /// tries to report a success for as long as the claim lasts.
@@ -48,25 +48,25 @@ class HoldMachine {
   };
 
   void begin_release(MonoTime until, const char* outcome);
-  void on_event(const DialogueEvent& event);
-  void on_answer(const Answered& event);
+  void on_event(const MachineEvent& event);
+  void on_response(const ResponseReceived& event);
   void on_renewal(const Result<nlohmann::json>& answer, MonoTime sent);
   void on_look(const Result<nlohmann::json>& answer);
-  void on_report(Ask asked, const Result<nlohmann::json>& answer);
+  void on_report(Operation asked, const Result<nlohmann::json>& answer);
   void retry_report(const Error& error);
   void on_report_failed(const Error& error);
   void on_removal(const Result<nlohmann::json>& answer);
-  void on_news(const WatchTurn::News& news);
+  void on_news(const WatchTracker::News& news);
   void observe(const ClaimSnapshot& seen);
 
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
-  void look_now() { look_.plan(Ask::refresh, state_.now.mono); }
+  void look_now() { look_.plan(Operation::refresh, state_.now.mono); }
   void send_due();
-  [[nodiscard]] kube::Request compose_request(Ask ask);
-  [[nodiscard]] std::string doing(Ask ask) const;
+  [[nodiscard]] kube::Request compose_request(Operation op);
+  [[nodiscard]] std::string describe_operation(Operation op) const;
 
-  void lose(Loss loss);
+  void lose(ClaimLoss loss);
   void lose_deleted(std::string why);
   void finish(const std::string& problem);
   [[nodiscard]] std::string what_is_left(const std::string& problem) const;
@@ -76,7 +76,7 @@ class HoldMachine {
   Stage stage_ = Stage::holding;
   bool is_over_ = false;  // the claim has ended, so there is nothing to release
   Renewals renewals_;
-  WatchTurn watch_;
+  WatchTracker watch_;
   RequestSlot look_;
   Release release_;
 };

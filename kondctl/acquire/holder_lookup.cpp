@@ -22,7 +22,7 @@ constexpr Duration longest_delay_of_denial = std::chrono::seconds{3};
 }  // namespace
 
 void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
-  const core::KindDeclaration& kind = *context.wish.kind;
+  const core::KindDeclaration& kind = *context.request.kind;
   const MonoTime now = context.now.mono;
   const bool is_undecided = claim.status.reason == core::queued;
   slot_.clear();
@@ -30,18 +30,19 @@ void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
   identity_ = core::is_only_queued(claim) ? std::string_view{} : core::identity_of(claim, kind);
   pending_until_ = is_undecided ? now + longest_silent_wait : now;
   context.occupancy = {};
-  if (context.wish.is_elsewhere() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix)) return;
+  if (context.request.crosses_namespaces() || kind.consumes() || claim.status.reason.ends_with(core::not_found_suffix))
+    return;
   // On a busy server, the primitive that was read at the start may show a holder that has left.
-  if (is_undecided) return slot_.plan(Ask::look_up, now + reread_after);
+  if (is_undecided) return slot_.plan(Operation::look_up, now + reread_after);
 
   context.occupancy_read_at = context.primitive_read_at;
   if (context.is_occupancy_fresh())
     context.occupancy = occupancy_of(context.primitive->object, kind, claim, context.now.server);
   const bool has_names = !context.occupancy.holders.empty();
   if (!identity_.empty() && !has_names) {
-    slot_.plan(Ask::list, now);
+    slot_.plan(Operation::list, now);
   } else if (core::is_only_queued(claim) && (!has_names || context.occupancy.room == Occupancy::Room::enough)) {
-    slot_.plan(Ask::look_up, std::max(now, context.primitive_read_at + reread_after));
+    slot_.plan(Operation::look_up, std::max(now, context.primitive_read_at + reread_after));
   } else {
     return;
   }
@@ -49,16 +50,16 @@ void HolderLookup::seek(ClaimContext& context, const core::Claim& claim) {
   pending_until_ = std::min(now + longest, context.settings.deadline.value_or(MonoTime::max()));
 }
 
-void HolderLookup::take(const Answered& event, ClaimContext& context, const core::Claim& claim) {
+void HolderLookup::take(const ResponseReceived& event, ClaimContext& context, const core::Claim& claim) {
   const auto asked = slot_.take(event.id);
   if (!asked) return;
-  const core::KindDeclaration& kind = *context.wish.kind;
+  const core::KindDeclaration& kind = *context.request.kind;
   Occupancy& found = context.occupancy;
   // RBAC may forbid the list, and the CRDs of 0.4.0 cannot select by identity. The message then names nobody.
-  if (auto answer = kube::parse_response(event.answer, doing(asked->ask, context.wish))) {
+  if (auto answer = kube::parse_response(event.answer, describe_operation(asked->op, context.request))) {
     context.occupancy_read_at = context.now.mono;
-    if (asked->ask == Ask::list) {
-      found.holders = held_by_claims(*answer, kind, context.wish.primitive);
+    if (asked->op == Operation::list) {
+      found.holders = held_by_claims(*answer, kind, context.request.primitive);
     } else {
       found = occupancy_of(std::make_shared<const nlohmann::json>(std::move(*answer)), kind, claim, context.now.server);
     }
@@ -72,10 +73,10 @@ void HolderLookup::take(const Answered& event, ClaimContext& context, const core
 }
 
 void HolderLookup::send_due(ClaimContext& context) {
-  context.send_due(slot_, context.settings.request_time, [this, &context](Ask ask) {
-    const ClaimWish& wish = context.wish;
-    if (ask == Ask::list) return list_holders(*wish.kind, wish.primitive, identity_);
-    return kube::get(wish.kind->primitive_resource(), wish.primitive);
+  context.send_due(slot_, context.settings.request_time, [this, &context](Operation op) {
+    const ClaimRequest& request = context.request;
+    if (op == Operation::list) return list_holders(*request.kind, request.primitive, identity_);
+    return kube::get(request.kind->primitive_resource(), request.primitive);
   });
 }
 

@@ -15,7 +15,7 @@ class HolderLookup {
   void seek(ClaimContext& context, const core::Claim& claim);
   [[nodiscard]] bool has_begun_for(const core::Claim& claim) const { return reason_ == claim.status.reason; }
   /// Takes the event if it answers the lookup's request.
-  void take(const Answered& event, ClaimContext& context, const core::Claim& claim);
+  void take(const ResponseReceived& event, ClaimContext& context, const core::Claim& claim);
   void send_due(ClaimContext& context);
 
   /// Returns whether a message has to wait: an answer is missing, or nothing shows yet that the claim really waits.

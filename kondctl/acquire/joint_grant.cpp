@@ -28,20 +28,20 @@ Duration margin_of(Duration ttl) {
 }
 
 nlohmann::json facts_of_grant(const GrantedClaim& claim) {
-  const auto& [wish, grant] = claim;
-  nlohmann::json facts = {{"kind", wish.kind->names.kind},
-                          {"name", wish.primitive.name},
-                          {"namespace", wish.primitive.ns},
-                          {"claim", wish.claim.name},
+  const auto& [request, grant] = claim;
+  nlohmann::json facts = {{"kind", request.kind->names.kind},
+                          {"name", request.primitive.name},
+                          {"namespace", request.primitive.ns},
+                          {"claim", request.claim.name},
                           {"uid", grant.uid},
                           {"token", grant.token},
                           {"tokenString", std::to_string(grant.token)},
                           {"units", grant.units},
                           {"ttl", kube::to_string(grant.ttl)},
                           {"lifetime", to_string(grant.lifetime)},
-                          {"holder", wish.holder},
+                          {"holder", request.holder},
                           {"adopted", grant.adopted},
-                          {"release", release_command(*wish.kind, wish.primitive, wish.claim)}};
+                          {"release", release_command(*request.kind, request.primitive, request.claim)}};
   if (!grant.given.empty()) facts["given"] = grant.given;
   if (grant.remainder > 0) facts["remainder"] = grant.remainder;
   if (grant.is_used_up)
@@ -51,17 +51,17 @@ nlohmann::json facts_of_grant(const GrantedClaim& claim) {
 
 }  // namespace
 
-JointTerm joint_term(std::span<const GrantedClaim> claims) {
-  JointTerm term{Duration::max(), MonoTime::max()};
-  for (const auto& [wish, grant] : claims) term.ttl = std::min(term.ttl, grant.ttl);
-  for (const auto& [wish, grant] : claims)
+CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims) {
+  CombinedExpiry term{Duration::max(), MonoTime::max()};
+  for (const auto& [request, grant] : claims) term.ttl = std::min(term.ttl, grant.ttl);
+  for (const auto& [request, grant] : claims)
     term.lost_at = std::min(term.lost_at, grant.lost_at - margin_of(grant.ttl) + margin_of(term.ttl));
   return term;
 }
 
-std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, const GrantedClaim& main,
-                                      const std::string& ns) {
-  const ClaimWish& named = main.wish;
+std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
+                                         const std::string& ns) {
+  const ClaimRequest& named = main.request;
   std::map<std::string, std::string> values = {{"TOKEN", std::to_string(main.grant.token)},
                                                {"CLAIM", named.claim.name},
                                                {"CLAIM_NAMESPACE", named.claim.ns},
@@ -69,19 +69,19 @@ std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, cons
                                                {"NAMESPACE", named.primitive.ns}};
   if (const std::string& given = main.grant.given; !given.empty())
     values["GIVEN"] = values[as_variable(named.kind->given_word)] = given;
-  std::vector<std::string> held = claims.front().wish.enclosing;
+  std::vector<std::string> held = claims.front().request.enclosing;
   std::vector<std::string> callers = named.callers;
-  for (const auto& [wish, grant] : claims) {
-    const std::string name = "_" + wish.kind->display_name() + "_" +
-                             (wish.primitive.ns == ns ? "" : wish.primitive.ns + "__") + wish.primitive.name;
+  for (const auto& [request, grant] : claims) {
+    const std::string name = "_" + request.kind->display_name() + "_" +
+                             (request.primitive.ns == ns ? "" : request.primitive.ns + "__") + request.primitive.name;
     values.emplace("TOKEN" + name, std::to_string(grant.token));
     if (!grant.is_used_up) {
       held.push_back(grant.uid);
-      callers.push_back(wish.claim.name);
+      callers.push_back(request.claim.name);
     }
     if (grant.given.empty()) continue;
     values.emplace("GIVEN" + name, grant.given);
-    values.emplace(as_variable(wish.kind->given_word), grant.given);
+    values.emplace(as_variable(request.kind->given_word), grant.given);
   }
   std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),
                                         std::string(callers_variable) + "=" + enclosing_list(callers)};
@@ -89,11 +89,11 @@ std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, cons
   return variables;
 }
 
-nlohmann::json facts_of_grants(std::span<const GrantedClaim> claims) {
+nlohmann::json grants_to_json(std::span<const GrantedClaim> claims) {
   nlohmann::json facts = facts_of_grant(claims.front());
   if (claims.size() == 1) return facts;
   for (const GrantedClaim& claim : claims)
-    facts["parts"].emplace_back(facts_of_grant(claim))["claimNamespace"] = claim.wish.claim.ns;
+    facts["parts"].emplace_back(facts_of_grant(claim))["claimNamespace"] = claim.request.claim.ns;
   return facts;
 }
 

@@ -10,23 +10,23 @@
 namespace konductor::kondctl {
 
 struct GrantedClaim {
-  ClaimWish wish;
+  ClaimRequest request;
   ClaimOutcome::Grant grant;  // its lost_at follows the renewals
 };
 
 /// The times of one claim that could stand for all: by stop_times(), it stops the command no later than any of them.
-struct JointTerm {
+struct CombinedExpiry {
   Duration ttl{0};
   MonoTime lost_at;
 };
-[[nodiscard]] JointTerm joint_term(std::span<const GrantedClaim> claims);
+[[nodiscard]] CombinedExpiry combined_expiry(std::span<const GrantedClaim> claims);
 
 /// Returns "NAME=VALUE" for the command, enclosing_variable first. Variables without the name of a primitive are about
 /// `main`. `ns` is the namespace that these names leave out.
-[[nodiscard]] std::vector<std::string> variables_of(std::span<const GrantedClaim> claims, const GrantedClaim& main,
-                                                    const std::string& ns);
+[[nodiscard]] std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
+                                                       const std::string& ns);
 
 /// Returns the first grant as -o json shows it. If there are several, `parts` has them all.
-[[nodiscard]] nlohmann::json facts_of_grants(std::span<const GrantedClaim> claims);
+[[nodiscard]] nlohmann::json grants_to_json(std::span<const GrantedClaim> claims);
 
 }  // namespace konductor::kondctl

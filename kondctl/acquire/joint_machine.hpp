@@ -14,40 +14,40 @@
 namespace konductor::kondctl {
 
 /// One of the needs of a command.
-struct JointNeed {
-  ClaimWish wish;
+struct RequiredClaim {
+  ClaimRequest request;
   ClaimSettings settings;
   bool has_identity = false;  // the claim has a value in its kind's identity_field
   /// Sees each step up to the grant, and may turn it into a failure. May be empty.
   std::function<void(ClaimStep& step)> inspect = {};
 };
 
-struct JointStep : DialogueStep {
+struct MultiClaimStep : MachineStep {
   std::vector<std::string> errors;
-  std::vector<ErrorCause> causes;    // of the errors and the losses
-  std::optional<ExitCode> finish;    // set once, if the work will not start. No claim is left
-  std::optional<JointTerm> granted;  // set once: the work may start now
+  std::vector<ErrorCause> causes;         // of the errors and the losses
+  std::optional<ExitCode> finish;         // set once, if the work will not start. No claim is left
+  std::optional<CombinedExpiry> granted;  // set once: the work may start now
   // Only after that.
   std::optional<MonoTime> lost_at;  // a renewal has succeeded
-  std::vector<Loss> losses;
+  std::vector<ClaimLoss> losses;
   std::optional<std::string> released;  // why claims may be left behind; empty: none is
 };
 
 /// Gets one or more claims, holds them and releases them. It asks for one after the other, and holds the earlier ones
 /// meanwhile. If it cannot get all, it gives back those that it has. docs/decisions/0035 has the rules.
-class JointMachine {
+class MultiClaimMachine {
  public:
   /// `needs` are in the order of core::acquisition_rank().
-  JointMachine(std::vector<JointNeed> needs, MonoTime started);
+  MultiClaimMachine(std::vector<RequiredClaim> needs, MonoTime started);
 
-  [[nodiscard]] JointStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] MultiClaimStep resume(const MachineEvent& event, Now now);
   /// Releases all claims in the next resume(), as HoldMachine does. `has_begun` says whether any work has.
   void release(MonoTime until, bool has_begun, bool succeeded);
 
   /// Empty until all are granted.
   [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }
   /// Returns the claim that the work waits for at the moment, or null.
-  [[nodiscard]] const ClaimWish* awaited() const;
+  [[nodiscard]] const ClaimRequest* awaited() const;
   /// Returns why claims cannot be renewed.
   [[nodiscard]] std::vector<Error> renewal_problems() const;
 
@@ -66,14 +66,14 @@ class JointMachine {
     [[nodiscard]] bool has_grant() const { return holding && !is_leaving; }
   };
   struct Part {
-    JointNeed need;
+    RequiredClaim need;
     Attempt attempt = {};
   };
 
-  void drive(std::size_t index, const DialogueEvent& event);
-  void take(std::size_t index, DialogueStep step);
+  void drive(std::size_t index, const MachineEvent& event);
+  void take(std::size_t index, MachineStep step);
   void on_outcome(std::size_t index, const ClaimOutcome& outcome);
-  void on_holding(std::size_t index, const DialogueEvent& event);
+  void on_holding(std::size_t index, const MachineEvent& event);
   void on_signal(Signal signal);
   void on_timeout();
 
@@ -83,7 +83,7 @@ class JointMachine {
   bool take_together();
   bool wind_up();
 
-  void ask(std::size_t index, core::Intent intent);
+  void op(std::size_t index, core::Intent intent);
   void confirm(std::size_t index);
   void drop(std::size_t index);
   [[nodiscard]] core::ReservationState reservation_of(const Attempt& attempt) const;
@@ -98,9 +98,9 @@ class JointMachine {
   std::optional<ExitCode> failure_;  // there will be no joint grant
   std::string problems_;             // of the releases
   bool is_finished_ = false;
-  std::deque<DialogueStep::Watching> watches_;  // a step has room for one
+  std::deque<MachineStep::StartWatch> watches_;  // a step has room for one
   Now now_;
-  JointStep step_;
+  MultiClaimStep step_;
 };
 
 }  // namespace konductor::kondctl

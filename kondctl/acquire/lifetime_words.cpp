@@ -35,8 +35,8 @@ std::string why_no_longer(const KindDeclaration& kind, const std::string& primit
 
 }  // namespace
 
-std::string about_end(const KindDeclaration& kind, const std::string& primitive, const ClaimOutcome::Grant& grant,
-                      ClaimLifetime asked, kube::WallTime ends) {
+std::string expiry_warning(const KindDeclaration& kind, const std::string& primitive, const ClaimOutcome::Grant& grant,
+                           ClaimLifetime asked, kube::WallTime ends) {
   if (grant.lifetime == ClaimLifetime::pod) return {};
   std::string text = asked == ClaimLifetime::pod ? why_no_longer(kind, primitive, grant.of_primitive) : std::string{};
   text += "the claim ends at " + kube::to_rfc3339(ends) + " (ttl " + kube::to_string(grant.ttl) +

@@ -22,7 +22,7 @@ constexpr Duration long_line_pause = std::chrono::minutes{1};
 }  // namespace
 
 void PlaceInLine::seek(MonoTime now) {
-  if (slot_.is_idle()) slot_.plan(Ask::list, now);
+  if (slot_.is_idle()) slot_.plan(Operation::list, now);
 }
 
 void PlaceInLine::clear() {
@@ -30,25 +30,25 @@ void PlaceInLine::clear() {
   words_.clear();
 }
 
-bool PlaceInLine::take(const Answered& event, ClaimContext& context, const std::string& uid) {
+bool PlaceInLine::take(const ResponseReceived& event, ClaimContext& context, const std::string& uid) {
   if (!slot_.take(event.id)) return false;
-  const Result<json> answer = kube::parse_response(event.answer, doing(Ask::list, context.wish));
+  const Result<json> answer = kube::parse_response(event.answer, describe_operation(Operation::list, context.request));
   // The user may not list claims, and so is not told the place in line.
   if (!answer && !is_retryable(answer.error().code)) return true;
   const json* items = answer ? kube::find_path(*answer, "items") : nullptr;
   const bool is_long = items != nullptr && items->size() > long_line;
-  slot_.plan(Ask::list, context.now.mono + (is_long ? long_line_pause : line_pause));
-  if (answer) words_ = context.settings.place_in_line(*context.primitive->object, *answer, uid);
+  slot_.plan(Operation::list, context.now.mono + (is_long ? long_line_pause : line_pause));
+  if (answer) words_ = context.settings.describe_position(*context.primitive->object, *answer, uid);
   return true;
 }
 
 void PlaceInLine::send_due(ClaimContext& context) {
-  context.send_due(slot_, context.settings.request_time, [&context](Ask) {
-    const ClaimWish& wish = context.wish;
+  context.send_due(slot_, context.settings.request_time, [&context](Operation) {
+    const ClaimRequest& request = context.request;
     kube::ListOptions all;
-    all.field_selector = "spec." + wish.kind->primitive_field + "=" + wish.primitive.name;
+    all.field_selector = "spec." + request.kind->primitive_field + "=" + request.primitive.name;
     all.limit = 0;
-    return kube::list(wish.kind->claim_resource(), wish.claim.ns, all);
+    return kube::list(request.kind->claim_resource(), request.claim.ns, all);
   });
 }
 

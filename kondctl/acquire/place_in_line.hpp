@@ -18,7 +18,7 @@ class PlaceInLine {
   void clear();
 
   /// Takes the event if it answers a list. Returns whether it does. `uid` is that of the waiting claim.
-  bool take(const Answered& event, ClaimContext& context, const std::string& uid);
+  bool take(const ResponseReceived& event, ClaimContext& context, const std::string& uid);
   void send_due(ClaimContext& context);
   [[nodiscard]] std::optional<MonoTime> due() const { return slot_.due(); }
   /// Returns the place in line, for people. Empty if it is unknown.

@@ -27,7 +27,7 @@ kube::WallTime Renewals::stamp(kube::WallTime now) {
 // not renew together.
 void Renewals::plan_after(MonoTime sent, RetryDelay& delay) {
   const double early = delay.jitter() * 0.1;
-  slot_.plan(Ask::renew,
+  slot_.plan(Operation::renew,
              sent + Duration{static_cast<std::int64_t>(static_cast<double>(ttl_.count()) / 3.0 * (1.0 - early))});
 }
 
@@ -54,7 +54,7 @@ void Renewals::on_failure(const Error& error, HoldState& state) {
   // holders that were refused together would collide each time.
   if (error.retry_after_s > 0)
     pause = std::min(pause, std::chrono::duration_cast<Duration>(ttl_ * (0.01 + 0.04 * state.delay.jitter())));
-  slot_.plan(Ask::renew, now + pause);
+  slot_.plan(Operation::renew, now + pause);
 }
 
 }  // namespace konductor::kondctl

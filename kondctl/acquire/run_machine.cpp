@@ -34,7 +34,7 @@ WorkProcesses filter(const WorkProcesses& processes, Predicate is_wanted) {
 
 }  // namespace
 
-bool asks_to_end(int signal) {
+bool is_termination_signal(int signal) {
   return signal == SIGINT || signal == SIGTERM || signal == SIGHUP || signal == SIGQUIT;
 }
 
@@ -54,13 +54,13 @@ RunStep RunMachine::resume(const RunEvent& event, MonoTime now) {
   return std::exchange(step_, {});
 }
 
-void RunMachine::on(const Notice& notice) {
+void RunMachine::on(const HoldNotice& notice) {
   claims_end_at_ = notice.ends_at;
   if (stage_ == Stage::releasing || (killed_at_ && stage_ == Stage::stopping && !notice.allows_work())) return;
   if (stage_ == Stage::waiting && now_ >= notice.times.terminate)
     return on(CommandNotStarted{lost_code, "the command was not started: the claim is lost: its TTL is almost over"});
   guard_at_ = std::max(notice.times.guard, now_);
-  step_.actions.emplace_back(TellGuard{guard_at_});
+  step_.actions.emplace_back(SetGuardDeadline{guard_at_});
   if (stage_ == Stage::waiting) {
     stage_ = Stage::running;
     step_.actions.emplace_back(StartCommand{});
@@ -106,7 +106,7 @@ void RunMachine::on(const ProcessesListed& event) {
 }
 
 // The first SIGINT is only passed on. After the second, the work has a moment to end. The third kills it.
-void RunMachine::on(const SignalCame& event) {
+void RunMachine::on(const SignalReceived& event) {
   const bool is_interrupt = event.number == SIGINT && !event.is_from_terminal;
   if (is_interrupt && now_ < std::exchange(interrupted_at_, now_) + echo_window) return;
   const bool is_repeated = is_interrupt && ++interrupts_ > 1;
@@ -120,8 +120,8 @@ void RunMachine::on(const SignalCame& event) {
   if (is_repeated) kill_at_ = earlier(kill_at_, interrupts_ == 2 ? now_ + hurry_grace : now_);
 }
 
-void RunMachine::pass_to_command(const SignalCame& event) {
-  told_to_end_ = told_to_end_ || asks_to_end(event.number);
+void RunMachine::pass_to_command(const SignalReceived& event) {
+  told_to_end_ = told_to_end_ || is_termination_signal(event.number);
   has_sigterm_ = has_sigterm_ || event.number == SIGTERM;
   if (!event.is_from_terminal) {
     step_.actions.emplace_back(SignalCommand{event.number, settings_.single_child});
@@ -133,7 +133,7 @@ void RunMachine::pass_to_command(const SignalCame& event) {
   }
 }
 
-void RunMachine::pass_to_leftovers(const SignalCame& event) {
+void RunMachine::pass_to_leftovers(const SignalReceived& event) {
   WorkProcesses recipients = signal_recipients(event.processes);
   if (event.number == SIGTERM)
     std::erase_if(recipients, [this](const WorkProcess& process) { return terminated_.contains(process.pid); });

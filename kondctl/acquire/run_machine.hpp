@@ -28,17 +28,17 @@ struct CommandEnded {
   int signal = 0;  // the signal that ended it; 0: none
   WorkProcesses leftovers = {};
 };
-struct SignalCame {
+struct SignalReceived {
   int number = 0;
-  WorkProcesses processes = {};   // needed only if the signal asks_to_end()
+  WorkProcesses processes = {};   // needed only if the signal is_termination_signal()
   bool is_from_terminal = false;  // the command's process group has got the signal, and kondctl has not
 };
 struct ProcessesListed {
   WorkProcesses processes;
 };
-using RunEvent = std::variant<Woken, Notice, CommandNotStarted, CommandEnded, SignalCame, ProcessesListed>;
+using RunEvent = std::variant<Woken, HoldNotice, CommandNotStarted, CommandEnded, SignalReceived, ProcessesListed>;
 
-[[nodiscard]] bool asks_to_end(int signal);
+[[nodiscard]] bool is_termination_signal(int signal);
 
 /// The types below are the actions of a RunMachine. Its driver carries them out in their order.
 struct StartCommand {};
@@ -50,7 +50,7 @@ struct SignalProcess {
   int pid = 0;  // as for kill(2): a group is negative
   int number = 0;
 };
-struct TellGuard {
+struct SetGuardDeadline {
   MonoTime kill_at;  // the guard kills the command then, unless it gets another time
 };
 struct ReleaseClaim {
@@ -61,7 +61,7 @@ struct ReleaseClaim {
 struct Exit {
   int code = 0;
 };
-using RunAction = std::variant<TellGuard, StartCommand, SignalCommand, SignalProcess, ReleaseClaim, Exit>;
+using RunAction = std::variant<SetGuardDeadline, StartCommand, SignalCommand, SignalProcess, ReleaseClaim, Exit>;
 
 struct RunStep {
   std::vector<RunAction> actions;
@@ -95,13 +95,13 @@ class RunMachine {
   };
 
   void on(const Woken&) {}
-  void on(const Notice& notice);
+  void on(const HoldNotice& notice);
   void on(const CommandNotStarted& event);
   void on(const CommandEnded& event);
-  void on(const SignalCame& event);
+  void on(const SignalReceived& event);
   void on(const ProcessesListed& event);
-  void pass_to_command(const SignalCame& event);
-  void pass_to_leftovers(const SignalCame& event);
+  void pass_to_command(const SignalReceived& event);
+  void pass_to_leftovers(const SignalReceived& event);
   void remember_signal(const WorkProcess& process, int number);
   [[nodiscard]] WorkProcesses await_leftovers(const WorkProcesses& leftovers);
   void stop_strays(const WorkProcesses& strays);

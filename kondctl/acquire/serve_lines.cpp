@@ -36,7 +36,7 @@ ServeLine parse_begin(CallId id, const json& line) {
 }
 
 ServeLine parse_serve_line(std::string_view text) {
-  const auto line = kube::parse_object(text, ServeReader::longest_line);
+  const auto line = kube::parse_object(text, ServeReader::max_line_bytes);
   if (!line) return RejectedLine{0, "the line " + line.error().detail};
   const json number = line->value("id", json());
   const CallId id = number.is_number_unsigned() ? number.get<CallId>() : 0;
@@ -56,8 +56,8 @@ std::vector<ServeLine> ServeReader::feed(std::string_view bytes) {
   if (bytes.empty()) bytes = "\n";
   while (true) {
     const std::string_view piece = bytes.substr(0, bytes.find('\n'));
-    if (!skips_ && piece.size() > longest_line - rest_.size()) {
-      lines.emplace_back(RejectedLine{0, fmt::format("the line has more than {} bytes", longest_line)});
+    if (!skips_ && piece.size() > max_line_bytes - rest_.size()) {
+      lines.emplace_back(RejectedLine{0, fmt::format("the line has more than {} bytes", max_line_bytes)});
       rest_.clear();
       skips_ = true;
     }

@@ -37,7 +37,7 @@ using ServeLine = std::variant<BeginCall, EndCall, RejectedLine>;
 /// Reads standard input. A wrong line has no effect on the others.
 class ServeReader {
  public:
-  static constexpr std::size_t longest_line = std::size_t{64} << 10U;
+  static constexpr std::size_t max_line_bytes = std::size_t{64} << 10U;
   /// Returns the lines that `bytes` completes. No bytes mean the end of the input, which may lack its line break.
   [[nodiscard]] std::vector<ServeLine> feed(std::string_view bytes);
 

@@ -15,16 +15,17 @@ Standby::Standby(ClaimContext& context)
     : context_(context), watch_(context.settings, context.started), progress_(context.settings, context.started) {}
 
 void Standby::on_claim(const nlohmann::json& claim) {
-  const ClaimWish& wish = context_.wish;
-  context_.used_elsewhere = used_on_other_host(claim, wish);
-  progress_.about({}, fmt::format("waiting for {}: {}", subject_of(wish), context_.used_elsewhere));
+  const ClaimRequest& request = context_.request;
+  context_.used_elsewhere = used_on_other_host(claim, request);
+  progress_.about({}, fmt::format("waiting for {}: {}", subject_of(request), context_.used_elsewhere));
   watch_.plan_look(context_.now.mono);
-  context_.watch(watch_, wish.kind->claim_resource(), wish.claim, kube::text_at(claim, "metadata.resourceVersion"));
+  context_.watch(watch_, request.kind->claim_resource(), request.claim,
+                 kube::text_at(claim, "metadata.resourceVersion"));
 }
 
-void Standby::follow(const DialogueEvent& event) {
+void Standby::follow(const MachineEvent& event) {
   const auto news = context_.follow(watch_, event);
-  if (!news || (news->object && is_used_on_other_host(*news->object, context_.wish))) return;
+  if (!news || (news->object && is_used_on_other_host(*news->object, context_.request))) return;
   watch_.drop();
   watch_.look_at(context_.now.mono);
 }

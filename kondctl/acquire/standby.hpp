@@ -20,7 +20,7 @@ class Standby {
   /// Takes the answer to a GET that shows such a claim.
   void on_claim(const nlohmann::json& claim);
   /// Takes an event of the watch.
-  void follow(const DialogueEvent& event);
+  void follow(const MachineEvent& event);
   /// Call this when the claim is gone or has ended.
   void end();
 
@@ -33,7 +33,7 @@ class Standby {
   [[nodiscard]] bool waits() const { return !context_.used_elsewhere.empty(); }
 
   ClaimContext& context_;
-  WatchTurn watch_;
+  WatchTracker watch_;
   Progress progress_;
 };
 

@@ -18,11 +18,11 @@ double seconds_since_boot(MonoTime time) {
   return std::chrono::duration<double>(time.time_since_epoch()).count();
 }
 
-std::string_view name_of(Notice::State state) {
+std::string_view name_of(HoldNotice::State state) {
   switch (state) {
-    case Notice::State::granted: return "granted";
-    case Notice::State::renewed: return "renewed";
-    case Notice::State::revoking: return "revoking";
+    case HoldNotice::State::granted: return "granted";
+    case HoldNotice::State::renewed: return "renewed";
+    case HoldNotice::State::revoking: return "revoking";
     default: return "lost";
   }
 }
@@ -42,21 +42,21 @@ std::pair<std::string_view, std::string_view> level_and_name_of(Topic topic) {
 
 }  // namespace
 
-nlohmann::json members_of(const Notice& notice) {
+nlohmann::json line_fields(const HoldNotice& notice) {
   nlohmann::json members = {{"event", name_of(notice.state)}, {"deadline", seconds_since_boot(notice.times.kill)}};
   if (notice.allows_work()) members["stopAt"] = seconds_since_boot(notice.times.terminate);
   if (!notice.message.empty()) members["message"] = notice.message;
   return members;
 }
 
-nlohmann::json members_of(const Note& note) {
+nlohmann::json line_fields(const Note& note) {
   const auto [level, topic] = level_and_name_of(note.topic);
   nlohmann::json members = {{"event", "note"}, {"level", level}, {"message", kube::trimmed(note.text)}};
   if (!topic.empty()) members["topic"] = topic;
   return members;
 }
 
-nlohmann::json members_of(const Ending& ending) {
+nlohmann::json line_fields(const CallOutcome& ending) {
   std::string message = ending.code == ExitCode::interrupted ? ending.how_interrupted : "";
   std::istringstream errors(ending.errors);
   for (std::string line; std::getline(errors, line);) message += (message.empty() ? "" : "; ") + line;

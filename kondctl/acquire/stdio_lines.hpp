@@ -14,7 +14,7 @@
 namespace konductor::kondctl {
 
 /// How a call has ended.
-struct Ending {
+struct CallOutcome {
   ExitCode code = ExitCode::done;
   std::string how_interrupted = {};
   std::string errors = {};  // one on each line
@@ -26,9 +26,9 @@ struct Ending {
 };
 
 /// Each returns the fields of a line.
-[[nodiscard]] nlohmann::json members_of(const Notice& notice);
-[[nodiscard]] nlohmann::json members_of(const Note& note);
-[[nodiscard]] nlohmann::json members_of(const Ending& ending);
+[[nodiscard]] nlohmann::json line_fields(const HoldNotice& notice);
+[[nodiscard]] nlohmann::json line_fields(const Note& note);
+[[nodiscard]] nlohmann::json line_fields(const CallOutcome& ending);
 
 /// Returns what a line of standard input says. Letter case, and blanks around the word, do not count. Returns nothing
 /// for an unknown word.

@@ -13,7 +13,7 @@ StopTimes stop_times(MonoTime lost_at, Duration ttl, Duration stop_grace) noexce
   return {.terminate = lost_at - margin - grace, .kill = lost_at - margin, .guard = lost_at - margin / 2};
 }
 
-StopMachine::StopMachine(StopSettings settings, JointTerm term)
+StopMachine::StopMachine(StopSettings settings, CombinedExpiry term)
     : settings_(settings), ttl_(term.ttl), last_{State::granted, times_before(term.lost_at), term.lost_at} {
   step_.notices.push_back(last_);
 }
@@ -39,7 +39,7 @@ void StopMachine::on(const ClaimRenewed& event) {
   if (now_ < last_.times.terminate) announce(State::renewed, {});
 }
 
-void StopMachine::on(const Loss& loss) {
+void StopMachine::on(const ClaimLoss& loss) {
   const MonoTime end = std::min(loss.stop_by, last_.ends_at);
   const MonoTime kill = std::min(times_before(end).kill, now_ + settings_.stop_grace);
   if (last_.state == State::overdue || (!is_renewable() && kill >= last_.times.kill)) return;
@@ -62,7 +62,7 @@ void StopMachine::check_clock() {
     announce(settings_.recovers ? State::expiring : State::lost, "the claim could not be renewed, and " + end);
   }
   if (now_ < last_.times.kill) return;
-  if (last_.state == State::expiring) on(Loss{"no renewal was answered in time", now_});
+  if (last_.state == State::expiring) on(ClaimLoss{"no renewal was answered in time", now_});
   if (last_.state == State::revoking) announce(State::lost, last_.message);
 }
 

@@ -33,10 +33,10 @@ struct WorkEnded {
   bool succeeded = false;
   bool has_begun = true;
 };
-using StopEvent = std::variant<Woken, ClaimRenewed, Loss, WorkEnded>;
+using StopEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, WorkEnded>;
 
 /// Tells the work how its claims stand.
-struct Notice {
+struct HoldNotice {
   enum class State {
     granted,
     renewed,
@@ -58,7 +58,7 @@ struct StopStep {
     MonoTime until;
     WorkEnded end;  // no success if the work was told to stop
   };
-  std::vector<Notice> notices;
+  std::vector<HoldNotice> notices;
   std::optional<Release> release;
   std::optional<MonoTime> wake_at;
 };
@@ -66,16 +66,16 @@ struct StopStep {
 /// Says when work under granted claims must stop. It releases them only when the work has ended, also after a loss.
 class StopMachine {
  public:
-  StopMachine(StopSettings settings, JointTerm term);
+  StopMachine(StopSettings settings, CombinedExpiry term);
 
   [[nodiscard]] StopStep resume(const StopEvent& event, MonoTime now);
 
  private:
-  using State = Notice::State;
+  using State = HoldNotice::State;
 
   void on(const Woken&) {}
   void on(const ClaimRenewed& event);
-  void on(const Loss& loss);
+  void on(const ClaimLoss& loss);
   void on(const WorkEnded& event);
   void check_clock();
   void announce(State state, std::string message);
@@ -84,7 +84,7 @@ class StopMachine {
 
   StopSettings settings_;
   Duration ttl_;
-  Notice last_;
+  HoldNotice last_;
   bool has_ended_ = false;
   StopStep step_;
   MonoTime now_;

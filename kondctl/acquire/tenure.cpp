@@ -2,13 +2,13 @@
 
 namespace konductor::kondctl {
 
-TenureStep Tenure::resume(const DialogueEvent& event, Now now) {
-  std::vector<Notice> notices;
+HoldingSessionStep HoldingSession::resume(const MachineEvent& event, Now now) {
+  std::vector<HoldNotice> notices;
   std::vector<ErrorCause> causes;
   const auto tell_stop = [&](const StopEvent& news) {
     const StopStep next = stop_ ? stop_->resume(news, now.mono) : StopStep{};
-    for (Notice notice : next.notices) {
-      const auto* loss = std::get_if<Loss>(&news);
+    for (HoldNotice notice : next.notices) {
+      const auto* loss = std::get_if<ClaimLoss>(&news);
       if (loss != nullptr) names_renewal_error_ = loss->names_renewal_error;
       if (const auto errors = claims_.renewal_problems();
           !errors.empty() && !notice.allows_work() && !names_renewal_error_) {
@@ -21,10 +21,10 @@ TenureStep Tenure::resume(const DialogueEvent& event, Now now) {
     return next.wake_at;
   };
   if (end_) tell_stop(*end_);
-  TenureStep step{claims_.resume(event, now)};
+  HoldingSessionStep step{claims_.resume(event, now)};
   if (step.granted) stop_.emplace(settings_, *step.granted);
   if (step.lost_at) tell_stop(ClaimRenewed{*step.lost_at});
-  for (const Loss& loss : step.losses) tell_stop(loss);
+  for (const ClaimLoss& loss : step.losses) tell_stop(loss);
   step.wake_at = earlier(step.wake_at, tell_stop(Woken{}));
   step.notices = std::move(notices);
   step.causes.insert(step.causes.end(), causes.begin(), causes.end());

@@ -9,24 +9,24 @@
 
 namespace konductor::kondctl {
 
-struct TenureStep : JointStep {
-  std::vector<Notice> notices = {};
+struct HoldingSessionStep : MultiClaimStep {
+  std::vector<HoldNotice> notices = {};
 };
 
 /// The claims of one piece of work, from the first request to the release. Every verb that gets a claim runs this
 /// machine, and so does the simulation.
-class Tenure {
+class HoldingSession {
  public:
-  Tenure(std::vector<JointNeed> needs, StopSettings settings, MonoTime started)
+  HoldingSession(std::vector<RequiredClaim> needs, StopSettings settings, MonoTime started)
       : claims_(std::move(needs), started), settings_(settings) {}
 
-  [[nodiscard]] TenureStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] HoldingSessionStep resume(const MachineEvent& event, Now now);
   /// Releases the granted claims in the next resume().
   void release(WorkEnded end) { end_ = end; }
-  [[nodiscard]] const JointMachine& claims() const { return claims_; }
+  [[nodiscard]] const MultiClaimMachine& claims() const { return claims_; }
 
  private:
-  JointMachine claims_;
+  MultiClaimMachine claims_;
   StopSettings settings_;
   std::optional<StopMachine> stop_;  // set once all claims are granted
   std::optional<WorkEnded> end_;

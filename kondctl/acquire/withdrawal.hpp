@@ -23,18 +23,18 @@ class Withdrawal {
 
   /// Takes the answer to a request. `asked` is create, inspect or withdraw. Returns the next request, or nothing if the
   /// withdrawal is over.
-  [[nodiscard]] std::optional<NextAsk> on_answer(Ask asked, const Result<nlohmann::json>& answer, const ClaimWish& wish,
-                                                 Establishing& establishing);
+  [[nodiscard]] std::optional<NextOperation> on_response(Operation asked, const Result<nlohmann::json>& answer,
+                                                         const ClaimRequest& request, ClaimCreator& establishing);
   void end_with(ExitCode code) { verdict_.code = code; }
 
   [[nodiscard]] const std::string& uid() const { return uid_; }
   [[nodiscard]] MonoTime until() const { return until_; }
   /// Returns the verdict. Its message also says what has become of the claim.
-  [[nodiscard]] ClaimOutcome outcome(const ClaimWish& wish) const;
+  [[nodiscard]] ClaimOutcome outcome(const ClaimRequest& request) const;
 
  private:
   enum class Left { nothing, gone, perhaps };
-  std::optional<NextAsk> end(Left left);
+  std::optional<NextOperation> end(Left left);
 
   ClaimOutcome verdict_;
   std::string uid_;

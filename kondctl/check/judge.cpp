@@ -49,7 +49,7 @@ CheckLine check_server(const Evidence& seen) {
   constexpr const char* check = "kubernetes";
   // Most clusters tell their version to anybody.
   const auto refusal = seen.caller ? std::nullopt : kube::missing_permission(seen.caller.error().cause);
-  if (refusal && is_nobody(*refusal))
+  if (refusal && is_anonymous(*refusal))
     return {check, Grade::failed, fmt::format("{} got no credentials that it accepts", seen.server),
             "log in, or get a token"};
   if (!seen.version && seen.caller)

@@ -19,7 +19,8 @@ using VerbsByResource = std::map<std::string, std::vector<std::string>>;
 
 /// Empty if the API server has not named the caller.
 std::string checked_user(const Evidence& seen) {
-  if (!seen.account.name.empty()) return fmt::format("{}{}:{}", of_service_account, seen.account.ns, seen.account.name);
+  if (!seen.account.name.empty())
+    return fmt::format("{}{}:{}", service_account_prefix, seen.account.ns, seen.account.name);
   return seen.caller ? user_in(**seen.caller) : "";
 }
 

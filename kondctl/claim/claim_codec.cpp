@@ -33,48 +33,48 @@ std::string primitive_namespace(const json& claim) {
 }
 
 // Returns the fields of a claim that say what it asks for, and from which primitive.
-json asked(const ClaimWish& wish) {
+json asked(const ClaimRequest& request) {
   json object = json::object();
-  for (const core::FixedValue& field : wish.fields) {
+  for (const core::FixedValue& field : request.fields) {
     const json value = json::parse(field.json, nullptr, false);
     if (!value.is_discarded()) kube::set_path(object, field.path, value);
   }
   json& spec = object["spec"];
   if (!spec.is_object()) spec = json::object();
-  spec[wish.kind->primitive_field] = wish.primitive.name;
+  spec[request.kind->primitive_field] = request.primitive.name;
   // The CRDs of earlier releases refuse this field, so it is there only if it is needed.
-  if (wish.is_elsewhere()) kube::set_path(object, primitive_ns_path, wish.primitive.ns);
+  if (request.crosses_namespaces()) kube::set_path(object, primitive_ns_path, request.primitive.ns);
   return object;
 }
 
-void say_pod(const ClaimWish& wish, json& object) {
-  if (wish.pod) object["spec"]["pod"] = {{"name", wish.pod->name}, {"uid", wish.pod->uid}};
+void say_pod(const ClaimRequest& request, json& object) {
+  if (request.pod) object["spec"]["pod"] = {{"name", request.pod->name}, {"uid", request.pod->uid}};
 }
 
 // Returns the fields that an existing claim must have to fit the wish. They cannot change once the claim exists.
-json identifying_spec(const ClaimWish& wish) {
-  json object = asked(wish);
-  say_pod(wish, object);
-  object["spec"]["wait"] = wish.wait;
+json identifying_spec(const ClaimRequest& request) {
+  json object = asked(request);
+  say_pod(request, object);
+  object["spec"]["wait"] = request.wait;
   return object;
 }
 
-void say_who(const ClaimWish& wish, kube::WallTime requested_at, json& object) {
-  object["apiVersion"] = wish.kind->group_version();
-  object["kind"] = wish.kind->claim.kind;
-  object["metadata"]["name"] = wish.claim.name;
-  object["metadata"]["namespace"] = wish.claim.ns;
-  if (!wish.pod && !wish.user.empty()) object["metadata"]["annotations"][core::user_annotation] = wish.user;
-  object["spec"]["holder"] = wish.holder;
+void say_who(const ClaimRequest& request, kube::WallTime requested_at, json& object) {
+  object["apiVersion"] = request.kind->group_version();
+  object["kind"] = request.kind->claim.kind;
+  object["metadata"]["name"] = request.claim.name;
+  object["metadata"]["namespace"] = request.claim.ns;
+  if (!request.pod && !request.user.empty()) object["metadata"]["annotations"][core::user_annotation] = request.user;
+  object["spec"]["holder"] = request.holder;
   object["spec"]["requestedAt"] = kube::to_rfc3339_micro(requested_at);
 }
 
-core::WorkAge work_age_of(const ClaimWish& wish) {
-  return wish.work_created ? core::WorkAge{wish.work_created->time_since_epoch().count(), 0} : wish.work;
+core::WorkAge work_age_of(const ClaimRequest& request) {
+  return request.work_created ? core::WorkAge{request.work_created->time_since_epoch().count(), 0} : request.work;
 }
 
-bool goes_with_pod(const ClaimWish& wish) {
-  return wish.pod && wish.kind->claim_owner == core::ClaimOwner::pod;
+bool goes_with_pod(const ClaimRequest& request) {
+  return request.pod && request.kind->claim_owner == core::ClaimOwner::pod;
 }
 
 void own(json& object, const std::string& api_version, const std::string& kind, const PodReference& owner) {
@@ -89,9 +89,9 @@ bool may_last_with_pod(const json& claim) {
   return said("spec.lifetime") == ClaimLifetime::pod || said("status.lifetime") == ClaimLifetime::pod;
 }
 
-std::string difference_of(const json& object, const ClaimWish& wish, const json& wanted,
+std::string difference_of(const json& object, const ClaimRequest& request, const json& wanted,
                           std::span<const std::string> but) {
-  if (primitive_namespace(object) != wish.primitive.ns) return primitive_ns_path;
+  if (primitive_namespace(object) != request.primitive.ns) return primitive_ns_path;
   for (const auto& [name, value] : wanted["spec"].items()) {
     if (std::find(but.begin(), but.end(), name) != but.end()) continue;
     const json* there = find_path(object, "spec." + name);
@@ -102,38 +102,39 @@ std::string difference_of(const json& object, const ClaimWish& wish, const json&
 
 }  // namespace
 
-json compose_claim(const ClaimWish& wish, kube::WallTime requested_at) {
-  json object = identifying_spec(wish);
-  say_who(wish, requested_at, object);
-  if (goes_with_pod(wish)) own(object, "v1", "Pod", *wish.pod);
-  if (!wish.container.empty()) object["metadata"]["annotations"][container_annotation] = wish.container;
-  if (!wish.host.empty()) object["metadata"]["annotations"][host_annotation] = wish.host;
-  if (!wish.process.empty()) object["metadata"]["labels"][process_label] = wish.process;
-  if (!wish.mark.socket.empty()) {
-    object["metadata"]["labels"][network_label] = wish.mark.network;
-    object["metadata"]["labels"][socket_label] = wish.mark.socket;
+json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
+  json object = identifying_spec(request);
+  say_who(request, requested_at, object);
+  if (goes_with_pod(request)) own(object, "v1", "Pod", *request.pod);
+  if (!request.container.empty()) object["metadata"]["annotations"][container_annotation] = request.container;
+  if (!request.host.empty()) object["metadata"]["annotations"][host_annotation] = request.host;
+  if (!request.process.empty()) object["metadata"]["labels"][process_label] = request.process;
+  if (!request.mark.socket.empty()) {
+    object["metadata"]["labels"][network_label] = request.mark.network;
+    object["metadata"]["labels"][socket_label] = request.mark.socket;
   }
-  if (!wish.enclosing.empty()) object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(wish.enclosing);
-  if (wish.ttl) object["spec"]["ttl"] = kube::to_string(*wish.ttl);
-  if (wish.lifetime != core::ClaimLifetime::unspecified) object["spec"]["lifetime"] = to_string(wish.lifetime);
-  if (wish.priority) object["spec"]["priority"] = *wish.priority;
-  core::describe_work(object, wish.intent, wish.kind->orders_work ? work_age_of(wish) : core::WorkAge{});
+  if (!request.enclosing.empty())
+    object["metadata"]["annotations"][enclosing_annotation] = enclosing_list(request.enclosing);
+  if (request.ttl) object["spec"]["ttl"] = kube::to_string(*request.ttl);
+  if (request.lifetime != core::ClaimLifetime::unspecified) object["spec"]["lifetime"] = to_string(request.lifetime);
+  if (request.priority) object["spec"]["priority"] = *request.priority;
+  core::describe_work(object, request.intent, request.kind->orders_work ? work_age_of(request) : core::WorkAge{});
   return object;
 }
 
-json compose_joining(const ClaimWish& wish, const std::string& primitive_uid, kube::WallTime requested_at) {
-  json object = asked(wish);
-  say_pod(wish, object);
-  say_who(wish, requested_at, object);
-  if (goes_with_pod(wish)) {
-    own(object, "v1", "Pod", *wish.pod);
-  } else if (!wish.is_elsewhere()) {
-    own(object, wish.kind->group_version(), wish.kind->names.kind, {wish.primitive.name, primitive_uid});
+json compose_joining(const ClaimRequest& request, const std::string& primitive_uid, kube::WallTime requested_at) {
+  json object = asked(request);
+  say_pod(request, object);
+  say_who(request, requested_at, object);
+  if (goes_with_pod(request)) {
+    own(object, "v1", "Pod", *request.pod);
+  } else if (!request.crosses_namespaces()) {
+    own(object, request.kind->group_version(), request.kind->names.kind, {request.primitive.name, primitive_uid});
   }
   return object;
 }
 
-Result<ClaimSnapshot> view_of_claim(const json& object, const core::KindDeclaration& kind) {
+Result<ClaimSnapshot> parse_claim_snapshot(const json& object, const core::KindDeclaration& kind) {
   auto claim = core::parse_claim(object, kind);
   if (!claim) return claim.error();
   ClaimSnapshot view;
@@ -142,7 +143,7 @@ Result<ClaimSnapshot> view_of_claim(const json& object, const core::KindDeclarat
     view.verdict = text_at(*served, "message");
   view.requested_at = text_at(object, "spec.requestedAt");
   const json* granted = kube::condition_of(object, "Granted");
-  view.answered = view.claim.status.acknowledged || granted != nullptr;
+  view.has_status = view.claim.status.acknowledged || granted != nullptr;
   if (granted != nullptr) {
     if (const auto time = kube::parse_rfc3339(text_at(*granted, "lastTransitionTime"))) view.answered_at = *time;
   }
@@ -153,7 +154,7 @@ Result<ClaimSnapshot> view_of_claim(const json& object, const core::KindDeclarat
   return view;
 }
 
-bool is_of(const core::Claim& claim, const kube::ObjectMeta& primitive) {
+bool belongs_to_primitive(const core::Claim& claim, const kube::ObjectMeta& primitive) {
   if (!claim.metadata.owner_uid.empty()) return claim.metadata.owner_uid == primitive.uid;
   return claim.metadata.created >= primitive.creation.time_since_epoch().count();
 }
@@ -179,26 +180,27 @@ std::string other_container(const json& object, const std::string& container) {
   return container.empty() || said == container ? std::string{} : said;
 }
 
-std::string difference(const json& object, const ClaimWish& wish) {
-  const json wanted = identifying_spec(wish);
-  const std::string& units = wish.kind->units_field;
+std::string difference(const json& object, const ClaimRequest& request) {
+  const json wanted = identifying_spec(request);
+  const std::string& units = request.kind->units_field;
   const std::array<std::string, 2> but{"wait", units};
-  if (std::string other = difference_of(object, wish, wanted, but); !other.empty()) return other;
+  if (std::string other = difference_of(object, request, wanted, but); !other.empty()) return other;
   if (!units.empty() &&
       integer_at(object, "spec." + units).value_or(1) != integer_at(wanted, "spec." + units).value_or(1)) {
     return "spec." + units;
   }
-  if (wish.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
-  if (wish.work_created && core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(wish))
+  if (request.lifetime == core::ClaimLifetime::pod && !may_last_with_pod(object)) return "spec.lifetime";
+  if (request.work_created &&
+      core::parse_work_age(annotation_of(object, core::work_annotation)) != work_age_of(request))
     return core::work_annotation;
   // A claim that holds no longer needs spec.wait.
   const std::string phase = text_at(object, "status.phase");
   const bool waiting = phase.empty() || phase == core::to_string(core::Phase::pending);
-  return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != wish.wait ? "spec.wait" : "";
+  return waiting && kube::boolean_at(object, "spec.wait").value_or(true) != request.wait ? "spec.wait" : "";
 }
 
-std::string difference_of_joining(const json& object, const ClaimWish& wish) {
-  return difference_of(object, wish, asked(wish), {});
+std::string difference_of_joining(const json& object, const ClaimRequest& request) {
+  return difference_of(object, request, asked(request), {});
 }
 
 json compose_renewal(const std::string& uid, kube::WallTime now) {

@@ -37,7 +37,7 @@ struct PodReference {
 
 /// The claim that the user wants. After the first request is sent, only its name, user, intent and work can change,
 /// and spec.truncate can join its fields.
-struct ClaimWish {
+struct ClaimRequest {
   const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
   kube::NamespacedName claim;
@@ -56,10 +56,10 @@ struct ClaimWish {
   core::ClaimLifetime lifetime = core::ClaimLifetime::unspecified;
   std::optional<std::int64_t> priority;
   bool wait = false;
-  bool starts_work = true;    // false: the grant itself is all that the user wants, so it cannot come too late
-  bool counts_once = false;   // it reports spent units, so no second claim may follow one that was perhaps granted
-  bool leaves_denial = true;  // a claim that does not wait stays after its denial, so that `status` can show why
-  bool may_truncate = false;  // after a denial for a time that is too long, it asks again with spec.truncate
+  bool starts_work = true;         // false: the grant itself is all that the user wants, so it cannot come too late
+  bool counts_once = false;        // it reports spent units, so no second claim may follow one that was perhaps granted
+  bool keeps_denied_claim = true;  // a claim that does not wait stays after its denial, so that `status` can show why
+  bool may_truncate = false;       // after a denial for a time that is too long, it asks again with spec.truncate
   // From flags and fixed values of the command; paths start at the claim's root.
   std::vector<core::FixedValue> fields;
   std::vector<std::string> enclosing;  // UIDs of the claims that stay held while this one waits
@@ -71,20 +71,21 @@ struct ClaimWish {
 
   /// Returns whether the primitive is in another namespace than the claim. This user may have no right there, so
   /// kondctl does not read the primitive.
-  [[nodiscard]] bool is_elsewhere() const { return primitive.ns != claim.ns; }
+  [[nodiscard]] bool crosses_namespaces() const { return primitive.ns != claim.ns; }
 };
 
 /// Returns a new claim for a kind that grants claims.
-[[nodiscard]] nlohmann::json compose_claim(const ClaimWish& wish, kube::WallTime requested_at);
+[[nodiscard]] nlohmann::json compose_claim(const ClaimRequest& request, kube::WallTime requested_at);
 /// Returns a new claim for a kind that only counts claims. Its owner is its Pod if the kind ends claims with their
 /// Pods, and otherwise its primitive. A primitive in another namespace cannot be an owner: the garbage collector would
 /// delete the claim.
-[[nodiscard]] nlohmann::json compose_joining(const ClaimWish& wish, const std::string& primitive_uid,
+[[nodiscard]] nlohmann::json compose_joining(const ClaimRequest& request, const std::string& primitive_uid,
                                              kube::WallTime requested_at);
-[[nodiscard]] Result<ClaimSnapshot> view_of_claim(const nlohmann::json& object, const core::KindDeclaration& kind);
+[[nodiscard]] Result<ClaimSnapshot> parse_claim_snapshot(const nlohmann::json& object,
+                                                         const core::KindDeclaration& kind);
 /// Returns whether a claim that is only counted belongs to this primitive, and not to an earlier one with the same
 /// name. If the claim has no owner, somebody created it by hand. Then it belongs to this primitive unless it is older.
-[[nodiscard]] bool is_of(const core::Claim& claim, const kube::ObjectMeta& primitive);
+[[nodiscard]] bool belongs_to_primitive(const core::Claim& claim, const kube::ObjectMeta& primitive);
 /// Returns why the participant of a claim is unresolved: the message of its condition Participant if that is not True.
 /// Otherwise returns an empty text.
 [[nodiscard]] std::string why_unresolved(const nlohmann::json& claim);
@@ -98,9 +99,9 @@ struct ClaimWish {
 [[nodiscard]] std::string other_container(const nlohmann::json& object, const std::string& container);
 /// Returns the dotted path of a field by which an existing claim does not fit the wish. Returns an empty text if it
 /// fits.
-[[nodiscard]] std::string difference(const nlohmann::json& object, const ClaimWish& wish);
+[[nodiscard]] std::string difference(const nlohmann::json& object, const ClaimRequest& request);
 /// Like difference(), for a kind that only counts claims. There the claim fits even if it names another Pod.
-[[nodiscard]] std::string difference_of_joining(const nlohmann::json& object, const ClaimWish& wish);
+[[nodiscard]] std::string difference_of_joining(const nlohmann::json& object, const ClaimRequest& request);
 /// Returns the patch that renews a claim. It has the UID, so that it cannot renew a new claim with the same name.
 [[nodiscard]] nlohmann::json compose_renewal(const std::string& uid, kube::WallTime now);
 /// Returns the patch by which a holder gives up its place. `successor` is the name of the claim that gets it, or "*"

@@ -9,22 +9,22 @@
 
 namespace konductor::kondctl {
 
-bool is_of_other_host(const nlohmann::json& claim, const ClaimWish& wish) {
-  return !wish.host.empty() && annotation_of(claim, host_annotation) != wish.host;
+bool is_of_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
+  return !request.host.empty() && annotation_of(claim, host_annotation) != request.host;
 }
 
-bool is_used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish) {
-  if (!wish.is_exclusive || !is_of_other_host(claim, wish) || !other_owner(claim, wish).empty()) return false;
-  const auto view = view_of_claim(claim, *wish.kind);
+bool is_used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
+  if (!request.is_exclusive || !is_of_other_host(claim, request) || !other_owner(claim, request).empty()) return false;
+  const auto view = parse_claim_snapshot(claim, *request.kind);
   return view && !core::is_terminal(view->claim.status.phase) && !view->claim.is_used_up();
 }
 
-std::string used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish) {
+std::string used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request) {
   const std::string host = annotation_of(claim, host_annotation);
   const std::string where = host.empty() ? "a host that the claim does not name"
                                          : "another host, " + kube::quoted(host.substr(0, host.find('/')));
   return fmt::format("the holder {} has the claim {} on {}, until a release or one TTL after its last renewal",
-                     kube::quoted(wish.holder), kube::to_string(wish.claim), where);
+                     kube::quoted(request.holder), kube::to_string(request.claim), where);
 }
 
 }  // namespace konductor::kondctl

@@ -15,10 +15,10 @@ inline constexpr const char* host_annotation = "sync.konductor.io/host";
 
 /// Returns whether another host than the wish's may have created the claim. Claims of releases before 0.4.0 name none,
 /// so any host may have.
-[[nodiscard]] bool is_of_other_host(const nlohmann::json& claim, const ClaimWish& wish);
+[[nodiscard]] bool is_of_other_host(const nlohmann::json& claim, const ClaimRequest& request);
 /// Returns whether the wish has to leave this claim of its holder alone, because it may be in use on another host.
-[[nodiscard]] bool is_used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish);
+[[nodiscard]] bool is_used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request);
 /// Returns the sentence for people about such a claim.
-[[nodiscard]] std::string used_on_other_host(const nlohmann::json& claim, const ClaimWish& wish);
+[[nodiscard]] std::string used_on_other_host(const nlohmann::json& claim, const ClaimRequest& request);
 
 }  // namespace konductor::kondctl

@@ -15,15 +15,15 @@ namespace konductor::kondctl {
 
 /// Returns whose an existing claim is if it is not the wish's own, for people: "Pod web-0" or "user ann". Otherwise
 /// returns an empty text, also if the wish may use the claims of others.
-[[nodiscard]] std::string other_owner(const nlohmann::json& claim, const ClaimWish& wish);
+[[nodiscard]] std::string other_owner(const nlohmann::json& claim, const ClaimRequest& request);
 /// Returns the user that the annotation names, or an empty text.
 [[nodiscard]] std::string user_of(const nlohmann::json& claim);
 /// Returns why the wish gets no claim: another's claim has its name. `owner` is from other_owner().
-[[nodiscard]] std::string taken_by(const std::string& owner, const ClaimWish& wish);
+[[nodiscard]] std::string taken_by(const std::string& owner, const ClaimRequest& request);
 
-/// Returns the request for Ask::identify, or for an Ask that reads the claim.
-[[nodiscard]] kube::Request reading(Ask ask, const ClaimWish& wish);
-/// Returns our name from the answer to Ask::identify.
+/// Returns the request for Operation::identify, or for an Ask that reads the claim.
+[[nodiscard]] kube::Request compose_read_request(Operation op, const ClaimRequest& request);
+/// Returns our name from the answer to Operation::identify.
 [[nodiscard]] std::string user_in(const nlohmann::json& answer);
 
 }  // namespace konductor::kondctl

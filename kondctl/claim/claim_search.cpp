@@ -11,42 +11,42 @@ namespace konductor::kondctl {
 
 using nlohmann::json;
 
-ClaimSearch::ClaimSearch(ClaimWish wish)
-    : wish_(std::move(wish)),
-      next_(wish_.reserved_name.empty() ? Ask::inspect : Ask::search),
+ClaimSearch::ClaimSearch(ClaimRequest request)
+    : request_(std::move(request)),
+      next_(request_.reserved_name.empty() ? Operation::inspect : Operation::search),
       found_(Error{Errc::not_found,
-                   "there is no claim " + kube::to_string(wish_.claim) + " on " + wish_.kind->names.singular + " " +
-                       wish_.primitive.name,
+                   "there is no claim " + kube::to_string(request_.claim) + " on " + request_.kind->names.singular +
+                       " " + request_.primitive.name,
                    0}) {}
 
-void ClaimSearch::on_answer(const Result<json>& answer) {
+void ClaimSearch::on_response(const Result<json>& answer) {
   const auto asked = std::exchange(next_, std::nullopt);
-  if (asked == Ask::identify) {
-    if (answer) wish_.user = user_in(*answer);
+  if (asked == Operation::identify) {
+    if (answer) request_.user = user_in(*answer);
     return judge(std::move(of_user_));
   }
   if (!answer && answer.error().code != Errc::not_found) {
     found_ = answer.error();
     return;
   }
-  if (asked == Ask::search) next_ = Ask::inspect;
+  if (asked == Operation::search) next_ = Operation::inspect;
   if (!answer) return;
   auto claim = std::make_shared<const json>(*answer);
-  if (wish_.own_only && !wish_.pod && wish_.user.empty() && !user_of(*claim).empty()) {
+  if (request_.own_only && !request_.pod && request_.user.empty() && !user_of(*claim).empty()) {
     of_user_ = std::move(claim);
-    next_ = Ask::identify;
+    next_ = Operation::identify;
     return;
   }
   judge(std::move(claim));
 }
 
 void ClaimSearch::judge(std::shared_ptr<const json> claim) {
-  auto view = view_of_claim(*claim, *wish_.kind);
+  auto view = parse_claim_snapshot(*claim, *request_.kind);
   if (!view) {
     found_ = view.error();
     return;
   }
-  if (const std::string owner = other_owner(*claim, wish_); !owner.empty()) {
+  if (const std::string owner = other_owner(*claim, request_); !owner.empty()) {
     const std::string& name = view->claim.metadata.name.name;
     if (found_) return;
     found_ = Error{Errc::not_found,

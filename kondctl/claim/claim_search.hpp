@@ -21,22 +21,22 @@ class ClaimSearch {
     ClaimSnapshot view;
   };
 
-  explicit ClaimSearch(ClaimWish wish);
+  explicit ClaimSearch(ClaimRequest request);
 
   /// Returns identify, search or inspect.
-  [[nodiscard]] std::optional<Ask> next() const { return next_; }
-  void on_answer(const Result<nlohmann::json>& answer);
+  [[nodiscard]] std::optional<Operation> next() const { return next_; }
+  void on_response(const Result<nlohmann::json>& answer);
 
   /// Returns the claim, or Errc::not_found and a sentence that says so.
   [[nodiscard]] const Result<Found>& found() const { return found_; }
   /// Returns the wish that next() is about. It has our name as `user` once the search has asked for it.
-  [[nodiscard]] const ClaimWish& wish() const { return wish_; }
+  [[nodiscard]] const ClaimRequest& request() const { return request_; }
 
  private:
   void judge(std::shared_ptr<const nlohmann::json> claim);
 
-  ClaimWish wish_;
-  std::optional<Ask> next_;
+  ClaimRequest request_;
+  std::optional<Operation> next_;
   std::shared_ptr<const nlohmann::json> of_user_;  // while the search asks who we are: a claim that names its user
   Result<Found> found_;
 };

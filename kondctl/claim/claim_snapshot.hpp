@@ -15,7 +15,7 @@ namespace konductor::kondctl {
 /// A claim as the API server showed it at one moment, with some fields that only kondctl reads.
 struct ClaimSnapshot {
   core::Claim claim;
-  bool answered = false;                      // an operator has written its status
+  bool has_status = false;                    // an operator has written its status
   std::optional<kube::WallTime> answered_at;  // when it wrote the condition Granted, in whole seconds of its clock
   std::string requested_at;                   // spec.requestedAt as text, only compared for equality
   std::string message;  // message of the condition Granted if that is not True, or if the claim is Revoking
@@ -44,7 +44,7 @@ struct ClaimSnapshot {
   /// Returns whether the operator may have bound the claim to its primitive, and not decided on it yet. A decision soon
   /// grants or denies a claim that does not wait. A claim that waits also looks like this far back in a long line.
   [[nodiscard]] bool may_be_undecided() const {
-    return answered && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
+    return has_status && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
   }
   /// Returns how long the work may go on after a revocation.
   [[nodiscard]] kube::Duration grace() const { return kube::Duration{claim.status.grace.value_or(0)}; }

@@ -21,27 +21,27 @@ bool ends_with_its_process(const core::Claim& claim) {
 
 }  // namespace
 
-kube::Request list_marked_claims(const ClaimWish& wish) {
+kube::Request list_marked_claims(const ClaimRequest& request) {
   kube::ListOptions options;
   options.label_selector =
-      fmt::format("{}={},{}!={}", network_label, wish.mark.network, socket_label, wish.mark.socket);
+      fmt::format("{}={},{}!={}", network_label, request.mark.network, socket_label, request.mark.socket);
   options.limit = 0;
-  return kube::list(wish.kind->claim_resource(), wish.claim.ns, options);
+  return kube::list(request.kind->claim_resource(), request.claim.ns, options);
 }
 
-std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimWish& wish,
+std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimRequest& request,
                                     const std::function<bool(const std::string&)>& can_bind) {
   std::vector<core::Claim> orphans;
   const nlohmann::json* items = kube::find_field(list, "items");
-  if (items == nullptr || !wish.pod) return orphans;
+  if (items == nullptr || !request.pod) return orphans;
   std::map<std::string, bool> is_free;
   for (const nlohmann::json& object : *items) {
-    auto claim = core::parse_claim(object, *wish.kind);
-    if (!claim || claim->spec.pod_uid != wish.pod->uid || !ends_with_its_process(*claim)) continue;
-    if (annotation_of(object, container_annotation) != wish.container) continue;
+    auto claim = core::parse_claim(object, *request.kind);
+    if (!claim || claim->spec.pod_uid != request.pod->uid || !ends_with_its_process(*claim)) continue;
+    if (annotation_of(object, container_annotation) != request.container) continue;
     // The name of a live process is free in every other network namespace.
     const std::string& name = kube::label_at(object, socket_label);
-    if (name.empty() || kube::label_at(object, network_label) != wish.mark.network) continue;
+    if (name.empty() || kube::label_at(object, network_label) != request.mark.network) continue;
     if (!is_free.contains(name)) is_free[name] = can_bind(name);
     if (is_free[name]) orphans.push_back(std::move(*claim));
   }

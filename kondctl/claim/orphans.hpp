@@ -14,11 +14,11 @@
 namespace konductor::kondctl {
 
 /// Returns the request for the claims of the wish's kind that other processes of its network namespace have marked.
-[[nodiscard]] kube::Request list_marked_claims(const ClaimWish& wish);
+[[nodiscard]] kube::Request list_marked_claims(const ClaimRequest& request);
 
 /// Returns the orphans of the wish's container in the answer to that request. Waiting claims come first: they would be
 /// granted if a holder were deleted before them. `can_bind` is asked once for each ProcessMark::socket.
-[[nodiscard]] std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimWish& wish,
+[[nodiscard]] std::vector<core::Claim> orphans_in(const nlohmann::json& list, const ClaimRequest& request,
                                                   const std::function<bool(const std::string&)>& can_bind);
 
 }  // namespace konductor::kondctl

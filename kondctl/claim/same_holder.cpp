@@ -4,8 +4,8 @@
 
 namespace konductor::kondctl {
 
-std::string claims_shown_with(std::span<const ClaimSnapshot> claims, const std::string& holder,
-                              const std::string& own_name) {
+std::string describe_claims_of_holder(std::span<const ClaimSnapshot> claims, const std::string& holder,
+                                      const std::string& own_name) {
   std::string flags;
   for (const ClaimSnapshot& view : claims) {
     if (view.claim.spec.holder != holder || core::is_terminal(view.claim.status.phase)) continue;

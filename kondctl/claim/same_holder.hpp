@@ -11,7 +11,7 @@ namespace konductor::kondctl {
 /// empty if there are none. If a claim was made without --holder, kondctl cannot find it by its holder, because its
 /// name is random. `own_name` is the name that --holder leads to. A claim of this name was made with --holder, by
 /// another user, and is left out.
-[[nodiscard]] std::string claims_shown_with(std::span<const ClaimSnapshot> claims, const std::string& holder,
-                                            const std::string& own_name);
+[[nodiscard]] std::string describe_claims_of_holder(std::span<const ClaimSnapshot> claims, const std::string& holder,
+                                                    const std::string& own_name);
 
 }  // namespace konductor::kondctl

@@ -89,8 +89,8 @@ Error unclear(const std::string& text) {
 
 }  // namespace
 
-Result<const ClaimSnapshot*> holder_meant(std::span<const ClaimSnapshot> claims, const NamedHolder& who,
-                                          const std::string& subject) {
+Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, const NamedHolder& who,
+                                         const std::string& subject) {
   const bool anybody = who.claim.empty() && who.holder.empty();
   const auto has_name = [&who](const ClaimSnapshot& view) {
     return has_claim_name(view, who.claim) && (who.ns.empty() || who.ns == view.claim.metadata.name.ns);
@@ -112,8 +112,8 @@ Result<const ClaimSnapshot*> holder_meant(std::span<const ClaimSnapshot> claims,
                                                              : kube::quoted(who.holder) + " does not hold " + subject));
 }
 
-Result<const ClaimSnapshot*> successor_meant(std::span<const ClaimSnapshot> claims, const ClaimSnapshot& holder,
-                                             const std::string& to, const std::string& subject) {
+Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claims, const ClaimSnapshot& holder,
+                                            const std::string& to, const std::string& subject) {
   const std::string& ns = holder.claim.metadata.name.ns;
   const auto may_follow = [&ns](const ClaimSnapshot& view) { return waits(view) && view.claim.metadata.name.ns == ns; };
   const Claims found = meant(

@@ -23,13 +23,13 @@ struct NamedHolder {
 
 /// Returns the claim whose place is handed over. It points into `claims`. `subject` names the primitive for people,
 /// such as "widget team/q".
-[[nodiscard]] Result<const ClaimSnapshot*> holder_meant(std::span<const ClaimSnapshot> claims, const NamedHolder& who,
-                                                        const std::string& subject);
+[[nodiscard]] Result<const ClaimSnapshot*> find_holder(std::span<const ClaimSnapshot> claims, const NamedHolder& who,
+                                                       const std::string& subject);
 
 /// Returns the waiting claim with the name `to`, or else the only waiting claim of the holder `to`. It is in the
 /// namespace of the holder's claim, because a claim names its successor without a namespace.
-[[nodiscard]] Result<const ClaimSnapshot*> successor_meant(std::span<const ClaimSnapshot> claims,
-                                                           const ClaimSnapshot& holder, const std::string& to,
-                                                           const std::string& subject);
+[[nodiscard]] Result<const ClaimSnapshot*> find_successor(std::span<const ClaimSnapshot> claims,
+                                                          const ClaimSnapshot& holder, const std::string& to,
+                                                          const std::string& subject);
 
 }  // namespace konductor::kondctl

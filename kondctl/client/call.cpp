@@ -15,16 +15,16 @@ class DirectHost : public Call::Host {
  public:
   explicit DirectHost(Call& call) : call_(call), session_(call.session()) {}
 
-  void send(DialogueStep::Sending sending) override {
+  void send(MachineStep::SendRequest sending) override {
     log(sending.request);
     kube::run_in_background(session_.io.get_executor(), exchange(std::move(sending)));
   }
 
-  void watch(DialogueStep::Watching watching) override {
+  void watch(MachineStep::StartWatch watching) override {
     log(watching.request);
     const auto changed = [this, id = watching.id](const kube::WatchEvent& event) {
-      if (event.type == kube::WatchEventType::deleted) return call_.tell(ObjectGone{id});
-      if (event.type != kube::WatchEventType::bookmark) call_.tell(ObjectSeen{id, event.object});
+      if (event.type == kube::WatchEventType::deleted) return call_.tell(ObjectDeleted{id});
+      if (event.type != kube::WatchEventType::bookmark) call_.tell(ObjectUpdated{id, event.object});
     };
     const auto ended = [this, id = watching.id](const std::optional<Error>& why) { call_.tell(WatchEnded{id, why}); };
     streams_[watching.lane].emplace(session_, std::move(watching.request), WatchStream::Hooks{changed, ended});
@@ -38,10 +38,10 @@ class DirectHost : public Call::Host {
   }
 
  private:
-  boost::asio::awaitable<void> exchange(DialogueStep::Sending sending) {
+  boost::asio::awaitable<void> exchange(MachineStep::SendRequest sending) {
     auto answer = co_await session_.client->send(sending.request, sending.time);
     session_.learn_rights(answer);
-    call_.tell(Answered{sending.id, std::move(answer)});
+    call_.tell(ResponseReceived{sending.id, std::move(answer)});
   }
 
   void log(const kube::Request& request) {
@@ -60,11 +60,11 @@ void Call::start(Host& host) {
   begin();
 }
 
-void Call::tell(const DialogueEvent& event) {
+void Call::tell(const MachineEvent& event) {
   if (has_ended()) return;
   must_wake_ = is_in_step_;
   if (std::exchange(is_in_step_, true)) return;
-  DialogueStep step = resume(event, session_.client->exact_now());
+  MachineStep step = resume(event, session_.client->exact_now());
   is_in_step_ = false;
   const bool is_last = has_ended();
   if (!is_last) carry_out(step);
@@ -73,7 +73,7 @@ void Call::tell(const DialogueEvent& event) {
   if (is_last) host_->on_end(code(), warning_);
 }
 
-void Call::carry_out(DialogueStep& step) {
+void Call::carry_out(MachineStep& step) {
   timer_.cancel();
   if (must_wake_) step.wake_at = kube::mono_now();
   if (step.wake_at) {
@@ -82,7 +82,7 @@ void Call::carry_out(DialogueStep& step) {
       if (const auto alive = host.lock(); alive && !error) tell(Woken{});
     });
   }
-  for (DialogueStep::Sending& sending : step.send) host_->send(std::move(sending));
+  for (MachineStep::SendRequest& sending : step.send) host_->send(std::move(sending));
   if (step.watch && !has_ended()) host_->watch(std::move(*step.watch));
   if (step.prepare) host_->prepare_connection();
 }
@@ -107,7 +107,7 @@ void Call::end(ExitCode code, std::string warning) {
 ExitCode run_alone(Call& call) {
   Session& session = call.session();
   boost::asio::signal_set heard(session.io);
-  hear(heard, call.signals());
+  catch_signals(heard, call.signals());
   await_signals(heard, std::bind_front(&Call::on_signal, &call));
   const auto host = std::make_shared<DirectHost>(call);
   session.io.restart();

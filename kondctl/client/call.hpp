@@ -21,8 +21,8 @@ class Call {
   class Host : public std::enable_shared_from_this<Host> {
    public:
     virtual ~Host() = default;
-    virtual void send(DialogueStep::Sending sending) = 0;
-    virtual void watch(DialogueStep::Watching watching) = 0;
+    virtual void send(MachineStep::SendRequest sending) = 0;
+    virtual void watch(MachineStep::StartWatch watching) = 0;
     virtual void prepare_connection() {}
     virtual void on_end(ExitCode code, const std::string& warning) = 0;
   };
@@ -34,8 +34,8 @@ class Call {
 
   void start(Host& host);
   /// Only Woken may be told from inside of resume(). The machine then gets it after the present step.
-  void tell(const DialogueEvent& event);
-  [[nodiscard]] virtual std::span<const int> signals() const { return ending_signals; }
+  void tell(const MachineEvent& event);
+  [[nodiscard]] virtual std::span<const int> signals() const { return termination_signals; }
   /// Ends the wait, unless a subclass knows better.
   virtual void on_signal(int number);
 
@@ -45,7 +45,7 @@ class Call {
 
  protected:
   virtual void begin() { tell(Woken{}); }
-  virtual DialogueStep resume(const DialogueEvent& event, Now now) = 0;
+  virtual MachineStep resume(const MachineEvent& event, Now now) = 0;
   /// The call lives until `work` has ended.
   void spawn(boost::asio::awaitable<void> work);
   /// No request is sent after this. `warning` says what is left behind.
@@ -53,7 +53,7 @@ class Call {
   [[nodiscard]] bool has_ended() const { return code_.has_value(); }
 
  private:
-  void carry_out(DialogueStep& step);
+  void carry_out(MachineStep& step);
 
   Session& session_;
   Host* host_ = nullptr;
@@ -75,7 +75,7 @@ class MachineCall : public Call {
   [[nodiscard]] const Machine::Outcome& outcome() const { return outcome_; }
 
  private:
-  DialogueStep resume(const DialogueEvent& event, Now now) override {
+  MachineStep resume(const MachineEvent& event, Now now) override {
     auto step = machine_.resume(event, now);
     if (step.finish) {
       outcome_ = std::move(*step.finish);
@@ -83,7 +83,7 @@ class MachineCall : public Call {
       session().console.add_cause(outcome_.cause);
       end(outcome_.code);
     }
-    return std::move(static_cast<DialogueStep&>(step));
+    return std::move(static_cast<MachineStep&>(step));
   }
 
   Machine machine_;

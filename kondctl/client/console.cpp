@@ -69,7 +69,7 @@ void Console::lines(std::string_view sentence, std::string_view text) {
 }
 
 bool Console::finds_room(StandardFile file) const {
-  return waits_ || has_room(file, moment);
+  return waits_ || is_writable(file, moment);
 }
 
 }  // namespace konductor::kondctl

@@ -40,7 +40,7 @@ EvaluationRun::EvaluationRun(Session& session, EvaluationMachine& machine)
 WaitOutcome EvaluationRun::run() {
   session_.io.restart();
   boost::asio::signal_set signals(session_.io);
-  hear(signals, ending_signals);
+  catch_signals(signals, termination_signals);
   signals.async_wait([this](const boost::system::error_code& error, int number) {
     if (!error) signal(number == SIGINT ? Signal::interrupt : Signal::terminate);
   });

@@ -88,11 +88,11 @@ Needs needs_of(const KindDeclaration& kind, Action action, const kube::MissingPe
 }
 
 json subject_of(const std::string& user) {
-  const std::size_t colon = user.find(':', of_service_account.size());
-  if (user.starts_with(of_service_account) && colon != std::string::npos) {
+  const std::size_t colon = user.find(':', service_account_prefix.size());
+  if (user.starts_with(service_account_prefix) && colon != std::string::npos) {
     return {{"kind", "ServiceAccount"},
             {"name", user.substr(colon + 1)},
-            {"namespace", user.substr(of_service_account.size(), colon - of_service_account.size())}};
+            {"namespace", user.substr(service_account_prefix.size(), colon - service_account_prefix.size())}};
   }
   return {{"kind", "User"}, {"name", user}, {"apiGroup", rbac_group}};
 }
@@ -150,7 +150,7 @@ std::vector<std::string> commands_to_observe(const kube::MissingPermission& righ
 
 std::string missing_role(const kube::MissingPermission& right, Action action, std::span<const KindDeclaration> kinds) {
   const auto kind = std::ranges::find_if(kinds, [&right](const auto& one) { return is_of(one, right); });
-  if (kind == kinds.end() || is_nobody(right)) return {};
+  if (kind == kinds.end() || is_anonymous(right)) return {};
   if (is_of_workloads(action) && (right.verb == "list" || right.verb == "watch")) return {};
   const bool everywhere = right.ns.empty();
   const std::string scope = everywhere ? "Cluster" : "";

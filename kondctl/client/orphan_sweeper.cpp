@@ -52,40 +52,40 @@ const ProcessMark& OrphanSweeper::mark_of_parent() {
   return mark;
 }
 
-Orphans OrphanSweeper::sweep(const ClaimWish& wish, MonoTime since) {
-  Sweep& state = sweeps_[list_marked_claims(wish)];
+Orphans OrphanSweeper::sweep(const ClaimRequest& request, MonoTime since) {
+  Sweep& state = sweeps_[list_marked_claims(request)];
   const MonoTime now = kube::mono_now();
   if (now >= state.not_before) {
     state.runs = true;
     state.started = now;
     state.not_before = MonoTime::max();
-    kube::run_in_background(io_.get_executor(), run(wish, state));
+    kube::run_in_background(io_.get_executor(), run(request, state));
   }
   if (state.runs) return now < state.started + longest_wait_for_sweep ? Orphans::unknown : Orphans::none;
   return state.deleted_at > since ? Orphans::deleted : Orphans::none;
 }
 
-boost::asio::awaitable<void> OrphanSweeper::run(ClaimWish wish, Sweep& state) {
-  const Result<std::size_t> count = co_await delete_all(wish, state);
+boost::asio::awaitable<void> OrphanSweeper::run(ClaimRequest request, Sweep& state) {
+  const Result<std::size_t> count = co_await delete_all(request, state);
   state.runs = false;
   if (count && *count > 0)
     console_.note(fmt::format("deleted the {} that an ended process of this container had left: {}",
-                              wish.kind->claim.plural, *count));
+                              request.kind->claim.plural, *count));
   if (count || count.error().code == Errc::cancelled) co_return;
   if (is_retryable(count.error().code)) state.not_before = kube::mono_now() + after_failed_sweep;
   console_.warning(fmt::format("if this container has restarted, its previous claims stay until they expire: {}",
                                count.error().detail));
 }
 
-boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const ClaimWish& wish, Sweep& state) {
-  const kube::Request listing = list_marked_claims(wish);
+boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const ClaimRequest& request, Sweep& state) {
+  const kube::Request listing = list_marked_claims(request);
   const auto listed = co_await client_.send(listing, sweep_request_time);
-  const auto list = kube::parse_response(listed, "list " + wish.kind->claim.plural);
+  const auto list = kube::parse_response(listed, "list " + request.kind->claim.plural);
   if (!list) co_return list.error();
-  const std::vector<core::Claim> orphans = orphans_in(*list, wish, can_bind_process_socket);
+  const std::vector<core::Claim> orphans = orphans_in(*list, request, can_bind_process_socket);
   for (const core::Claim& orphan : orphans) {
     const kube::Request deletion =
-        kube::delete_object(wish.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
+        kube::delete_object(request.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
     const auto answer = co_await client_.send(deletion, sweep_request_time);
     const auto gone = kube::parse_response(answer, "delete the claim " + orphan.metadata.key);
     if (!gone && gone.error().code != Errc::not_found && gone.error().code != Errc::conflict) co_return gone.error();

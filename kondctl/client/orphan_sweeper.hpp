@@ -25,7 +25,7 @@ class OrphanSweeper {
   /// Returns the mark for the claims of our parent process. It is empty unless the parent has bound a socket.
   const ProcessMark& mark_of_parent();
   /// See ClaimSettings::delete_orphans.
-  Orphans sweep(const ClaimWish& wish, MonoTime since);
+  Orphans sweep(const ClaimRequest& request, MonoTime since);
 
  private:
   struct Sweep {
@@ -35,8 +35,8 @@ class OrphanSweeper {
     MonoTime not_before = MonoTime::min();  // for the next attempt
   };
 
-  boost::asio::awaitable<void> run(ClaimWish wish, Sweep& state);
-  boost::asio::awaitable<Result<std::size_t>> delete_all(const ClaimWish& wish, Sweep& state);
+  boost::asio::awaitable<void> run(ClaimRequest request, Sweep& state);
+  boost::asio::awaitable<Result<std::size_t>> delete_all(const ClaimRequest& request, Sweep& state);
 
   boost::asio::io_context& io_;
   kube::KubeClient& client_;

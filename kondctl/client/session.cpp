@@ -130,10 +130,10 @@ void Session::log_in() {
   const auto& timeout = invocation.claim.timeout;
   const kube::MonoTime until = timeout ? started + *timeout : kube::MonoTime::max();
   // Signals stay pending for the action that follows, which knows how to end.
-  const PendingSignals signals(io.get_executor(), ending_signals);
+  const PendingSignals signals(io.get_executor(), termination_signals);
   io.restart();
   boost::asio::co_spawn(io, client->log_in(until), [this](const std::exception_ptr&) { ready_ = kube::mono_now(); });
-  while (!ready_ && !signals.came() && io.run_one() != 0) {
+  while (!ready_ && !signals.has_arrived() && io.run_one() != 0) {
   }
 }
 
@@ -152,7 +152,7 @@ void Session::complete(boost::asio::awaitable<void> work) {
 void Session::complete_unless_signalled(boost::asio::awaitable<void> work) {
   int signalled = 0;
   boost::asio::signal_set signals(io);
-  hear(signals, ending_signals);
+  catch_signals(signals, termination_signals);
   signals.async_wait([&](const boost::system::error_code& error, int number) {
     if (error) return;
     signalled = number;
@@ -241,8 +241,8 @@ std::string Session::advice_on_pod() const {
 bool Session::is_misled_by_pod(const kube::MissingPermission& right) const {
   const Surroundings& found = cluster_->surroundings;
   return !invocation.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
-         right.user.starts_with(of_service_account) &&
-         !right.user.starts_with(std::string(of_service_account) + right.ns + ":");
+         right.user.starts_with(service_account_prefix) &&
+         !right.user.starts_with(std::string(service_account_prefix) + right.ns + ":");
 }
 
 Result<Identity> Session::identity() const {

@@ -30,7 +30,7 @@ kube::WatchDriver& Watches::start(kube::WatchSettings settings, kube::WatchDrive
 ExitCode Watches::run() {
   constexpr auto time_to_close = std::chrono::milliseconds{200};
   boost::asio::signal_set signals(session_.io);
-  hear(signals, ending_signals);
+  catch_signals(signals, termination_signals);
   signals.async_wait([this](const boost::system::error_code& error, int number) {
     if (!error) finish(number == SIGINT ? ExitCode::interrupted : ExitCode::terminated);
   });

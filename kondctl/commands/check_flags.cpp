@@ -19,7 +19,7 @@ constexpr auto ttl_of_try = std::chrono::seconds{30};  // the claim of a killed 
 /// Also reads the forms of kubectl: NAMESPACE:NAME, and system:serviceaccount:NAMESPACE:NAME.
 Result<kube::NamespacedName> parse_account(std::string_view typed) {
   std::string text(kube::trimmed(typed));
-  if (text.starts_with(of_service_account)) text.erase(0, of_service_account.size());
+  if (text.starts_with(service_account_prefix)) text.erase(0, service_account_prefix.size());
   std::ranges::replace(text, ':', '/');
   auto account = parse_claim_name(text);  // both have the names of DNS subdomains
   if (account) return account;

@@ -18,7 +18,7 @@ class Absence {
   static constexpr Duration longest_pause = std::chrono::seconds{2};
   enum class Kind { missing, being_deleted };
 
-  explicit Absence(const DialogueSettings& settings) : deadline_(settings.deadline) {}
+  explicit Absence(const MachineSettings& settings) : deadline_(settings.deadline) {}
 
   /// Call this when the API server has said at `now` that the object is absent. Returns true the first time in a row.
   bool begin(MonoTime now, Kind kind);

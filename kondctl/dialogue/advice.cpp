@@ -5,7 +5,7 @@
 
 namespace konductor::kondctl {
 
-std::string sentence_for(const Error& error) {
+std::string message_with_advice(const Error& error) {
   std::string text = error.detail.empty() ? std::string(to_string(error.code)) : error.detail;
   if (error.code == Errc::not_installed) {
     text += std::string(": to install the CRDs of Konductor run ") + core::apply_manifests;
@@ -17,9 +17,9 @@ std::string sentence_for(const Error& error) {
   return text;
 }
 
-std::string sentence_for(const Error& error, const core::KindDeclaration& kind, const std::string& ns) {
+std::string message_with_advice(const Error& error, const core::KindDeclaration& kind, const std::string& ns) {
   const std::string claims = to_string(kind.claim_resource());
-  std::string text = sentence_for(error);
+  std::string text = message_with_advice(error);
   if (kube::exceeds_object_quota(error, claims)) {
     text +=
         "; claims that have ended count against the quota for ten minutes: wait, delete some of them (`kubectl get " +

@@ -15,10 +15,11 @@ inline constexpr const char* operator_ns_variable = "KONDUCTOR_OPERATOR_NAMESPAC
 [[nodiscard]] std::string exceeding_advice(const core::KindDeclaration& kind);
 
 /// Returns the sentence for stderr: the text of the error and, if the CRDs are missing or too old, how to install them.
-[[nodiscard]] std::string sentence_for(const Error& error);
+[[nodiscard]] std::string message_with_advice(const Error& error);
 /// Returns the sentence for stderr if a claim of this kind could not be created in the namespace `ns`. It begins with
-/// sentence_for(error). If a ResourceQuota allows no more claims, it adds that ended claims count too.
-[[nodiscard]] std::string sentence_for(const Error& error, const core::KindDeclaration& kind, const std::string& ns);
+/// message_with_advice(error). If a ResourceQuota allows no more claims, it adds that ended claims count too.
+[[nodiscard]] std::string message_with_advice(const Error& error, const core::KindDeclaration& kind,
+                                              const std::string& ns);
 
 /// Returns whether the API server refuses spec.lifetime because its CRDs are older than this field.
 [[nodiscard]] bool lacks_lifetime(const Error& error);

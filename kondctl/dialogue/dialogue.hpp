@@ -24,7 +24,7 @@ using kube::Duration;
 using kube::MonoTime;
 using kube::Now;
 
-struct DialogueSettings {
+struct MachineSettings {
   std::optional<MonoTime> deadline;                  // --timeout; without --wait it replaces the patience
   Duration patience = std::chrono::seconds{10};      // without --wait: how long to wait for an answer
   Duration request_time = std::chrono::seconds{10};  // longest time for one request
@@ -34,21 +34,21 @@ struct DialogueSettings {
   Duration progress_every = std::chrono::minutes{1};     // shortest time between messages with the same reason
   bool progress_again = true;                            // repeat a message that has not changed
   std::uint64_t seed = 0;                                // for the jitter
-  std::string answerer = "the API server";               // named in messages if nothing answers
+  std::string server_description = "the API server";     // named in messages if nothing answers
   std::uint64_t ids_after = 0;  // the ids of requests and watches are higher, so that machines can share a driver
 };
 
 /// The types below are the events for a machine. It ignores answers and watch events that it does not wait for any
 /// more.
-struct Answered {
+struct ResponseReceived {
   std::uint64_t id = 0;
   Result<kube::Response> answer;  // an Error: no answer came, but the server may have executed the request
 };
-struct ObjectSeen {
+struct ObjectUpdated {
   std::uint64_t watch = 0;
   std::shared_ptr<const nlohmann::json> object;
 };
-struct ObjectGone {
+struct ObjectDeleted {
   std::uint64_t watch = 0;
 };
 struct WatchEnded {
@@ -60,18 +60,18 @@ struct Signalled {
   Signal signal = Signal::interrupt;
 };
 struct Woken {};  // the machine starts, or wake_at has come
-using DialogueEvent = std::variant<Woken, Answered, ObjectSeen, ObjectGone, WatchEnded, Signalled>;
+using MachineEvent = std::variant<Woken, ResponseReceived, ObjectUpdated, ObjectDeleted, WatchEnded, Signalled>;
 
 /// The next actions for the driver of a machine.
-struct DialogueStep {
-  struct Sending {
+struct MachineStep {
+  struct SendRequest {
     std::uint64_t id = 0;
     kube::Request request;
     Duration time{0};  // longest time for the request
-    Ask ask = Ask::look_up;
+    Operation op = Operation::look_up;
     bool keeps_grant = false;  // it renews a claim that is held
   };
-  struct Watching {
+  struct StartWatch {
     std::uint64_t id = 0;
     kube::Request request;
     std::size_t lane = 0;  // each lane has one watch at a time
@@ -80,8 +80,8 @@ struct DialogueStep {
     kube::NamespacedName object = {};
     std::string resource_version = {};
   };
-  std::vector<Sending> send;        // send them all at once
-  std::optional<Watching> watch;    // start this watch, and stop the earlier one of its lane
+  std::vector<SendRequest> send;    // send them all at once
+  std::optional<StartWatch> watch;  // start this watch, and stop the earlier one of its lane
   bool prepare = false;             // open a connection for later requests: the watch may have taken the only one
   std::optional<MonoTime> wake_at;  // send Woken at this time, unless another event comes first
   std::vector<Note> notes;

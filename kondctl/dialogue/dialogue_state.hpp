@@ -15,16 +15,16 @@
 namespace konductor::kondctl {
 
 /// The request that a stage of a machine wants to send next.
-struct NextAsk {
-  Ask ask = Ask::look_up;
+struct NextOperation {
+  Operation op = Operation::look_up;
   std::optional<Error> after;  // the failure that it follows, after a pause; absent: send it at once
 };
 
-/// The state that each machine with a driver needs. `Step` derives from DialogueStep. `Settings` is DialogueSettings or
+/// The state that each machine with a driver needs. `Step` derives from MachineStep. `Settings` is MachineSettings or
 /// derives from it.
 template <class Step, class Settings>
-struct DialogueState {
-  DialogueState(Settings with, MonoTime at)
+struct MachineState {
+  MachineState(Settings with, MonoTime at)
       : settings(std::move(with)),
         started(at),
         patient_from(at),
@@ -44,14 +44,14 @@ struct DialogueState {
   }
   void note(std::string text, Topic topic = Topic::none) { step.notes.push_back({std::move(text), topic}); }
 
-  void plan(RequestSlot& slot, NextAsk next) {
+  void plan(RequestSlot& slot, NextOperation next) {
     // An overloaded server asks for up to 32 s. By then the claim may have expired, or the time to delete it is over.
-    if (next.after && (next.ask == Ask::renew || next.ask == Ask::withdraw))
+    if (next.after && (next.op == Operation::renew || next.op == Operation::withdraw))
       next.after->retry_after_s = std::min(next.after->retry_after_s, 1);
-    slot.plan(next.ask, next.after ? now.mono + delay.next(*next.after) : now.mono);
+    slot.plan(next.op, next.after ? now.mono + delay.next(*next.after) : now.mono);
   }
   /// Watches one object from this resourceVersion on, unless a watch runs already or watches are forbidden.
-  void watch(WatchTurn& turn, const kube::Resource& resource, const kube::NamespacedName& object,
+  void watch(WatchTracker& turn, const kube::Resource& resource, const kube::NamespacedName& object,
              const std::string& resource_version) {
     if (turn.runs() || !turn.is_allowed()) return;
     const int timeout_s = turn.begin(++last_id, now.mono);
@@ -62,7 +62,7 @@ struct DialogueState {
     step.watch = {last_id, kube::watch(resource, object.ns, options), 0, resource, object, resource_version};
   }
   /// Takes an event of a watch. Returns its news, if any.
-  [[nodiscard]] std::optional<WatchTurn::News> follow(WatchTurn& turn, const DialogueEvent& event) {
+  [[nodiscard]] std::optional<WatchTracker::News> follow(WatchTracker& turn, const MachineEvent& event) {
     return turn.follow(event, now.mono, delay);
   }
 
@@ -71,15 +71,15 @@ struct DialogueState {
   void send_due(RequestSlot& slot, Duration most, const Compose& compose) {
     const auto due = slot.due();
     if (!due || now.mono < *due) return;
-    const Ask ask = slot.send(++last_id, now.mono);
-    step.send.push_back({last_id, compose(ask), most, ask});
+    const Operation op = slot.send(++last_id, now.mono);
+    step.send.push_back({last_id, compose(op), most, op});
   }
   /// As send_due(), for a slot whose renewals keep a grant, and not a place in the queue.
   template <class Compose>
   void send_due_as_holder(RequestSlot& slot, Duration most, const Compose& compose) {
     const std::size_t before = step.send.size();
     send_due(slot, most, compose);
-    if (step.send.size() > before) step.send.back().keeps_grant = step.send.back().ask == Ask::renew;
+    if (step.send.size() > before) step.send.back().keeps_grant = step.send.back().op == Operation::renew;
   }
 };
 

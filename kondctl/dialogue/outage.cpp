@@ -26,7 +26,7 @@ std::optional<MonoTime> Outage::next() const {
   return *since_ + worth_a_word;
 }
 
-bool is_refusal(Errc code, bool was_read) {
+bool is_permanent_failure(Errc code, bool was_read) {
   return !was_read && !is_retryable(code) && code != Errc::expired;
 }
 

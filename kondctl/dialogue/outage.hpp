@@ -34,6 +34,6 @@ class Outage {
 
 /// Returns whether a list or watch that has failed with `code` is not worth another attempt. A server that starts may
 /// refuse requests for a moment, so one that `was_read` before always is.
-[[nodiscard]] bool is_refusal(Errc code, bool was_read);
+[[nodiscard]] bool is_permanent_failure(Errc code, bool was_read);
 
 }  // namespace konductor::kondctl

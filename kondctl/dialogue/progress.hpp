@@ -9,10 +9,10 @@
 namespace konductor::kondctl {
 
 /// Decides when to tell the user why kondctl waits. The user hears of a new reason at once. Messages with the same
-/// reason, and the same message for another reason, come at most once per DialogueSettings::progress_every.
+/// reason, and the same message for another reason, come at most once per MachineSettings::progress_every.
 class Progress {
  public:
-  Progress(const DialogueSettings& settings, MonoTime started)
+  Progress(const MachineSettings& settings, MonoTime started)
       : every_(settings.progress_every), again_(settings.progress_again), started_(started) {}
 
   /// Sets the reason of the wait and the message about it. Call this as often as you like.

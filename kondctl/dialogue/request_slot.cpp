@@ -10,12 +10,12 @@ std::optional<kube::MonoTime> RequestSlot::due() const {
   return next_->at;
 }
 
-Ask RequestSlot::send(std::uint64_t id, kube::MonoTime now) {
+Operation RequestSlot::send(std::uint64_t id, kube::MonoTime now) {
   assert(due() && id != 0);
   id_ = id;
-  sent_ = {next_->ask, now};
+  sent_ = {next_->op, now};
   next_.reset();
-  return sent_.ask;
+  return sent_.op;
 }
 
 std::optional<RequestSlot::Sent> RequestSlot::take(std::uint64_t id) {

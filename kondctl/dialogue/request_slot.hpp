@@ -8,7 +8,7 @@
 namespace konductor::kondctl {
 
 /// The requests that the machines send.
-enum class Ask {
+enum class Operation {
   look_up,     // GET the primitive, or LIST it by its name
   look_again,  // GET the primitive while a claim waits: does it say why no operator replies?
   identify,    // POST a SelfSubjectReview: who are we to the API server?
@@ -27,13 +27,13 @@ enum class Ask {
 class RequestSlot {
  public:
   struct Sent {
-    Ask ask = Ask::look_up;
+    Operation op = Operation::look_up;
     kube::MonoTime at;
   };
 
   /// Plans the next request, and forgets an earlier plan. The request is sent at `at`, but not before the one in flight
   /// is answered.
-  void plan(Ask ask, kube::MonoTime at) { next_ = Sent{ask, at}; }
+  void plan(Operation op, kube::MonoTime at) { next_ = Sent{op, at}; }
   void drop_plan() { next_.reset(); }
   /// Forgets the plan, and ignores the answer to the request in flight.
   void clear() { *this = {}; }
@@ -42,12 +42,14 @@ class RequestSlot {
   [[nodiscard]] bool is_idle() const { return !next_ && !in_flight(); }
   [[nodiscard]] bool in_flight() const { return id_ != 0; }
   /// Returns whether such a request is planned or in flight.
-  [[nodiscard]] bool is_for(Ask ask) const { return (next_ && next_->ask == ask) || (in_flight() && sent_.ask == ask); }
+  [[nodiscard]] bool is_for(Operation op) const {
+    return (next_ && next_->op == op) || (in_flight() && sent_.op == op);
+  }
   /// Returns when to send the planned request. Returns nothing if none is planned, or if one is still in flight.
   [[nodiscard]] std::optional<kube::MonoTime> due() const;
 
   /// Marks the planned request as sent with this id, and returns it.
-  Ask send(std::uint64_t id, kube::MonoTime now);
+  Operation send(std::uint64_t id, kube::MonoTime now);
   /// Call this when a request was answered. Returns the request in flight if it has this id.
   std::optional<Sent> take(std::uint64_t id);
 

@@ -7,10 +7,10 @@
 
 namespace konductor::kondctl {
 
-inline constexpr std::string_view of_service_account = "system:serviceaccount:";
+inline constexpr std::string_view service_account_prefix = "system:serviceaccount:";
 
 /// Returns whether the API server saw no credentials.
-[[nodiscard]] bool is_nobody(const kube::MissingPermission& right);
+[[nodiscard]] bool is_anonymous(const kube::MissingPermission& right);
 
 /// Returns the command that binds a role to the user who lacks the right. `option` is "--role" or "--clusterrole".
 /// The result is empty if the user is nobody, or if a shell could misread the user's name.

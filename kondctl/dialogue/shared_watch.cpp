@@ -7,7 +7,7 @@
 
 namespace konductor::kondctl {
 
-SharedWatch::Step SharedWatch::subscribe(Key key, const DialogueStep::Watching& watching, MonoTime now) {
+SharedWatch::Step SharedWatch::subscribe(Key key, const MachineStep::StartWatch& watching, MonoTime now) {
   Step step = opened_at_ ? Step{} : reopen(now);
   const std::uint64_t version = kube::parse_resource_version(watching.resource_version).value_or(0);
   subscribers_[key] = {watching.id, watching.object.name, version, now + show_within};
@@ -77,9 +77,9 @@ void SharedWatch::show(Key key, const Object& object, Step& step) {
   if (object.version <= one.version) return;
   one.version = object.version;
   if (object.state) {
-    step.events.emplace_back(key, ObjectSeen{one.watch, object.state});
+    step.events.emplace_back(key, ObjectUpdated{one.watch, object.state});
   } else {
-    step.events.emplace_back(key, ObjectGone{one.watch});
+    step.events.emplace_back(key, ObjectDeleted{one.watch});
   }
 }
 

@@ -23,13 +23,13 @@ class SharedWatch {
   /// Identifies a subscriber. The ids of watches are unique only in one machine.
   using Key = std::uint64_t;
   struct Step {
-    std::vector<std::pair<Key, DialogueEvent>> events;
+    std::vector<std::pair<Key, MachineEvent>> events;
     bool open = false;  // open a new stream, and close the present one
   };
   static constexpr Duration show_within = std::chrono::seconds{5};
   static constexpr Duration keep_unused = std::chrono::minutes{1};
 
-  [[nodiscard]] Step subscribe(Key key, const DialogueStep::Watching& watching, MonoTime now);
+  [[nodiscard]] Step subscribe(Key key, const MachineStep::StartWatch& watching, MonoTime now);
   /// Does nothing if that watch has ended.
   void unsubscribe(Key key, MonoTime now);
   [[nodiscard]] Step on_event(const kube::WatchEvent& event, MonoTime now);

@@ -5,28 +5,28 @@
 namespace konductor::kondctl {
 namespace {
 
-std::string flow_name(const Turn& turn) {
+std::string flow_name(const FlowKey& turn) {
   return turn.command + ' ' + turn.object;
 }
 
-TurnQueue::Task take_first_task(std::deque<TurnQueue::Task>& tasks) {
-  TurnQueue::Task first = std::move(tasks.front());
+FairQueue::Task take_first_task(std::deque<FairQueue::Task>& tasks) {
+  FairQueue::Task first = std::move(tasks.front());
   tasks.pop_front();
   return first;
 }
 
 }  // namespace
 
-void TurnQueue::push_request(const Turn& turn, bool is_urgent, Task send) {
+void FairQueue::push_request(const FlowKey& turn, bool is_urgent, Task send) {
   Flow& flow = flows_[flow_name(turn)];
   (is_urgent ? flow.urgent : flow.others).push_back(std::move(send));
 }
 
-void TurnQueue::push_call(const Turn& turn, Task begin) {
+void FairQueue::push_call(const FlowKey& turn, Task begin) {
   calls_[turn.command][flow_name(turn)][turn.key].push_back(std::move(begin));
 }
 
-TurnQueue::Task TurnQueue::pop() {
+FairQueue::Task FairQueue::pop() {
   if (left_in_round_ == 0) {
     left_in_round_ = flows_.size();
     if (Task begin = pop_call(flows_); begin || flows_.empty()) return begin;
@@ -38,7 +38,7 @@ TurnQueue::Task TurnQueue::pop() {
   return send;
 }
 
-TurnQueue::Task TurnQueue::pop_call(const RoundRobin<Flow>& skipped) {
+FairQueue::Task FairQueue::pop_call(const RoundRobin<Flow>& skipped) {
   Task begin;
   for (std::size_t commands_left = calls_.size(); commands_left > 0 && !begin; --commands_left) {
     auto& flows = calls_.front();

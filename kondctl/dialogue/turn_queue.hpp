@@ -9,7 +9,7 @@
 namespace konductor::kondctl {
 
 /// Calls with equal Turns begin in the order in which they come.
-struct Turn {
+struct FlowKey {
   std::string command;  // differs for calls that wait and calls that do not
   std::string object;
   std::string key;
@@ -20,13 +20,13 @@ struct Turn {
 /// Each command on each object has a flow of requests, and the flows take turns. After each round one new call begins,
 /// of a flow in which no request waits. So a slow API server gets few new claims, and a backlog delays only its own
 /// flow. New calls take turns by command, then by object, then by key.
-class TurnQueue {
+class FairQueue {
  public:
   using Task = std::function<void()>;
 
   /// An urgent request comes before the others of its flow.
-  void push_request(const Turn& turn, bool is_urgent, Task send);
-  void push_call(const Turn& turn, Task begin);
+  void push_request(const FlowKey& turn, bool is_urgent, Task send);
+  void push_call(const FlowKey& turn, Task begin);
   /// Returns an empty Task if nothing waits.
   [[nodiscard]] Task pop();
   /// Returns a new call although requests of its flow may wait, or an empty Task if there is none.

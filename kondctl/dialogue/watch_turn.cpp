@@ -12,28 +12,28 @@ constexpr int least_timeout_s = 240, most_timeout_s = 290;
 
 }  // namespace
 
-void WatchTurn::adopt(std::uint64_t id, MonoTime now) {
+void WatchTracker::adopt(std::uint64_t id, MonoTime now) {
   id_ = id;
   since_ = now;
 }
 
-int WatchTurn::begin(std::uint64_t id, MonoTime now) {
+int WatchTracker::begin(std::uint64_t id, MonoTime now) {
   adopt(id, now);
   return least_timeout_s + static_cast<int>(jitter_.next() * (most_timeout_s - least_timeout_s + 1));
 }
 
-std::optional<WatchTurn::News> WatchTurn::follow(const DialogueEvent& event, MonoTime now, RetryDelay& delay) {
-  if (const auto* seen = std::get_if<ObjectSeen>(&event); seen != nullptr && is(seen->watch) && seen->object) {
+std::optional<WatchTracker::News> WatchTracker::follow(const MachineEvent& event, MonoTime now, RetryDelay& delay) {
+  if (const auto* seen = std::get_if<ObjectUpdated>(&event); seen != nullptr && is(seen->watch) && seen->object) {
     return News{seen->object};
   }
-  if (const auto* gone = std::get_if<ObjectGone>(&event); gone != nullptr && is(gone->watch)) return News{};
+  if (const auto* gone = std::get_if<ObjectDeleted>(&event); gone != nullptr && is(gone->watch)) return News{};
   if (const auto* ended = std::get_if<WatchEnded>(&event); ended != nullptr && is(ended->watch)) {
     end(ended->error, now, delay);
   }
   return std::nullopt;
 }
 
-void WatchTurn::end(const std::optional<Error>& error, MonoTime now, RetryDelay& delay) {
+void WatchTracker::end(const std::optional<Error>& error, MonoTime now, RetryDelay& delay) {
   id_ = 0;
   if (error && error->code == Errc::forbidden) {
     polling_ = true;
@@ -45,7 +45,7 @@ void WatchTurn::end(const std::optional<Error>& error, MonoTime now, RetryDelay&
   look_at_ = now + (expected && now - since_ >= long_watch ? Duration{0} : delay.next(error.value_or(Error{})));
 }
 
-void WatchTurn::plan_look(MonoTime now) {
+void WatchTracker::plan_look(MonoTime now) {
   poll_delay_ = std::min(poll_delay_ * 2, poll_most_);
   look_at_ = now + poll_delay_;
 }

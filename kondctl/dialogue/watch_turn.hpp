@@ -14,9 +14,9 @@ namespace konductor::kondctl {
 
 /// Tracks the only watch of a machine, and says when to look instead. A look follows when the watch has ended. If
 /// watches are forbidden, looks come again and again.
-class WatchTurn {
+class WatchTracker {
  public:
-  WatchTurn(const DialogueSettings& settings, MonoTime started)
+  WatchTracker(const MachineSettings& settings, MonoTime started)
       : look_at_(started), poll_delay_(settings.poll_first), poll_most_(settings.retry_max), jitter_(settings.seed) {}
 
   /// The news that a watch brings.
@@ -42,7 +42,7 @@ class WatchTurn {
   void forbid() { polling_ = true; }
   /// Takes an event of the watch. Returns its news, if any. If the watch has ended, the next look is due after a pause.
   /// Ignores all other events.
-  [[nodiscard]] std::optional<News> follow(const DialogueEvent& event, MonoTime now, RetryDelay& delay);
+  [[nodiscard]] std::optional<News> follow(const MachineEvent& event, MonoTime now, RetryDelay& delay);
   /// Call this when a look was answered. The pauses between looks grow.
   void plan_look(MonoTime now);
 

@@ -36,10 +36,10 @@ std::string_view when_released(const Invocation& invocation) {
 }  // namespace
 
 ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(std::move(plan)) {
-  for (JointNeed& need : plan_.needs) {
+  for (RequiredClaim& need : plan_.needs) {
     // A lock takes a file, and no other process can find the random name of a claim with a process label.
-    const auto lock = need.wish.process.empty() ? std::make_shared<NameLock>() : nullptr;
-    need.inspect = [this, lock, ns = need.wish.claim.ns, of_host = std::move(need.inspect)](ClaimStep& step) {
+    const auto lock = need.request.process.empty() ? std::make_shared<NameLock>() : nullptr;
+    need.inspect = [this, lock, ns = need.request.claim.ns, of_host = std::move(need.inspect)](ClaimStep& step) {
       if (lock) reserve_claim(*lock, step, ns);
       if (of_host) of_host(step);
       inspect(step, ns);
@@ -48,13 +48,13 @@ ClaimCall::ClaimCall(Session& session, ClaimPlan plan) : Call(session), plan_(st
 }
 
 void ClaimCall::begin() {
-  if (plan_.needs.front().wish.callers.empty()) return ask();
+  if (plan_.needs.front().request.callers.empty()) return ask();
   spawn(ask_unless_reentered());
 }
 
 boost::asio::awaitable<void> ClaimCall::ask_unless_reentered() {
-  for (const JointNeed& need : plan_.needs) {
-    const auto refusal = co_await async_refusal_of_reentry(session(), need.wish);
+  for (const RequiredClaim& need : plan_.needs) {
+    const auto refusal = co_await async_refusal_of_reentry(session(), need.request);
     if (has_ended()) co_return;
     if (!refusal) continue;
     session().console.error(refusal->message);
@@ -82,26 +82,26 @@ void ClaimCall::inspect(ClaimStep& step, const std::string& ns) {
         {fmt::format("took over the claim {}/{} of this holder, and releases it {}", ns, grant.claim, when)});
 }
 
-DialogueStep ClaimCall::resume(const DialogueEvent& event, Now now) {
+MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
   if (!tenure_) {
     if (const auto* signalled = std::get_if<Signalled>(&event))
       end(signalled->signal == Signal::interrupt ? ExitCode::interrupted : ExitCode::terminated);
     return {};
   }
-  TenureStep step = tenure_->resume(event, now);
+  HoldingSessionStep step = tenure_->resume(event, now);
   for (const ErrorCause& cause : step.causes) session().console.add_cause(cause);
   for (std::string& error : step.errors) step.notes.push_back({std::move(error), Topic::error});
   // The work's own output comes after the notes about its wait.
   if (step.granted)
     for (const Note& note : std::exchange(step.notes, {})) session().console.note(note.text, note.topic);
-  for (const Notice& notice : step.notices) {
-    is_lost_ = !notice.allows_work() && notice.state != Notice::State::expiring;
+  for (const HoldNotice& notice : step.notices) {
+    is_lost_ = !notice.allows_work() && notice.state != HoldNotice::State::expiring;
     on_notice(notice);
   }
   step.wake_at = earlier(step.wake_at, on_time(now.mono));
   if (step.finish) end_without_grant(*step.finish);
   if (step.released) end(exit_code(), *step.released);
-  return std::move(static_cast<DialogueStep&>(step));
+  return std::move(static_cast<MachineStep&>(step));
 }
 
 void ClaimCall::release(WorkEnded work) {
@@ -120,7 +120,7 @@ std::vector<GrantedClaim> ClaimCall::granted() const {
     const Invocation& one = i == 0 ? main : main.with[i - 1];
     const kube::NamespacedName primitive{one.name_ns.empty() ? session().ns() : one.name_ns, one.name};
     for (const GrantedClaim& claim : claims().granted())
-      if (claim.wish.kind == one.kind && claim.wish.primitive == primitive) all.push_back(claim);
+      if (claim.request.kind == one.kind && claim.request.primitive == primitive) all.push_back(claim);
   }
   return all;
 }

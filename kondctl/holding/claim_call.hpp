@@ -9,12 +9,12 @@
 namespace konductor::kondctl {
 
 struct ClaimPlan {
-  std::vector<JointNeed> needs;  // in the order of core::acquisition_rank()
+  std::vector<RequiredClaim> needs;  // in the order of core::acquisition_rank()
   StopSettings stop;
   MonoTime started;  // kondctl's own timeouts count from here
 
   /// Returns whether other claims stay held while these wait, so that the wait may be part of a deadlock.
-  [[nodiscard]] bool is_nested() const { return !needs.front().wish.enclosing.empty(); }
+  [[nodiscard]] bool is_nested() const { return !needs.front().request.enclosing.empty(); }
 };
 
 /// Gets the claims of a command line and holds them, by a Tenure. A subclass adds only the work that they are for.
@@ -23,7 +23,7 @@ class ClaimCall : public Call {
   ClaimCall(Session& session, ClaimPlan plan);
 
   /// Returns the claim that waits at the moment, or null.
-  [[nodiscard]] const ClaimWish* awaited() const { return tenure_ ? claims().awaited() : nullptr; }
+  [[nodiscard]] const ClaimRequest* awaited() const { return tenure_ ? claims().awaited() : nullptr; }
   [[nodiscard]] bool was_granted() const { return tenure_ && !claims().granted().empty(); }
   /// Returns the claims in the order of the command line, once all are granted.
   [[nodiscard]] std::vector<GrantedClaim> granted() const;
@@ -32,7 +32,7 @@ class ClaimCall : public Call {
   void begin() override;
   /// Sees each step of each claim, up to its grant or refusal.
   virtual void on_asking(const ClaimStep& /*step*/) {}
-  virtual void on_notice(const Notice& notice) = 0;
+  virtual void on_notice(const HoldNotice& notice) = 0;
   /// Called after each event. Returns when to call it again at the latest.
   virtual std::optional<MonoTime> on_time(MonoTime /*now*/) { return std::nullopt; }
 
@@ -40,17 +40,17 @@ class ClaimCall : public Call {
   void release(WorkEnded work);
   [[nodiscard]] virtual ExitCode exit_code() const { return is_lost_ ? ExitCode::lost : ExitCode::done; }
   [[nodiscard]] bool is_lost() const { return is_lost_; }
-  [[nodiscard]] const JointMachine& claims() const { return tenure_->claims(); }
+  [[nodiscard]] const MultiClaimMachine& claims() const { return tenure_->claims(); }
 
  private:
-  DialogueStep resume(const DialogueEvent& event, Now now) final;
+  MachineStep resume(const MachineEvent& event, Now now) final;
   boost::asio::awaitable<void> ask_unless_reentered();
   void ask();
   void inspect(ClaimStep& step, const std::string& ns);
   void end_without_grant(ExitCode code);
 
   ClaimPlan plan_;  // its needs move into the Tenure
-  std::optional<Tenure> tenure_;
+  std::optional<HoldingSession> tenure_;
   bool is_lost_ = false;
 };
 

@@ -47,7 +47,7 @@ void CommandCall::pass_on_interrupt() {
 
 // ---- carry out what the machine decides
 
-void CommandCall::on_notice(const Notice& notice) {
+void CommandCall::on_notice(const HoldNotice& notice) {
   if (!notice.allows_work()) list_work();  // the tree must see each parent before a signal ends it
   tell_run(notice);
 }
@@ -69,7 +69,7 @@ std::optional<MonoTime> CommandCall::tell_run(const RunEvent& event) {
 
 void CommandCall::execute(const RunAction& action) {
   if (std::holds_alternative<StartCommand>(action)) start_command();
-  if (const auto* one = std::get_if<TellGuard>(&action)) guard_->kill_at(one->kill_at);
+  if (const auto* one = std::get_if<SetGuardDeadline>(&action)) guard_->kill_at(one->kill_at);
   if (const auto* one = std::get_if<SignalCommand>(&action)) command_.signal(one->number, one->only_first);
   if (const auto* one = std::get_if<SignalProcess>(&action)) kill(one->pid, one->number);
   if (const auto* one = std::get_if<ReleaseClaim>(&action)) end_work(*one);
@@ -81,7 +81,7 @@ void CommandCall::execute(const RunAction& action) {
 
 void CommandCall::start_command() {
   const std::vector<GrantedClaim>& all = claims().granted();
-  auto variables = variables_of(all, granted().front(), session().ns());
+  auto variables = grant_variables(all, granted().front(), session().ns());
   holds_nothing_ = std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant);
   if (!holds_nothing_) variables.push_back(guard_->variable());
   tree_.adopt_orphans();
@@ -125,22 +125,22 @@ void CommandCall::on_signal(int number) {
   } else if (number == SIGCONT) {
     command_.resume();
   } else if (was_granted()) {
-    tell_run(SignalCame{number, asks_to_end(number) ? list_work() : WorkProcesses{}});
-  } else if (asks_to_end(number)) {
+    tell_run(SignalReceived{number, is_termination_signal(number) ? list_work() : WorkProcesses{}});
+  } else if (is_termination_signal(number)) {
     ClaimCall::on_signal(number);
   }
   tell(Woken{});
 }
 
 void CommandCall::look_at_children() {
-  if (!guard_->look())
+  if (!guard_->on_sigchld())
     session().console.error("the guard process of the command has ended, and kondctl cannot start it again");
-  const auto first = command_.look();
+  const auto first = command_.on_sigchld();
   // A program that reads single keys raises the signal itself, so the sentinel lives.
   if (first && first->signal == SIGINT && first->had_terminal && !is_interrupted_) has_missed_interrupt_ = true;
   if (command_.foreground().poll_interrupt()) {
     has_missed_interrupt_ = true;
-    tell_run(SignalCame{SIGINT, list_work(), true});
+    tell_run(SignalReceived{SIGINT, list_work(), true});
   }
   if (first) {
     session().command_exited = first->signal == 0;

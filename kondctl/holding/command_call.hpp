@@ -26,7 +26,7 @@ class CommandCall : public ClaimCall {
   void pass_on_interrupt();
 
  private:
-  void on_notice(const Notice& notice) override;
+  void on_notice(const HoldNotice& notice) override;
   std::optional<MonoTime> on_time(MonoTime /*now*/) override { return tell_run(Woken{}); }
   [[nodiscard]] ExitCode exit_code() const override { return exit_code_; }
 

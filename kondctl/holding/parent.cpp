@@ -39,9 +39,9 @@ Parent::Parent(Session& session, const Hooks& hooks)
              .next = [this] { return backlog_.take(); }}),
       child_signals_(session.io) {
   std::signal(SIGCHLD, SIG_DFL);  // our parent may have made us ignore it
-  hear(child_signals_, std::array{SIGCHLD});
+  catch_signals(child_signals_, std::array{SIGCHLD});
   await_signals(child_signals_, [this, &console = session.console](int) {
-    if (guard_ && link_.has_parent() && !guard_->look())
+    if (guard_ && link_.has_parent() && !guard_->on_sigchld())
       console.error("the guard process has ended, and kondctl cannot start it again");
   });
 }

@@ -21,16 +21,16 @@ void ParentCall::on_asking(const ClaimStep& step) {
     parent_.say(id_, {{"event", "done"}, {"message", step.finish->message}});
 }
 
-void ParentCall::on_notice(const Notice& notice) {
-  if (notice.state == Notice::State::overdue) {
+void ParentCall::on_notice(const HoldNotice& notice) {
+  if (notice.state == HoldNotice::State::overdue) {
     if (signal_ != 0) parent_.signal_now(signal_);
     return parent_.cancel_signal(id_);
   }
   nlohmann::json line = nlohmann::json::object();
-  if (notice.state == Notice::State::granted) {
+  if (notice.state == HoldNotice::State::granted) {
     const std::vector<GrantedClaim> all = granted();
-    line = facts_of_grants(all);
-    line["claimNamespace"] = all.front().wish.claim.ns;
+    line = grants_to_json(all);
+    line["claimNamespace"] = all.front().request.claim.ns;
     if (std::ranges::all_of(all, &ClaimOutcome::Grant::is_used_up, &GrantedClaim::grant)) {
       line.update({{"event", "granted"}, {"usedUp", true}});
       parent_.say(id_, std::move(line));
@@ -42,7 +42,7 @@ void ParentCall::on_notice(const Notice& notice) {
     if (const auto ok = parent_.signal_at(id_, notice.times.guard, signal_); !ok)
       console.note("warning: " + ok.error().detail, Topic::setup);
   }
-  line.update(members_of(notice));
+  line.update(line_fields(notice));
   parent_.say(id_, std::move(line));
   if (!notice.allows_work() && std::exchange(last_error_, notice.message) != notice.message)
     console.error(notice.message);

@@ -23,7 +23,7 @@ class ParentCall : public ClaimCall {
 
  private:
   void on_asking(const ClaimStep& step) override;
-  void on_notice(const Notice& notice) override;
+  void on_notice(const HoldNotice& notice) override;
 
   Parent& parent_;
   CallId id_;

@@ -12,49 +12,49 @@
 namespace konductor::kondctl {
 namespace {
 
-bool may_be_of(const ClaimWish& wish, const std::string& claim) {
-  return !wish.kind->consumes() && claim.starts_with(claim_name_prefix(wish.primitive.name));
+bool may_be_of(const ClaimRequest& request, const std::string& claim) {
+  return !request.kind->consumes() && claim.starts_with(claim_name_prefix(request.primitive.name));
 }
 
-boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& session, const ClaimWish& wish,
+boost::asio::awaitable<std::vector<core::Claim>> claims_of_callers(Session& session, const ClaimRequest& request,
                                                                    MonoTime until) {
   std::vector<core::Claim> held;
-  for (const std::string& name : wish.callers) {
-    if (!may_be_of(wish, name)) continue;
+  for (const std::string& name : request.callers) {
+    if (!may_be_of(request, name)) continue;
     auto asking =
-        session.async_ask(kube::get(wish.kind->claim_resource(), {wish.claim.ns, name}), "get " + name, until);
+        session.async_ask(kube::get(request.kind->claim_resource(), {request.claim.ns, name}), "get " + name, until);
     const auto object = co_await std::move(asking);
-    auto claim = object ? core::parse_claim(*object, *wish.kind) : object.error();
-    if (claim && claim->spec.primitive == wish.primitive && core::holds(claim->status.phase))
+    auto claim = object ? core::parse_claim(*object, *request.kind) : object.error();
+    if (claim && claim->spec.primitive == request.primitive && core::holds(claim->status.phase))
       held.push_back(std::move(*claim));
   }
   co_return held;
 }
 
 /// Returns whether the plugin would leave the claim waiting if there were only these holders.
-bool waits_behind(const std::vector<core::Claim>& holders, const ClaimWish& wish, core::Primitive primitive,
+bool waits_behind(const std::vector<core::Claim>& holders, const ClaimRequest& request, core::Primitive primitive,
                   kube::WallTime now) {
-  auto object = compose_claim(wish, now);
+  auto object = compose_claim(request, now);
   object["metadata"].update({{"name", "inner"},
                              {"uid", "inner"},
                              {"resourceVersion", "1"},
                              {"creationTimestamp", kube::to_rfc3339(now + std::chrono::seconds{1})}});
-  const auto own = core::parse_claim(object, *wish.kind);
+  const auto own = core::parse_claim(object, *request.kind);
   if (!own) return false;
   std::vector<const core::Claim*> claims = {&*own};
   for (const core::Claim& holder : holders) claims.push_back(&holder);
   primitive.ledger.reset();
-  const auto verdicts = dry_run(claims, *wish.kind, primitive, now);
+  const auto verdicts = dry_run(claims, *request.kind, primitive, now);
   return verdicts && std::ranges::none_of(*verdicts, [&own](const auto& one) {
            return one.first == &*own && one.second != core::VerdictKind::wait;
          });
 }
 
 /// `object` is the primitive, of which the callers hold `held`.
-std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimWish& wish, const std::vector<core::Claim>& held,
-                                          Result<nlohmann::json> object) {
+std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimRequest& request,
+                                          const std::vector<core::Claim>& held, Result<nlohmann::json> object) {
   const std::string fact =
-      fmt::format("its own caller holds {}, with the claim {}", subject_of(wish), held.back().metadata.name.name);
+      fmt::format("its own caller holds {}, with the claim {}", subject_of(request), held.back().metadata.name.name);
   const auto primitive =
       object ? core::parse_primitive(std::make_shared<const nlohmann::json>(std::move(*object))) : object.error();
   if (!primitive) {
@@ -62,11 +62,11 @@ std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimWish& wis
     return std::nullopt;
   }
   const kube::WallTime now = session.client->server_now();
-  if (!waits_behind(held, wish, *primitive, now) || waits_behind({}, wish, *primitive, now)) return std::nullopt;
+  if (!waits_behind(held, request, *primitive, now) || waits_behind({}, request, *primitive, now)) return std::nullopt;
   // The exit code is the one with which the command would have ended anyway, if it would have ended.
   ExitCode code = session.invocation.claim.timeout ? ExitCode::timed_out : ExitCode::usage;
-  if (!wish.wait) code = ExitCode::not_available;
-  if (std::ranges::count(wish.callers, wish.claim.name) > 0) code = ExitCode::usage;
+  if (!request.wait) code = ExitCode::not_available;
+  if (std::ranges::count(request.callers, request.claim.name) > 0) code = ExitCode::usage;
   return ClaimOutcome{code,
                       fmt::format("this can never be granted, because {}. Claims are not reentrant: take all that the "
                                   "work needs in the outer one",
@@ -76,14 +76,15 @@ std::optional<ClaimOutcome> judge_reentry(Session& session, const ClaimWish& wis
 
 }  // namespace
 
-boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Session& session, const ClaimWish& wish) {
+boost::asio::awaitable<std::optional<ClaimOutcome>> async_refusal_of_reentry(Session& session,
+                                                                             const ClaimRequest& request) {
   const MonoTime until = session.limit(Session::for_objects);
-  const auto held = co_await claims_of_callers(session, wish, until);
+  const auto held = co_await claims_of_callers(session, request, until);
   if (held.empty()) co_return std::nullopt;
-  auto asking =
-      session.async_ask(kube::get(wish.kind->primitive_resource(), wish.primitive), doing(Ask::look_up, wish), until);
+  auto asking = session.async_ask(kube::get(request.kind->primitive_resource(), request.primitive),
+                                  describe_operation(Operation::look_up, request), until);
   auto object = co_await std::move(asking);
-  co_return judge_reentry(session, wish, held, std::move(object));
+  co_return judge_reentry(session, request, held, std::move(object));
 }
 
 }  // namespace konductor::kondctl

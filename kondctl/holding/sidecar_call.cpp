@@ -24,18 +24,18 @@ Result<void> SidecarCall::open() {
   return {};
 }
 
-void SidecarCall::on_notice(const Notice& notice) {
+void SidecarCall::on_notice(const HoldNotice& notice) {
   if (state_ == State::revoking || state_ == State::lost) release_at_ = earlier(release_at_, notice.ends_at);
   if (state_ != State::waiting && !is_held()) return;
   if (notice.allows_work()) {
     set(State::held);
-    if (notice.state == Notice::State::granted && is_held()) on_grant_(granted());
+    if (notice.state == HoldNotice::State::granted && is_held()) on_grant_(granted());
     return;
   }
-  if (notice.state == Notice::State::expiring) {
+  if (notice.state == HoldNotice::State::expiring) {
     set(State::expiring);
   } else {
-    set(notice.state == Notice::State::revoking ? State::revoking : State::lost);
+    set(notice.state == HoldNotice::State::revoking ? State::revoking : State::lost);
     release_at_ = notice.ends_at;
   }
   session().console.error(notice.message);

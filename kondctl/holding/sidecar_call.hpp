@@ -22,7 +22,7 @@ class SidecarCall : public ClaimCall {
  private:
   enum class State { waiting, held, expiring, revoking, lost, releasing };
 
-  void on_notice(const Notice& notice) override;
+  void on_notice(const HoldNotice& notice) override;
   std::optional<MonoTime> on_time(MonoTime now) override;
   [[nodiscard]] ExitCode exit_code() const override { return failure_.value_or(ClaimCall::exit_code()); }
   void set(State state);
@@ -32,7 +32,7 @@ class SidecarCall : public ClaimCall {
   const HoldingOptions& options_;
   OnGrant on_grant_;
   std::unique_ptr<kube::ProbeServer> probe_;
-  TellingFile ready_file_;  // used only if the options name a file
+  MarkerFile ready_file_;  // used only if the options name a file
   State state_ = State::waiting;
   std::optional<MonoTime> release_at_;  // after a loss, the other processes have until then to stop
   std::optional<ExitCode> failure_;     // the ready file could not be written

@@ -21,7 +21,7 @@ constexpr int signal_base = 128;
 struct ToRun {
   char** words;
   char** environment;
-  const Inheritance* inheritance;
+  const InheritedState* inheritance;
   pid_t parent;
   int go;       // the command may run after one byte; at the end of the file it exits
   int failure;  // gets errno if exec() fails
@@ -95,7 +95,7 @@ void CommandGroup::signal(int number, bool only_first) {
   kill(-group_, number);
 }
 
-std::optional<CommandEnd> CommandGroup::look() {
+std::optional<CommandEnd> CommandGroup::on_sigchld() {
   if (is_empty_) return std::nullopt;
   // After the first process, the terminal can suspend the orphans of the group.
   const idtype_t children = pid_ > 0 ? P_PID : P_PGID;

@@ -42,7 +42,7 @@ class CommandGroup {
   void signal(int number, bool only_first = false);
   /// Call this after SIGCHLD. Collects the first process if it has ended, and takes the terminal back. If the terminal
   /// has suspended the command, this process suspends itself too, as a shell expects.
-  std::optional<CommandEnd> look();
+  std::optional<CommandEnd> on_sigchld();
   /// Call this after SIGCONT. Continues the command, in the foreground if we are there.
   void resume();
   /// Call this after orphans were collected. Returns whether the group has no process left. From then on it gets no
@@ -58,7 +58,7 @@ class CommandGroup {
   void suspend(int number);
   void continue_group(bool with_terminal);
 
-  Inheritance inheritance_;
+  InheritedState inheritance_;
   Foreground foreground_;
   bool hung_up_ = false;  // the command got SIGHUP, because it cannot have the terminal
   bool is_empty_ = true;

@@ -15,11 +15,11 @@
 
 namespace konductor::kondctl {
 
-TellingFile::~TellingFile() {
+MarkerFile::~MarkerFile() {
   if (file_ >= 0) close(file_);
 }
 
-Result<void> TellingFile::clear() const {
+Result<void> MarkerFile::clear() const {
   const int there = open(path_.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
   const bool taken = there >= 0 && flock(there, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   Result<void> result;
@@ -34,7 +34,7 @@ Result<void> TellingFile::clear() const {
   return result;
 }
 
-Result<void> TellingFile::write(std::string_view text) {
+Result<void> MarkerFile::write(std::string_view text) {
   const auto failed = [this] {
     return Error{Errc::bad_config, "write " + path_ + ": " + std::generic_category().message(errno), 0};
   };
@@ -59,7 +59,7 @@ Result<void> TellingFile::write(std::string_view text) {
   return {};
 }
 
-void TellingFile::remove() {
+void MarkerFile::remove() {
   if (file_ < 0) return;
   struct stat ours{};
   struct stat there{};
@@ -82,7 +82,7 @@ bool is_terminal(StandardFile file) noexcept {
   return isatty(static_cast<int>(file)) == 1;
 }
 
-bool has_room(StandardFile file, std::chrono::milliseconds longest) noexcept {
+bool is_writable(StandardFile file, std::chrono::milliseconds longest) noexcept {
   pollfd asked{static_cast<int>(file), POLLOUT, 0};
   return poll(&asked, 1, static_cast<int>(longest.count())) != 0;
 }

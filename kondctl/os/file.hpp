@@ -13,13 +13,13 @@ namespace konductor::kondctl {
 /// A file that tells other processes something for as long as it is true. This process keeps it locked (flock(2))
 /// meanwhile. So another process, perhaps in another container with the same volume, can tell it from a file that was
 /// left behind. If this process dies, the file stays, but the lock goes.
-class TellingFile {
+class MarkerFile {
  public:
   /// The directory must exist. The constructor does not touch the file.
-  explicit TellingFile(std::string path) : path_(std::move(path)) {}
-  ~TellingFile();
-  TellingFile(const TellingFile&) = delete;
-  TellingFile& operator=(const TellingFile&) = delete;
+  explicit MarkerFile(std::string path) : path_(std::move(path)) {}
+  ~MarkerFile();
+  MarkerFile(const MarkerFile&) = delete;
+  MarkerFile& operator=(const MarkerFile&) = delete;
 
   /// Removes a file that was left behind. The error is Errc::bad_config if another process still uses it.
   [[nodiscard]] Result<void> clear() const;
@@ -43,6 +43,6 @@ enum class StandardFile { input = 0, output = 1, error = 2 };
 
 /// Returns whether a write to this file does not block. Waits up to `longest` for its reader. Returns true if the file
 /// has a fault, because the write then reports it.
-[[nodiscard]] bool has_room(StandardFile file, std::chrono::milliseconds longest) noexcept;
+[[nodiscard]] bool is_writable(StandardFile file, std::chrono::milliseconds longest) noexcept;
 
 }  // namespace konductor::kondctl

@@ -52,7 +52,7 @@ bool FullScreen::is_possible() {
 
 FullScreen::FullScreen(const boost::asio::any_io_executor& executor, Hooks hooks)
     : hooks_(std::move(hooks)), keys_(executor), signals_(executor) {
-  hear(signals_, screen_signals);
+  catch_signals(signals_, screen_signals);
   await_signals(signals_, [this](int number) { on_signal(number); });
   enter();
   // Asio makes its files non-blocking. Standard input would stay so for the shell, so this opens the terminal again.
@@ -102,7 +102,7 @@ void FullScreen::read_keys() {
   keys_.async_read_some(boost::asio::buffer(typed_), [this](const boost::system::error_code& error, std::size_t size) {
     if (error == boost::asio::error::operation_aborted) return;
     if (error) return hooks_.closed();
-    hooks_.typed({typed_.data(), size});
+    hooks_.on_input({typed_.data(), size});
     read_keys();
   });
 }

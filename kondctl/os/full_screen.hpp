@@ -27,7 +27,7 @@ struct WindowSize {
 class FullScreen {
  public:
   struct Hooks {
-    std::function<void(std::string_view bytes)> typed;
+    std::function<void(std::string_view bytes)> on_input;
     std::function<void()> exposed;  // the window has another size, or must be drawn again
     std::function<void()> closed;   // the terminal is gone, or a signal asks the process to end
   };

@@ -235,7 +235,7 @@ void GroupGuard::watch_process(pid_t process, int signal) {
 
 void GroupGuard::kill_at(kube::MonoTime time) {
   kill_at_ = time;
-  if (pid_ < 0 && target_ < 0) look();
+  if (pid_ < 0 && target_ < 0) on_sigchld();
   tell();
 }
 
@@ -255,11 +255,12 @@ void GroupGuard::tell() const {
     at = std::max<std::int64_t>(1, since_boot.count());
   }
   const Orders orders{.kill_at_ns = at, .target = target_, .signal = signal_};
-  // A suspended guard reads nothing, and its full socket must not block us. It is killed, and look() starts another.
+  // A suspended guard reads nothing, and its full socket must not block us. It is killed, and on_sigchld() starts
+  // another.
   if (send(socket_, &orders, sizeof orders, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && pid_ > 0) kill(pid_, SIGKILL);
 }
 
-bool GroupGuard::look() {
+bool GroupGuard::on_sigchld() {
   collect(WNOHANG);
   // Past the deadline a new guard would end at once, again and again. kondctl then kills the group itself.
   const bool is_past_deadline = target_ < 0 && kill_at_ && *kill_at_ <= kube::mono_now();

@@ -15,7 +15,7 @@ inline constexpr const char* guard_name = "run-guard";
 
 /// A small process that kills a process group at a given time, or as soon as this process is gone: frozen, killed or
 /// out of memory. It has a session of its own and none of our files, and only SIGKILL stops it. If somebody kills it,
-/// look() starts it again.
+/// on_sigchld() starts it again.
 class GroupGuard {
  public:
   static Result<std::unique_ptr<GroupGuard>> start();
@@ -40,7 +40,7 @@ class GroupGuard {
   /// Tells the guard to end, because the last process of the work has ended.
   void done();
   /// Call this after SIGCHLD. Replaces a guard that was killed or suspended. Returns whether there is a guard.
-  bool look();
+  bool on_sigchld();
   [[nodiscard]] pid_t pid() const { return pid_; }
 
  private:

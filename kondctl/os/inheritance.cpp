@@ -34,7 +34,7 @@ std::vector<int> inherited_files() {
 
 }  // namespace
 
-Inheritance::Inheritance() : files_(inherited_files()) {
+InheritedState::InheritedState() : files_(inherited_files()) {
   for (int number = 1; number <= last_signal; ++number) {
     struct sigaction now{};
     ignored_[static_cast<std::size_t>(number)] = sigaction(number, nullptr, &now) == 0 && now.sa_handler == SIG_IGN;
@@ -42,7 +42,7 @@ Inheritance::Inheritance() : files_(inherited_files()) {
   pthread_sigmask(SIG_SETMASK, nullptr, &blocked_);
 }
 
-int Inheritance::exec(char** words, char** environment) const {
+int InheritedState::exec(char** words, char** environment) const {
   // Our handlers go before the mask does, so that none of them takes a signal that is meant for the command.
   for (int number = 1; number <= last_signal; ++number)
     std::signal(number, ignored_[static_cast<std::size_t>(number)] ? SIG_IGN : SIG_DFL);

@@ -11,10 +11,10 @@ inline constexpr int last_signal = 64;
 
 /// The open files, and the ignored and blocked signals, that this process has from its parent. A user's command gets
 /// these, and none of ours.
-class Inheritance {
+class InheritedState {
  public:
   /// Make it before you open files or catch signals.
-  Inheritance();
+  InheritedState();
 
   /// Replaces this process with a command, or returns errno. It may be called between fork() and exec().
   [[nodiscard]] int exec(char** words, char** environment) const;

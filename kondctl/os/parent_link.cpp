@@ -86,14 +86,14 @@ void ParentLink::write() {
 }
 
 void ParentLink::flush(std::chrono::milliseconds patience) {
-  while (write_some() && has_room(StandardFile::output, patience)) {
+  while (write_some() && is_writable(StandardFile::output, patience)) {
   }
 }
 
 bool ParentLink::write_some() {
   while (true) {
     // A text is taken only when there is room, so that the newest one is sent.
-    if (!has_room(StandardFile::output, {})) return true;
+    if (!is_writable(StandardFile::output, {})) return true;
     if (unwritten_.empty()) unwritten_ = hooks_.next();
     if (unwritten_.empty()) return false;
     const ssize_t written = ::write(STDOUT_FILENO, unwritten_.data(), unwritten_.size());

@@ -40,7 +40,7 @@ Result<void> check_program(const std::string& word) {
   return why_not_run(word, refusal);
 }
 
-Error become_command(std::vector<std::string> words, const Inheritance& inheritance) {
+Error exec_command(std::vector<std::string> words, const InheritedState& inheritance) {
   std::vector<std::string> variables = kube::merged_environment({});
   std::fflush(nullptr);
   const int code = inheritance.exec(kube::pointers_to(words).data(), kube::pointers_to(variables).data());

@@ -13,7 +13,7 @@ namespace konductor::kondctl {
 [[nodiscard]] Result<void> check_program(const std::string& word);
 
 /// Replaces this process with the command. Returns only if that fails.
-[[nodiscard]] Error become_command(std::vector<std::string> words, const Inheritance& inheritance);
+[[nodiscard]] Error exec_command(std::vector<std::string> words, const InheritedState& inheritance);
 
 /// `code` is the errno of the attempt.
 [[nodiscard]] Error why_not_run(const std::string& word, int code);

@@ -21,7 +21,7 @@ sigset_t ours_of(std::span<const int> numbers) {
 
 }  // namespace
 
-void hear(boost::asio::signal_set& heard, std::span<const int> numbers) {
+void catch_signals(boost::asio::signal_set& heard, std::span<const int> numbers) {
   const sigset_t ours = ours_of(numbers);
   for (const int number : numbers) {
     if (sigismember(&ours, number) == 1) heard.add(number);
@@ -48,10 +48,10 @@ PendingSignals::PendingSignals(const boost::asio::any_io_executor& executor, std
 }
 
 PendingSignals::~PendingSignals() {
-  if (!came()) pthread_sigmask(SIG_SETMASK, &before_, nullptr);
+  if (!has_arrived()) pthread_sigmask(SIG_SETMASK, &before_, nullptr);
 }
 
-bool PendingSignals::came() const {
+bool PendingSignals::has_arrived() const {
   sigset_t pending;
   sigpending(&pending);
   sigandset(&pending, &pending, &ours_);

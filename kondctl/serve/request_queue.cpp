@@ -26,8 +26,8 @@ bool is_undecided(const Result<kube::Response>& answer) {
   return !read && is_retryable(read.error().code);
 }
 
-Turn turn_of(const Invocation& invocation) {
-  Turn turn;
+FlowKey turn_of(const Invocation& invocation) {
+  FlowKey turn;
   if (invocation.command != nullptr) turn.command = invocation.command->verb;
   if (invocation.claim.wait) turn.command += " --wait";
   for (std::size_t i = 0; i <= invocation.with.size(); ++i) {
@@ -54,12 +54,12 @@ RequestQueue::RequestQueue(Session& session, std::function<void()> drained)
   });
 }
 
-void RequestQueue::send(const Turn& turn, Entry entry) {
+void RequestQueue::send(const FlowKey& turn, Entry entry) {
   if (entry.sending.keeps_grant)
     return kube::run_in_background(session_.io.get_executor(), send_renewal(std::move(entry)));
   if (reuse(entry)) return;
   // If renewals of waiting claims and deletions came last, a slow server would get ever more new claims.
-  const bool is_urgent = entry.sending.ask == Ask::renew || entry.sending.ask == Ask::withdraw;
+  const bool is_urgent = entry.sending.op == Operation::renew || entry.sending.op == Operation::withdraw;
   turns_.push_request(turn, is_urgent, [this, queued = std::move(entry)]() mutable {
     if (queued.sender.expired()) return;
     ++in_flight_;
@@ -72,8 +72,8 @@ void RequestQueue::insist(kube::Request deletion) {
   const auto reply = [this, deletion](const Result<kube::Response>& response) {
     if (is_undecided(response)) repeat_later(deletion);
   };
-  send(Turn{},
-       {{.id = 0, .request = std::move(deletion), .time = DialogueSettings{}.request_time}, lasting_sender_, reply});
+  send(FlowKey{},
+       {{.id = 0, .request = std::move(deletion), .time = MachineSettings{}.request_time}, lasting_sender_, reply});
 }
 
 void RequestQueue::repeat_later(kube::Request deletion) {
@@ -86,7 +86,7 @@ void RequestQueue::repeat_later(kube::Request deletion) {
   });
 }
 
-void RequestQueue::admit(const Turn& turn, std::function<void()> begin) {
+void RequestQueue::admit(const FlowKey& turn, std::function<void()> begin) {
   turns_.push_call(turn, std::move(begin));
   advance();
 }
@@ -96,7 +96,7 @@ void RequestQueue::advance() {
   if (in_flight_ == 0) answered_at_ = kube::mono_now();
   const bool has_stalled = kube::mono_now() >= answered_at_ + longest_stall;
   while (in_flight_ < most_in_flight || has_stalled) {
-    const TurnQueue::Task next = in_flight_ < most_in_flight ? turns_.pop() : turns_.pop_any_call();
+    const FairQueue::Task next = in_flight_ < most_in_flight ? turns_.pop() : turns_.pop_any_call();
     if (!next) break;
     next();
   }

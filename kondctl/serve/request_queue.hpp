@@ -15,14 +15,14 @@ namespace konductor::kondctl {
 /// Returns whether another attempt may get another answer.
 [[nodiscard]] bool is_undecided(const Result<kube::Response>& answer);
 
-[[nodiscard]] Turn turn_of(const Invocation& invocation);
+[[nodiscard]] FlowKey turn_of(const Invocation& invocation);
 
-/// Sends the requests of all calls, a few at a time, in the order of a TurnQueue. So a thousand calls wait here without
+/// Sends the requests of all calls, a few at a time, in the order of a FairQueue. So a thousand calls wait here without
 /// a claim, and those that have begun are served at once.
 class RequestQueue {
  public:
   struct Entry {
-    DialogueStep::Sending sending;
+    MachineStep::SendRequest sending;
     std::weak_ptr<const void> sender;                                 // once it is gone, the request is not sent
     std::function<void(const Result<kube::Response>& answer)> reply;  // never called inside of send()
     Duration reuse_for{0};                                            // a success answers the same request for so long
@@ -31,11 +31,11 @@ class RequestQueue {
   /// Logs in. `drained` is called whenever is_empty() becomes true.
   RequestQueue(Session& session, std::function<void()> drained);
 
-  void send(const Turn& turn, Entry entry);
+  void send(const FlowKey& turn, Entry entry);
   /// Sends a request to delete a claim until the API server has decided on it, also long after its call has ended.
   void insist(kube::Request deletion);
   /// Calls `begin` when it is the turn of a new call.
-  void admit(const Turn& turn, std::function<void()> begin);
+  void admit(const FlowKey& turn, std::function<void()> begin);
   [[nodiscard]] bool is_empty() const { return in_flight_ == 0 && !turns_.has_requests() && to_repeat_.empty(); }
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
@@ -57,7 +57,7 @@ class RequestQueue {
   Session& session_;
   std::function<void()> drained_;
   std::unique_ptr<kube::KubeClient> renewals_;  // has connections of its own
-  TurnQueue turns_;
+  FairQueue turns_;
   std::vector<kube::Request> to_repeat_;  // of insist()
   kube::BootTimer repeat_timer_;          // runs while there is one
   std::shared_ptr<const void> lasting_sender_ = std::make_shared<bool>();

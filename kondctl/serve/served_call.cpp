@@ -15,9 +15,9 @@ namespace konductor::kondctl {
 namespace {
 
 /// Returns for how long an answer is as good as a new one. A ClaimMachine copes with a primitive that has changed.
-Duration reuse_for(Ask ask) {
-  if (ask == Ask::identify) return std::chrono::minutes{1};
-  return std::chrono::seconds{ask == Ask::look_up ? 1 : 0};
+Duration reuse_for(Operation ask) {
+  if (ask == Operation::identify) return std::chrono::minutes{1};
+  return std::chrono::seconds{ask == Operation::look_up ? 1 : 0};
 }
 
 void add_enclosing(std::vector<std::string>& all, const std::vector<std::string>& more) {
@@ -30,7 +30,7 @@ ServedCall::ServedCall(Services& services, BeginCall line, Invocation invocation
     : services_(services),
       line_(std::move(line)),
       invocation_(std::move(invocation)),
-      console_([this](const Note& note) { services_.parent.say(line_.id, members_of(note)); }, invocation_.global),
+      console_([this](const Note& note) { services_.parent.say(line_.id, line_fields(note)); }, invocation_.global),
       session_(services.session.sibling(invocation_, console_, kube::mono_now())),
       queue_timer_(session_->io.get_executor()) {}
 
@@ -67,12 +67,12 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
   if (!plan) return plan.error();
   plan->started = started;
   has_label_ = invocation_.claim.slot.empty();  // with --slot the claim may be that of an earlier process
-  for (JointNeed& need : plan->needs) {
-    add_enclosing(need.wish.callers, line_.callers);
-    add_enclosing(need.wish.enclosing, line_.inside);
+  for (RequiredClaim& need : plan->needs) {
+    add_enclosing(need.request.callers, line_.callers);
+    add_enclosing(need.request.enclosing, line_.inside);
     if (!has_label_) continue;
-    need.wish.process = services_.watches.process();
-    need.inspect = [this, kind = need.wish.kind, claim = need.wish.claim](const ClaimStep& step) {
+    need.request.process = services_.watches.process();
+    need.inspect = [this, kind = need.request.kind, claim = need.request.claim](const ClaimStep& step) {
       if (!step.finish || !step.finish->leaves_claim) return;
       // Its UID may be unknown, but a random name is that of no other claim.
       const kube::Request deletion = kube::delete_object(kind->claim_resource(), claim, {});
@@ -93,21 +93,21 @@ void ServedCall::finish(WorkEnded work, const std::string& how) {
   on_end(ExitCode::interrupted, {});
 }
 
-void ServedCall::send(DialogueStep::Sending sending) {
-  const std::string withdrawn = sending.ask == Ask::withdraw ? sending.request.target : "";
+void ServedCall::send(MachineStep::SendRequest sending) {
+  const std::string withdrawn = sending.op == Operation::withdraw ? sending.request.target : "";
   if (!withdrawn.empty()) undecided_deletions_.emplace(withdrawn, sending.request);
   const auto reply = [this, id = sending.id, withdrawn](const Result<kube::Response>& answer) {
     if (!withdrawn.empty() && !is_undecided(answer)) undecided_deletions_.erase(withdrawn);
     session_->learn_rights(answer);
     if (answer)
       for (const std::string& warning : answer->warnings) console_.warning(warning);
-    call_->tell(Answered{id, answer});
+    call_->tell(ResponseReceived{id, answer});
   };
-  const Duration reuse = holder_ != nullptr ? reuse_for(sending.ask) : Duration{0};
+  const Duration reuse = holder_ != nullptr ? reuse_for(sending.op) : Duration{0};
   services_.requests.send(turn_of(invocation_), {std::move(sending), weak_from_this(), while_open(reply), reuse});
 }
 
-void ServedCall::watch(DialogueStep::Watching watching) {
+void ServedCall::watch(MachineStep::StartWatch watching) {
   SharedWatch::Key& key = watches_[watching.lane];
   services_.watches.unsubscribe(key);
   key = services_.watches.subscribe(watching, has_label_, while_open(std::bind_front(&Call::tell, call_.get())));
@@ -119,11 +119,12 @@ void ServedCall::on_end(ExitCode code, const std::string& warning) {
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
   for (const auto& [target, deletion] : undecided_deletions_) services_.requests.insist(deletion);
   advise(*session_, code, services_.kinds);
-  Ending ending{code, how_finished_, console_.errors(), warning, holder_ == nullptr ? 0 : holder_->retry_after_s()};
+  CallOutcome ending{code, how_finished_, console_.errors(), warning,
+                     holder_ == nullptr ? 0 : holder_->retry_after_s()};
   if (!undecided_deletions_.empty())
     ending.warning = (warning.empty() ? "the claim could not be withdrawn in time" : warning) +
                      "; kondctl keeps trying while this process runs";
-  services_.parent.say(line_.id, members_of(ending));
+  services_.parent.say(line_.id, line_fields(ending));
   services_.ended(line_.id);
 }
 

@@ -37,8 +37,8 @@ class ServedCall : public Call::Host {
   [[nodiscard]] bool is_held() const { return holder_ != nullptr && holder_->was_granted(); }
 
  private:
-  void send(DialogueStep::Sending sending) override;
-  void watch(DialogueStep::Watching watching) override;
+  void send(MachineStep::SendRequest sending) override;
+  void watch(MachineStep::StartWatch watching) override;
   void on_end(ExitCode code, const std::string& warning) override;
 
   void on_turn();

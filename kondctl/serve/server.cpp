@@ -45,7 +45,7 @@ class Server {
 
   void run() {
     std::signal(SIGPIPE, SIG_IGN);
-    hear(signals_, ending_signals);
+    catch_signals(signals_, termination_signals);
     await_signals(signals_, [this](int) { on_signal(); });
     parent_.say(0, {{"event", "ready"}});
     session_.io.run();
@@ -65,7 +65,8 @@ class Server {
     auto invocation = commands_.parse(line);
     if (invocation) {
       const auto has_work = resolve_retry_after(*invocation, kube::wall_now());
-      if (has_work && (!*has_work || reports_no_units(*invocation))) return parent_.say(line.id, members_of(Ending{}));
+      if (has_work && (!*has_work || reports_no_units(*invocation)))
+        return parent_.say(line.id, line_fields(CallOutcome{}));
       if (!has_work) invocation = has_work.error();
     }
     if (calls_.size() == most_calls)
@@ -73,7 +74,8 @@ class Server {
           Error{Errc::bad_config, fmt::format("this process has {} open calls, which is the limit", most_calls)};
     if (is_closed_) invocation = Error{Errc::cancelled, "kondctl takes no more calls, because it ends"};
     if (!invocation)
-      return parent_.say(line.id, members_of(Ending{exit_code_for(invocation.error()), {}, invocation.error().detail}));
+      return parent_.say(line.id,
+                         line_fields(CallOutcome{exit_code_for(invocation.error()), {}, invocation.error().detail}));
     const auto call = std::make_shared<ServedCall>(services_, line, std::move(*invocation));
     calls_.emplace(line.id, call);
     call->queue();

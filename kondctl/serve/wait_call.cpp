@@ -21,7 +21,7 @@ class EvaluationCall : public Call {
 
  private:
   void begin() override { spawn(evaluate()); }
-  DialogueStep resume(const DialogueEvent& /*event*/, Now /*now*/) override { return {}; }
+  MachineStep resume(const MachineEvent& /*event*/, Now /*now*/) override { return {}; }
 
   void on_signal(int /*number*/) override {
     if (!run_) return end(ExitCode::interrupted);
@@ -63,18 +63,18 @@ class EvaluationCall : public Call {
 Result<std::unique_ptr<Call>> make_wait_call(Session& session, std::span<const core::KindDeclaration> kinds,
                                              MonoTime started) {
   if (session.invocation.name.empty()) return std::unique_ptr<Call>(std::make_unique<EvaluationCall>(session, kinds));
-  WaitWish wish = wish_to_wait(session);
+  WaitRequest request = wish_to_wait(session);
   if (session.invocation.action == core::Action::join) {
     const auto place = place_claim(session, session.invocation);
     if (!place) return place.error();
-    wish = wish_to_join(session, *place);
+    request = wish_to_join(session, *place);
   }
   const auto call_of = [&session](auto machine) -> std::unique_ptr<Call> {
     return std::make_unique<MachineCall<decltype(machine)>>(session, std::move(machine));
   };
-  const DialogueSettings settings = dialogue_settings(session);
-  if (wish.join && wish.join->is_elsewhere()) return call_of(RemoteJoinMachine(wish, settings, started));
-  return call_of(WaitMachine(wish, settings, started));
+  const MachineSettings settings = dialogue_settings(session);
+  if (request.join && request.join->crosses_namespaces()) return call_of(RemoteJoinMachine(request, settings, started));
+  return call_of(WaitMachine(request, settings, started));
 }
 
 }  // namespace konductor::kondctl

@@ -17,7 +17,7 @@ WatchHub::WatchHub(Session& session) : session_(session), timer_(session.io.get_
   process_ = random_slot(std::uint64_t{random()} << 32U | random());
 }
 
-SharedWatch::Key WatchHub::subscribe(const DialogueStep::Watching& watching, bool has_label, Inbox inbox) {
+SharedWatch::Key WatchHub::subscribe(const MachineStep::StartWatch& watching, bool has_label, Inbox inbox) {
   const Scope scope{watching.resource, {watching.object.ns, has_label ? "" : watching.object.name}};
   if (watches_.empty()) tick_later();
   subscriptions_[++last_key_] = {scope, std::move(inbox)};

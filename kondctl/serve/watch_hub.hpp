@@ -14,14 +14,14 @@ namespace konductor::kondctl {
 /// Drives a SharedWatch for the claims of each kind and namespace, and one for each other object.
 class WatchHub {
  public:
-  using Inbox = std::function<void(const DialogueEvent& event)>;
+  using Inbox = std::function<void(const MachineEvent& event)>;
 
   explicit WatchHub(Session& session);
 
   /// The value of process_label on the claims of this process.
   [[nodiscard]] const std::string& process() const { return process_; }
   /// Events are posted, so one may still come after unsubscribe(). `has_label`: the object has process().
-  [[nodiscard]] SharedWatch::Key subscribe(const DialogueStep::Watching& watching, bool has_label, Inbox inbox);
+  [[nodiscard]] SharedWatch::Key subscribe(const MachineStep::StartWatch& watching, bool has_label, Inbox inbox);
   void unsubscribe(SharedWatch::Key key);
 
  private:

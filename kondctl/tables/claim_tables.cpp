@@ -107,7 +107,7 @@ GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclarati
                             const kube::NamespacedName& primitive) {
   GroupedClaims claims;
   for (json& object : objects) {
-    auto view = view_of_claim(object, kind);
+    auto view = parse_claim_snapshot(object, kind);
     if (!view || view->claim.spec.primitive != primitive || view->claim.is_used_up()) continue;
     const core::Phase phase = view->claim.status.phase;
     auto& group = core::is_terminal(phase) ? claims.ended : core::holds(phase) ? claims.holding : claims.waiting;
@@ -153,7 +153,7 @@ std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration
         {kube::one_line(claim.spec.holder, longest_holder), in_line ? std::to_string(++place) : "-",
          shown.view.shown_name(), std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
          age(text_at(*shown.object, "metadata.creationTimestamp"), now),
-         shown.view.answered ? kube::one_line(shown.view.why(), longest_reason) : "no operator has answered yet"});
+         shown.view.has_status ? kube::one_line(shown.view.why(), longest_reason) : "no operator has answered yet"});
   }
   add_own_columns(rows, claims.waiting, kind);
   return without_units(rows, kind, 3);
@@ -181,9 +181,9 @@ std::vector<ListedClaim> counted_claims(std::vector<json> objects, const core::K
   const auto meta = kube::parse_meta(primitive);
   if (!meta) return claims;
   for (json& object : objects) {
-    auto view = view_of_claim(object, kind);
+    auto view = parse_claim_snapshot(object, kind);
     if (!view || view->claim.spec.primitive != meta->key()) continue;
-    if (!is_of(view->claim, *meta)) continue;
+    if (!belongs_to_primitive(view->claim, *meta)) continue;
     claims.push_back({std::move(*view), std::make_shared<const json>(std::move(object))});
   }
   const auto order = [&kind](const ListedClaim& shown) {

@@ -66,7 +66,7 @@ ExitCode report(Console& console, const Error& error);
 void advise(const Session& session, ExitCode code, std::span<const core::KindDeclaration> kinds);
 
 /// Returns --timeout, another jitter for each process, and how often people are told that they wait.
-DialogueSettings dialogue_settings(const Session& session);
+MachineSettings dialogue_settings(const Session& session);
 /// Returns dialogue_settings(), and the settings of the wait for a grant.
 ClaimSettings claim_settings(Session& session, const Invocation& invocation);
 
@@ -76,10 +76,10 @@ struct ClaimPlace {
   Identity identity;
   kube::NamespacedName primitive;
   kube::NamespacedName claim;
-  // As in ClaimWish. Both are unset if the command line names the claim or its participant.
+  // As in ClaimRequest. Both are unset if the command line names the claim or its participant.
   bool own_only = false;
   std::string reserved_name;
-  std::string user;  // as in ClaimWish; find_claim() sets it
+  std::string user;  // as in ClaimRequest; find_claim() sets it
   ProcessMark mark = {};
 };
 /// `invocation` is that of the session, or one of its --with.
@@ -88,7 +88,7 @@ Result<ClaimPlace> place_claim(const Session& session, const Invocation& invocat
 /// user does not count.
 void name_own_claim(ClaimPlace& place, const std::string& name);
 /// Returns the claim that the command line asks for.
-[[nodiscard]] ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place);
+[[nodiscard]] ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place);
 
 /// Prints what was done to a claim, in the format of -o: `facts` as JSON or YAML, or otherwise the sentence. If the
 /// claim is in another namespace than its primitive, the JSON also says in which.

@@ -39,12 +39,12 @@ void advise(const Session& session, ExitCode code, std::span<const core::KindDec
   if (const auto note = kind_as_namespace(session.invocation); !note.empty() && has_found_nothing)
     session.console.error(note);
   if (session.withholds_credentials() &&
-      (has_reason(session, ErrorReason::unauthenticated) || (right && is_nobody(*right)))) {
+      (has_reason(session, ErrorReason::unauthenticated) || (right && is_anonymous(*right)))) {
     return session.console.note("the credentials of the kubeconfig are not sent to an http:// server: use https://");
   }
   if (const std::string advice = session.advice_on_pod(); !advice.empty()) session.console.error(advice);
   if (!right || session.is_misled_by_pod(*right)) return;
-  if (is_nobody(*right)) {
+  if (is_anonymous(*right)) {
     return session.console.note("the API server got no credentials that it accepts: log in, or get a token");
   }
   // Several kinds may be missing. One role is for all of them.

@@ -115,7 +115,7 @@ class TrialCall : public ClaimCall {
   }
 
  private:
-  void on_notice(const Notice& /*notice*/) override { release({}); }
+  void on_notice(const HoldNotice& /*notice*/) override { release({}); }
 };
 
 /// This closes the connections of the session.
@@ -130,12 +130,12 @@ TriedClaim try_claim(const Session& checking, Invocation asked) {
     tried.outcome.message = plan.error().detail;
     return tried;
   }
-  ClaimWish& wish = plan->needs.front().wish;
-  wish.holder = "kondctl-check";
-  wish.leaves_denial = false;
+  ClaimRequest& request = plan->needs.front().request;
+  request.holder = "kondctl-check";
+  request.keeps_denied_claim = false;
   // The earliest time, so that the trial does not count as the newest work.
-  if (wish.kind->orders_work) wish.work_created = kube::WallTime{kube::Duration{1}};
-  wish.callers.clear();  // only the operator's own answer proves something
+  if (request.kind->orders_work) request.work_created = kube::WallTime{kube::Duration{1}};
+  request.callers.clear();  // only the operator's own answer proves something
   plan->needs.front().inspect = [&](const ClaimStep& step) {
     tried.to_answer = kube::mono_now() - began;
     if (step.finish) tried.outcome = *step.finish;
@@ -152,7 +152,7 @@ void gather_evidence(Session& session, Evidence& seen) {
   EvidenceReader read(session);
   seen.server = session.client->origin();
   seen.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
-  seen.caller = read(reading(Ask::identify, {}), "ask for the name of the user");
+  seen.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
   if (check_server(seen).status == Grade::failed) return;
   seen.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");
   if (served_kinds(seen).empty()) return;

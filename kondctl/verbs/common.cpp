@@ -23,15 +23,15 @@
 namespace konductor::kondctl {
 
 ExitCode report(Console& console, const Error& error) {
-  console.error(sentence_for(error), error.cause);
+  console.error(message_with_advice(error), error.cause);
   return exit_code_for(error);
 }
 
-DialogueSettings dialogue_settings(const Session& session) {
-  DialogueSettings settings;
+MachineSettings dialogue_settings(const Session& session) {
+  MachineSettings settings;
   if (session.invocation.claim.timeout) settings.deadline = session.started + *session.invocation.claim.timeout;
   settings.seed = std::random_device{}();
-  if (!session.exec_plugin().empty()) settings.answerer += " or the exec plugin " + session.exec_plugin();
+  if (!session.exec_plugin().empty()) settings.server_description += " or the exec plugin " + session.exec_plugin();
   if (session.invocation.global.words_on_terminal) {
     settings.progress_every = std::chrono::seconds{1};
     settings.progress_again = false;
@@ -41,12 +41,12 @@ DialogueSettings dialogue_settings(const Session& session) {
 
 ClaimSettings claim_settings(Session& session, const Invocation& invocation) {
   ClaimSettings settings;
-  static_cast<DialogueSettings&>(settings) = dialogue_settings(session);
+  static_cast<MachineSettings&>(settings) = dialogue_settings(session);
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
   const GlobalOptions& options = session.invocation.global;
   if (!options.words_on_terminal || options.quiet) return settings;
-  settings.place_in_line = [&session, &invocation](const nlohmann::json& primitive, const nlohmann::json& claims,
-                                                   const std::string& uid) {
+  settings.describe_position = [&session, &invocation](const nlohmann::json& primitive, const nlohmann::json& claims,
+                                                       const std::string& uid) {
     return place_in_line(claims, *invocation.kind, primitive, uid, session.client->server_now());
   };
   return settings;
@@ -96,9 +96,10 @@ Result<ClaimPlace> place_known_claim(const Session& session) {
 Result<ClaimSearch::Found> find_claim(Session& session, ClaimPlace& place, kube::MonoTime until) {
   ClaimSearch search(wish_for(session.invocation, place));
   while (const auto ask = search.next()) {
-    search.on_answer(session.ask(reading(*ask, search.wish()), doing(*ask, search.wish()), until));
+    search.on_response(
+        session.ask(compose_read_request(*ask, search.request()), describe_operation(*ask, search.request()), until));
   }
-  place.user = search.wish().user;
+  place.user = search.request().user;
   return search.found();
 }
 
@@ -131,35 +132,36 @@ ExitCode give_up(Session& session, const Error& error, kube::MonoTime until) {
   return timed_out ? ExitCode::timed_out : code;
 }
 
-ClaimWish wish_for(const Invocation& invocation, const ClaimPlace& place) {
-  ClaimWish wish;
-  wish.kind = invocation.kind;
-  wish.primitive = place.primitive;
-  wish.claim = place.claim;
-  wish.pod = place.identity.pod;
-  wish.container = place.identity.container;
-  wish.host = place.identity.host;
-  wish.is_exclusive = invocation.action != core::Action::acquire;
-  wish.own_only = place.own_only;
-  wish.reserved_name = place.reserved_name;
-  wish.user = place.user;
-  wish.mark = place.mark;
-  wish.holder = place.identity.holder;
-  wish.ttl = invocation.claim.ttl;
+ClaimRequest wish_for(const Invocation& invocation, const ClaimPlace& place) {
+  ClaimRequest request;
+  request.kind = invocation.kind;
+  request.primitive = place.primitive;
+  request.claim = place.claim;
+  request.pod = place.identity.pod;
+  request.container = place.identity.container;
+  request.host = place.identity.host;
+  request.is_exclusive = invocation.action != core::Action::acquire;
+  request.own_only = place.own_only;
+  request.reserved_name = place.reserved_name;
+  request.user = place.user;
+  request.mark = place.mark;
+  request.holder = place.identity.holder;
+  request.ttl = invocation.claim.ttl;
   // `run` and `hold` end their work if they cannot renew. So the next holder need not wait for the end of the Pod.
   const bool renews = invocation.action != core::Action::acquire && invocation.kind->offers_lifetime();
-  wish.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
-  wish.priority = invocation.claim.priority;
-  if (wish.kind->orders_work) wish.work_created = invocation.claim.work_created;
-  wish.wait = invocation.claim.wait;
-  wish.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
-  wish.counts_once = !wish.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
-  wish.leaves_denial = !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
-  wish.may_truncate = invocation.claim.retry_after.has_value();
-  wish.fields = invocation.fields;
-  wish.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
-  wish.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
-  return wish;
+  request.lifetime = renews ? core::ClaimLifetime::ttl : invocation.claim.lifetime;
+  request.priority = invocation.claim.priority;
+  if (request.kind->orders_work) request.work_created = invocation.claim.work_created;
+  request.wait = invocation.claim.wait;
+  request.starts_work = invocation.command == nullptr || !asks_for_no_units(*invocation.kind, *invocation.command);
+  request.counts_once = !request.starts_work && spent_units_flag(*invocation.kind, *invocation.command) != nullptr;
+  request.keeps_denied_claim =
+      !invocation.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
+  request.may_truncate = invocation.claim.retry_after.has_value();
+  request.fields = invocation.fields;
+  request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
+  request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));
+  return request;
 }
 
 void print_claim(Session& session, const kube::NamespacedName& claim, const nlohmann::json& facts,

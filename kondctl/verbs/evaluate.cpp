@@ -13,7 +13,7 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
   if (!invocation.name.empty()) return wait(session);
   Evaluation evaluation(session, kinds);
   if (evaluation.has_unknown_types()) {
-    const PendingSignals signals(session.io.get_executor(), ending_signals);  // the wait knows how to end
+    const PendingSignals signals(session.io.get_executor(), termination_signals);  // the wait knows how to end
     evaluation.warn_of(find_missing_kinds(session, kinds));
   }
   const WaitOutcome outcome = EvaluationRun(session, evaluation.machine()).run();
@@ -25,11 +25,11 @@ ExitCode evaluate(Session& session, std::span<const core::KindDeclaration> kinds
                                    {"namespace", session.ns()},
                                    {"phase", outcome.phase},
                                    {"served", outcome.served},
-                                   {"message", outcome.words},
+                                   {"message", outcome.phase_message},
                                    {"status", evaluation.machine().status()}},
                                   format));
   } else if (format != Format::name) {  // this result has no name to print
-    session.console.print(outcome.phase + (outcome.words.empty() ? "" : ": " + outcome.words) + "\n");
+    session.console.print(outcome.phase + (outcome.phase_message.empty() ? "" : ": " + outcome.phase_message) + "\n");
   }
   return outcome.code;
 }

@@ -20,7 +20,7 @@ namespace {
 
 void say_how_to_allow(const EvaluationMachine& machine, Console& console) {
   std::set<std::string> said;  // one binding gives the rights of several types
-  for (const auto& [target, right] : machine.missing_rights())
+  for (const auto& [target, right] : machine.missing_permissions())
     for (const std::string& command : commands_to_observe(right, target.object_name))
       if (said.insert(command).second) console.note("to allow this: " + command, Topic::permission);
 }

@@ -121,7 +121,7 @@ class FollowedObject {
       case ViewEvent::Kind::begin: claims_.begin_list(); break;
       case ViewEvent::Kind::apply: {
         // Objects of other namespaces may have the same name, and claims of their own.
-        const auto view = view_of_claim(*event.object, kind_);
+        const auto view = parse_claim_snapshot(*event.object, kind_);
         if (!view || view->claim.spec.primitive != session_.primitive()) break;
         auto& known = claims_.target()[view->claim.metadata.key];
         const bool same = known && version_of(*known) == version_of(*event.object);

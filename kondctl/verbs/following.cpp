@@ -40,7 +40,7 @@ void Following::fail(std::size_t source, const kube::ViewEvent& event) {
   const Error error{event.code, event.message, 0};
   State& state = states_[source];
   state.listing = false;
-  if (!is_refusal(event.code, state.known)) {
+  if (!is_permanent_failure(event.code, state.known)) {
     if (state.trouble != event.message)
       session_.console.note(event.message + "; the output may be out of date, still trying");
     state.trouble = event.message;

@@ -37,7 +37,7 @@ std::string subject_of(const Session& session) {
 }
 
 void keep(std::vector<ClaimSnapshot>& claims, const Session& session, const nlohmann::json& object) {
-  auto view = view_of_claim(object, *session.invocation.kind);
+  auto view = parse_claim_snapshot(object, *session.invocation.kind);
   if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
 }
 
@@ -165,7 +165,7 @@ ExitCode hand_over(Session& session) {
                                  known->hidden->detail),
                      0});
     }
-    const auto holder = holder_meant(known->claims, who->named, subject);
+    const auto holder = find_holder(known->claims, who->named, subject);
     if (!holder) return not_meant(session, holder.error(), *known);
     if ((*holder)->claim.spec.is_irrevocable) {
       session.console.error(fmt::format(
@@ -175,7 +175,7 @@ ExitCode hand_over(Session& session) {
     }
     const ClaimSnapshot* successor = nullptr;
     if (!to.empty()) {
-      const auto found = successor_meant(known->claims, **holder, to, subject);
+      const auto found = find_successor(known->claims, **holder, to, subject);
       if (!found) return not_meant(session, found.error(), *known);
       successor = *found;
     }

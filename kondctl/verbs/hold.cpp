@@ -62,9 +62,9 @@ ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& r
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
   }
   const ExitCode code = run(call.emplace(session, std::move(plan), parent, CallId{0}));
-  const Ending ending{code, call->how_finished(), session.console.errors() + session.advice_on_pod(), call->warning(),
-                      call->retry_after_s()};
-  parent.say(0, members_of(ending));
+  const CallOutcome ending{code, call->how_finished(), session.console.errors() + session.advice_on_pod(),
+                           call->warning(), call->retry_after_s()};
+  parent.say(0, line_fields(ending));
   parent.flush();
   return ending.exit_code();
 }

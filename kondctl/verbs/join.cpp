@@ -15,41 +15,41 @@ namespace {
 
 constexpr std::size_t longest_participant = 60;  // characters that are shown
 
-nlohmann::json describe(const Session& session, const WaitWish& wish, const WaitOutcome& outcome) {
-  nlohmann::json facts = ending_as_json(wish, outcome);
-  facts["holder"] = wish.join->holder;
+nlohmann::json describe(const Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
+  nlohmann::json facts = ending_as_json(request, outcome);
+  facts["holder"] = request.join->holder;
   const std::string& participant = session.invocation.claim.participant;
   if (!participant.empty()) facts["participant"] = participant;
   if (outcome.joined) {
     facts["claim"] = outcome.joined->claim;
-    if (wish.join->is_elsewhere()) facts["claimNamespace"] = wish.join->claim.ns;
+    if (request.join->crosses_namespaces()) facts["claimNamespace"] = request.join->claim.ns;
     facts["uid"] = outcome.joined->uid;
     facts["adopted"] = outcome.joined->adopted;
   }
   return facts;
 }
 
-std::string sentence(const Session& session, const WaitWish& wish, const WaitOutcome& outcome) {
-  if (!outcome.joined) return ending(wish, outcome) + "; nothing was created\n";
-  const std::string subject = subject_of(wish);
+std::string sentence(const Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
+  if (!outcome.joined) return ending(request, outcome) + "; nothing was created\n";
+  const std::string subject = subject_of(request);
   std::string text = (outcome.joined->adopted ? "had joined " + subject + " before" : "joined " + subject) +
                      ": claim " + outcome.joined->claim;
   const std::string& participant = session.invocation.claim.participant;
   if (!participant.empty()) text += ", participant " + kube::one_line(participant, longest_participant);
-  if (wish.round) text += ", round " + std::to_string(*wish.round);
-  return text + (outcome.served ? "; " + ending(wish, outcome) : std::string{}) + "\n";
+  if (request.round) text += ", round " + std::to_string(*request.round);
+  return text + (outcome.served ? "; " + ending(request, outcome) : std::string{}) + "\n";
 }
 
-void print_joined(Session& session, const WaitWish& wish, const WaitOutcome& outcome) {
+void print_joined(Session& session, const WaitRequest& request, const WaitOutcome& outcome) {
   const Format format = session.invocation.global.output;
   if (format == Format::json || format == Format::yaml) {
-    session.console.print(to_text(describe(session, wish, outcome), format));
+    session.console.print(to_text(describe(session, request, outcome), format));
   } else if (format == Format::name) {
     const bool there = outcome.joined.has_value();
-    session.console.print(resource_line(there ? wish.kind->claim.singular : wish.kind->names.singular, wish.kind->group,
-                                        there ? outcome.joined->claim : wish.primitive.name));
+    session.console.print(resource_line(there ? request.kind->claim.singular : request.kind->names.singular,
+                                        request.kind->group, there ? outcome.joined->claim : request.primitive.name));
   } else {
-    session.console.print(sentence(session, wish, outcome));
+    session.console.print(sentence(session, request, outcome));
   }
 }
 
@@ -58,13 +58,14 @@ void print_joined(Session& session, const WaitWish& wish, const WaitOutcome& out
 ExitCode join(Session& session) {
   auto place = place_claim(session, session.invocation);
   if (!place) return report(session.console, place.error());
-  const WaitWish wish = wish_to_join(session, *place);
-  const WaitOutcome outcome = wish.join->is_elsewhere()
-                                  ? drive(session, RemoteJoinMachine(wish, dialogue_settings(session), session.ready()))
-                                  : drive(session, WaitMachine(wish, dialogue_settings(session), session.ready()));
-  if (outcome.code == ExitCode::done) print_joined(session, wish, outcome);
-  if (outcome.code == ExitCode::done && !wish.wait && !session.invocation.words.empty())
-    session.console.note("the command starts now; with --wait it would wait for " + subject_of(wish));
+  const WaitRequest request = wish_to_join(session, *place);
+  const WaitOutcome outcome =
+      request.join->crosses_namespaces()
+          ? drive(session, RemoteJoinMachine(request, dialogue_settings(session), session.ready()))
+          : drive(session, WaitMachine(request, dialogue_settings(session), session.ready()));
+  if (outcome.code == ExitCode::done) print_joined(session, request, outcome);
+  if (outcome.code == ExitCode::done && !request.wait && !session.invocation.words.empty())
+    session.console.note("the command starts now; with --wait it would wait for " + subject_of(request));
   if (outcome.joined && !place->identity.lasting && session.invocation.claim.participant.empty()) {
     session.console.note(
         "not in a Pod, and no name was given: each run of this command counts as a new participant. With --holder "

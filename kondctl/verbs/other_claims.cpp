@@ -18,13 +18,13 @@ std::string other_claims_of_holder(Session& session, const ClaimPlace& place, ku
   if (!listed) return {};
   std::vector<ClaimSnapshot> claims;
   for (const nlohmann::json& object : *listed) {
-    auto view = view_of_claim(object, kind);
+    auto view = parse_claim_snapshot(object, kind);
     // A claim for another value than the typed one is not what the user means.
     const std::string& typed = session.invocation.claim.identity;
     if (!typed.empty() && kube::text_at(object, "spec." + kind.identity_field) != typed) continue;
     if (view && view->claim.spec.primitive == session.primitive()) claims.push_back(std::move(*view));
   }
-  std::string hint = claims_shown_with(claims, *session.invocation.claim.holder, place.claim.name);
+  std::string hint = describe_claims_of_holder(claims, *session.invocation.claim.holder, place.claim.name);
   const auto* flag =
       kind.identity_field.empty() ? nullptr : session.invocation.command->flag_for("spec." + kind.identity_field);
   if (!hint.empty() && flag != nullptr && session.invocation.claim.identity.empty())

@@ -48,7 +48,7 @@ void print_renewed(Session& session, const ClaimPlace& place, const ClaimSnapsho
 }
 
 ExitCode report_renewed(Session& session, const ClaimPlace& place, const nlohmann::json& answer) {
-  const auto view = view_of_claim(answer, *session.invocation.kind);
+  const auto view = parse_claim_snapshot(answer, *session.invocation.kind);
   if (!view) return report(session.console, view.error());
   ExitCode code = ExitCode::done;
   if (const auto held = check_held(*view, kube::to_string(place.claim), code); !held) {

@@ -31,7 +31,7 @@ class LiveTop {
     if (state_.chosen.empty()) state_ = after_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays
     if (!screen_) {
       screen_.emplace(session_.io.get_executor(),
-                      FullScreen::Hooks{.typed = [this](std::string_view bytes) { on_keys(bytes); },
+                      FullScreen::Hooks{.on_input = [this](std::string_view bytes) { on_keys(bytes); },
                                         .exposed = [this] { draw(); },
                                         .closed = [this] { survey_.finish(ExitCode::terminated); }});
     }

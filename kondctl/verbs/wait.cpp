@@ -7,16 +7,16 @@
 namespace konductor::kondctl {
 
 ExitCode wait(Session& session) {
-  const WaitWish wish = wish_to_wait(session);
-  const WaitOutcome outcome = drive(session, WaitMachine(wish, dialogue_settings(session), session.ready()));
+  const WaitRequest request = wish_to_wait(session);
+  const WaitOutcome outcome = drive(session, WaitMachine(request, dialogue_settings(session), session.ready()));
   if (outcome.code != ExitCode::done) return outcome.code;
   const Format format = session.invocation.global.output;
   if (format == Format::json || format == Format::yaml) {
-    session.console.print(to_text(ending_as_json(wish, outcome), format));
+    session.console.print(to_text(ending_as_json(request, outcome), format));
   } else if (format == Format::name) {
-    session.console.print(resource_line(wish.kind->names.singular, wish.kind->group, wish.primitive.name));
+    session.console.print(resource_line(request.kind->names.singular, request.kind->group, request.primitive.name));
   } else {
-    session.console.print(ending(wish, outcome) + "\n");
+    session.console.print(ending(request, outcome) + "\n");
   }
   return outcome.code;
 }

@@ -22,21 +22,21 @@ std::string if_that_is_a_kind(const Invocation& invocation) {
 
 }  // namespace
 
-WaitWish wish_to_wait(const Session& session) {
+WaitRequest wish_to_wait(const Session& session) {
   const Invocation& invocation = session.invocation;
-  WaitWish wish;
-  wish.kind = invocation.kind;
-  wish.primitive = session.primitive();
-  wish.round = invocation.claim.round;
-  wish.round_flag = "--round";
+  WaitRequest request;
+  request.kind = invocation.kind;
+  request.primitive = session.primitive();
+  request.round = invocation.claim.round;
+  request.round_flag = "--round";
   if (invocation.action == core::Action::evaluate) {
-    wish.failure = ExitCode::not_met;
-    wish.advice = if_that_is_a_kind(invocation);
+    request.failure = ExitCode::not_met;
+    request.advice = if_that_is_a_kind(invocation);
   }
-  if (invocation.command == nullptr) return wish;
-  if (const auto* flag = invocation.command->flag_for("spec." + wish.kind->wait.round_field))
-    wish.round_flag = "--" + flag->name;
-  return wish;
+  if (invocation.command == nullptr) return request;
+  if (const auto* flag = invocation.command->flag_for("spec." + request.kind->wait.round_field))
+    request.round_flag = "--" + flag->name;
+  return request;
 }
 
 void place_joining(const Session& session, ClaimPlace& place) {
@@ -53,35 +53,35 @@ void place_joining(const Session& session, ClaimPlace& place) {
                  claim_name({identity.key, place.primitive, (identity.lasting ? "" : identity.slot + "/") + round}));
 }
 
-WaitWish wish_to_join(const Session& session, ClaimPlace place) {
+WaitRequest wish_to_join(const Session& session, ClaimPlace place) {
   place_joining(session, place);
-  WaitWish wish = wish_to_wait(session);
-  wish.wait = session.invocation.claim.wait;
-  wish.awaits_warning = !session.invocation.global.quiet;
-  ClaimWish claim;
-  claim.kind = wish.kind;
-  claim.primitive = wish.primitive;
+  WaitRequest request = wish_to_wait(session);
+  request.wait = session.invocation.claim.wait;
+  request.awaits_warning = !session.invocation.global.quiet;
+  ClaimRequest claim;
+  claim.kind = request.kind;
+  claim.primitive = request.primitive;
   claim.claim = place.claim;
   claim.own_only = place.own_only;
   claim.reserved_name = place.reserved_name;
   claim.pod = place.identity.pod;
   claim.holder = place.identity.holder;
   claim.fields = session.invocation.fields;
-  wish.join = std::move(claim);
-  return wish;
+  request.join = std::move(claim);
+  return request;
 }
 
-std::string ending(const WaitWish& wish, const WaitOutcome& outcome) {
-  const std::string subject = subject_of(wish);
-  if (wish.round) return subject + " has served round " + std::to_string(*wish.round);
-  return subject + " is " + outcome.phase + (outcome.words.empty() ? "" : ": " + outcome.words);
+std::string ending(const WaitRequest& request, const WaitOutcome& outcome) {
+  const std::string subject = subject_of(request);
+  if (request.round) return subject + " has served round " + std::to_string(*request.round);
+  return subject + " is " + outcome.phase + (outcome.phase_message.empty() ? "" : ": " + outcome.phase_message);
 }
 
-nlohmann::json ending_as_json(const WaitWish& wish, const WaitOutcome& outcome) {
-  nlohmann::json facts = {{"kind", wish.kind->names.kind},  {"name", wish.primitive.name},
-                          {"namespace", wish.primitive.ns}, {"phase", outcome.phase},
-                          {"served", outcome.served},       {"message", outcome.words}};
-  if (wish.round) facts["round"] = *wish.round;
+nlohmann::json ending_as_json(const WaitRequest& request, const WaitOutcome& outcome) {
+  nlohmann::json facts = {{"kind", request.kind->names.kind},  {"name", request.primitive.name},
+                          {"namespace", request.primitive.ns}, {"phase", outcome.phase},
+                          {"served", outcome.served},          {"message", outcome.phase_message}};
+  if (request.round) facts["round"] = *request.round;
   return facts;
 }
 

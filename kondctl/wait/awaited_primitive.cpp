@@ -4,12 +4,12 @@
 
 namespace konductor::kondctl {
 
-Result<void> AwaitedPrimitive::see(std::shared_ptr<const nlohmann::json> object, const WaitWish& wish) {
+Result<void> AwaitedPrimitive::see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request) {
   auto meta = kube::parse_meta(*object);
   if (!meta) return meta.error();
   object_ = std::move(object);
   meta_ = std::move(*meta);
-  verdict_ = wait_verdict(*object_, wish.kind->wait, wish.round);
+  verdict_ = wait_verdict(*object_, request.kind->wait, request.round);
   // This object is being deleted, and kondctl has not waited for it. It waits for the next one with this name, which
   // has not failed.
   const bool is_skipped = meta_.deleting && !is_bound();

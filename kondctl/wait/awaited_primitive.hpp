@@ -16,7 +16,7 @@ namespace konductor::kondctl {
 class AwaitedPrimitive {
  public:
   /// Takes a new state. Fails if it is no object of the API.
-  [[nodiscard]] Result<void> see(std::shared_ptr<const nlohmann::json> object, const WaitWish& wish);
+  [[nodiscard]] Result<void> see(std::shared_ptr<const nlohmann::json> object, const WaitRequest& request);
   /// Call this if the primitive does not exist.
   void forget() { object_.reset(); }
 

@@ -113,7 +113,7 @@ void UnstoredPrimitive::store(const core::Plan& plan) {
 
 class EvaluationMachine::Impl {
  public:
-  Impl(const core::KindDeclaration& kind, const std::string& ns, const json& spec, const DialogueSettings& settings,
+  Impl(const core::KindDeclaration& kind, const std::string& ns, const json& spec, const MachineSettings& settings,
        Now started, std::span<const core::KindDeclaration> kinds)
       : state_(settings, started.mono),
         primitive_(kind, ns, spec, started.server),
@@ -125,7 +125,7 @@ class EvaluationMachine::Impl {
   [[nodiscard]] std::vector<std::string> unchecked_namespaces() const { return namespaces_.unchecked(); }
   [[nodiscard]] bool seeks_types() const { return view_.seeks_types(); }
   [[nodiscard]] const json& status() const { return primitive_.object()["status"]; }
-  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_rights() const {
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const {
     return missing_rights_;
   }
 
@@ -147,7 +147,7 @@ class EvaluationMachine::Impl {
   [[nodiscard]] std::string why_not_yet() const;
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
 
-  DialogueState<EvaluationStep, DialogueSettings> state_;
+  MachineState<EvaluationStep, MachineSettings> state_;
   UnstoredPrimitive primitive_;
   core::ObservedView view_;
   core::PendingDependencies needs_;    // says whether to wait for objects that the decision asked for
@@ -268,7 +268,7 @@ void EvaluationMachine::Impl::carry_out(const core::Plan& plan) {
 void EvaluationMachine::Impl::judge(const std::vector<core::Dependency>& needs) {
   const core::WaitVerdict verdict = primitive_.verdict();
   outcome_.phase = status().value("phase", "");
-  outcome_.words = verdict.message;
+  outcome_.phase_message = verdict.message;
   outcome_.served = verdict.kind == core::WaitVerdict::Kind::served;
   namespaces_.look_up();
   if (outcome_.served) {
@@ -314,7 +314,8 @@ void EvaluationMachine::Impl::on_due(Due due) {
 
 std::string EvaluationMachine::Impl::why_not_yet() const {
   if (!outage_.why().empty()) return outage_.why();
-  return outcome_.words.empty() ? "no answer from " + state_.settings.answerer : outcome_.words;
+  return outcome_.phase_message.empty() ? "no answer from " + state_.settings.server_description
+                                        : outcome_.phase_message;
 }
 
 void EvaluationMachine::Impl::finish(ExitCode code, std::string message, ErrorCause cause) {
@@ -328,7 +329,7 @@ void EvaluationMachine::Impl::finish(ExitCode code, std::string message, ErrorCa
 // ---- the outside
 
 EvaluationMachine::EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const json& spec,
-                                     const DialogueSettings& settings, Now started,
+                                     const MachineSettings& settings, Now started,
                                      std::span<const core::KindDeclaration> kinds)
     : impl_(std::make_unique<Impl>(kind, ns, spec, settings, started, kinds)) {}
 EvaluationMachine::~EvaluationMachine() = default;
@@ -355,8 +356,8 @@ const json& EvaluationMachine::status() const {
   return impl_->status();
 }
 
-const std::map<core::WatchTarget, kube::MissingPermission>& EvaluationMachine::missing_rights() const {
-  return impl_->missing_rights();
+const std::map<core::WatchTarget, kube::MissingPermission>& EvaluationMachine::missing_permissions() const {
+  return impl_->missing_permissions();
 }
 
 }  // namespace konductor::kondctl

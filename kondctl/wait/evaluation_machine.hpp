@@ -46,7 +46,7 @@ class EvaluationMachine {
  public:
   /// `kind` must outlive the machine. `kinds` say whether their own primitives are available.
   EvaluationMachine(const core::KindDeclaration& kind, const std::string& ns, const nlohmann::json& spec,
-                    const DialogueSettings& settings, Now started, std::span<const core::KindDeclaration> kinds = {});
+                    const MachineSettings& settings, Now started, std::span<const core::KindDeclaration> kinds = {});
   ~EvaluationMachine();
   EvaluationMachine(EvaluationMachine&&) noexcept;
   EvaluationMachine& operator=(EvaluationMachine&&) noexcept;
@@ -60,7 +60,7 @@ class EvaluationMachine {
   /// Returns the status that the operator would write.
   [[nodiscard]] const nlohmann::json& status() const;
   /// Returns the rights that the API server missed, for each watch that it refuses now.
-  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_rights() const;
+  [[nodiscard]] const std::map<core::WatchTarget, kube::MissingPermission>& missing_permissions() const;
 
  private:
   class Impl;

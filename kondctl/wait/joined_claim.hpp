@@ -16,8 +16,8 @@ namespace konductor::kondctl {
 
 /// Decides how an existing claim can be used to join this primitive. `primitive` is not read if it is in another
 /// namespace.
-[[nodiscard]] ExistingClaim judge_participant(const nlohmann::json& object, const ClaimSnapshot& view,
-                                              const WaitWish& wish, const kube::ObjectMeta& primitive);
+[[nodiscard]] ExistingClaim evaluate_participant(const nlohmann::json& object, const ClaimSnapshot& view,
+                                                 const WaitRequest& request, const kube::ObjectMeta& primitive);
 
 /// Looks at a claim that has joined. It may be denied or deleted, or it may be uncertain whom it stands for. An
 /// operator denies a claim when it first looks at it, or never. So the looks become ever rarer.
@@ -42,7 +42,8 @@ class JoinedClaim {
   /// Returns when to look at the claim again. Returns nothing if no claim has joined, or if it may not be read.
   [[nodiscard]] std::optional<MonoTime> look_at() const { return look_at_; }
   /// Takes the answer to a look. `served` says whether the primitive has served its participants already.
-  [[nodiscard]] Next on_look(const Result<nlohmann::json>& answer, const WaitWish& wish, bool served, MonoTime now);
+  [[nodiscard]] Next on_look(const Result<nlohmann::json>& answer, const WaitRequest& request, bool served,
+                             MonoTime now);
 
  private:
   std::optional<MonoTime> look_at_;
@@ -52,6 +53,6 @@ class JoinedClaim {
 
 /// Returns whether the claim counts even if its Pod ends now. That is uncertain until an operator has found out whom
 /// the claim stands for.
-[[nodiscard]] bool is_certain(const ClaimSnapshot& view, const WaitWish& wish, bool served);
+[[nodiscard]] bool is_certain(const ClaimSnapshot& view, const WaitRequest& request, bool served);
 
 }  // namespace konductor::kondctl

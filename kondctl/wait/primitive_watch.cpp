@@ -6,17 +6,17 @@
 
 namespace konductor::kondctl {
 
-kube::Request PrimitiveWatch::look(const WaitWish& wish) const {
-  const kube::Resource primitives = wish.kind->primitive_resource();
-  if (by_get_) return kube::get(primitives, wish.primitive);
+kube::Request PrimitiveWatch::look(const WaitRequest& request) const {
+  const kube::Resource primitives = request.kind->primitive_resource();
+  if (by_get_) return kube::get(primitives, request.primitive);
   kube::ListOptions options;
-  options.field_selector = "metadata.name=" + wish.primitive.name;
-  return kube::list(primitives, wish.primitive.ns, options);
+  options.field_selector = "metadata.name=" + request.primitive.name;
+  return kube::list(primitives, request.primitive.ns, options);
 }
 
-std::string PrimitiveWatch::doing(const WaitWish& wish) const {
-  return (by_get_ ? "get " : "list ") + to_string(wish.kind->primitive_resource()) + " " +
-         kube::to_string(wish.primitive);
+std::string PrimitiveWatch::describe_operation(const WaitRequest& request) const {
+  return (by_get_ ? "get " : "list ") + to_string(request.kind->primitive_resource()) + " " +
+         kube::to_string(request.primitive);
 }
 
 const nlohmann::json* PrimitiveWatch::take(const nlohmann::json& answer) {

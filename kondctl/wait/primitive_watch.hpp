@@ -14,17 +14,17 @@ namespace konductor::kondctl {
 class PrimitiveWatch {
  public:
   /// `by_get`: send a GET instead of a list. That is enough if nobody watches afterwards.
-  PrimitiveWatch(const DialogueSettings& settings, MonoTime started, bool by_get)
+  PrimitiveWatch(const MachineSettings& settings, MonoTime started, bool by_get)
       : turn_(settings, started), by_get_(by_get) {}
 
   /// Says when to look at the primitive while no watch runs.
-  [[nodiscard]] WatchTurn& turn() { return turn_; }
+  [[nodiscard]] WatchTracker& turn() { return turn_; }
   /// Returns whether the next request is a look. Otherwise a watch can continue from the last look.
   [[nodiscard]] bool needs_look() const { return !turn_.is_allowed() || version_.empty(); }
 
-  [[nodiscard]] kube::Request look(const WaitWish& wish) const;
+  [[nodiscard]] kube::Request look(const WaitRequest& request) const;
   /// Returns the name of look()'s request for errors.
-  [[nodiscard]] std::string doing(const WaitWish& wish) const;
+  [[nodiscard]] std::string describe_operation(const WaitRequest& request) const;
   /// Takes the answer to a look. Returns the primitive, which points into `answer`, or null if it does not exist.
   const nlohmann::json* take(const nlohmann::json& answer);
   /// Ignores the last answer, so that the next request is a look.
@@ -36,7 +36,7 @@ class PrimitiveWatch {
   [[nodiscard]] std::string take_version() { return std::exchange(version_, {}); }
 
  private:
-  WatchTurn turn_;
+  WatchTracker turn_;
   bool by_get_;
   std::string version_;  // resourceVersion of the last list; empty: no list to continue from
 };

@@ -19,13 +19,13 @@ class RemoteJoinMachine {
   using Outcome = WaitOutcome;
 
   /// wish.join must be set.
-  RemoteJoinMachine(WaitWish wish, const DialogueSettings& settings, MonoTime started);
+  RemoteJoinMachine(WaitRequest request, const MachineSettings& settings, MonoTime started);
 
-  [[nodiscard]] WaitStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] WaitStep resume(const MachineEvent& event, Now now);
 
  private:
-  void on_answer(const Answered& event);
-  void on_claim(Ask asked, const Result<nlohmann::json>& answer);
+  void on_response(const ResponseReceived& event);
+  void on_claim(Operation asked, const Result<nlohmann::json>& answer);
   void on_look(const Result<nlohmann::json>& answer);
   void observe(const ClaimSnapshot& view, const std::string& unresolved);
   void await(const ClaimSnapshot& view);
@@ -33,18 +33,18 @@ class RemoteJoinMachine {
 
   [[nodiscard]] std::optional<MonoTime> until() const;
   void give_up();
-  kube::Request compose_request(Ask ask);
+  kube::Request compose_request(Operation op);
 
   void fail(const Error& error);
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string what_stays_now() const;
 
-  WaitWish wish_;
-  DialogueState<WaitStep, DialogueSettings> state_;
+  WaitRequest request_;
+  MachineState<WaitStep, MachineSettings> state_;
   RequestSlot slot_;
-  Establishing establishing_;
+  ClaimCreator establishing_;
   Duration pause_;       // before the next look at the claim
-  WatchTurn turn_;       // the watch of the claim, while the primitive has not decided
+  WatchTracker turn_;    // the watch of the claim, while the primitive has not decided
   std::string version_;  // resourceVersion of the claim from which a watch can begin; empty: look first
   bool counts_ = false;  // the machine waits for the primitive's decision
   std::string problem_;  // why the last request failed; empty if it succeeded

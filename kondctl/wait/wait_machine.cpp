@@ -33,17 +33,17 @@ constexpr Duration warning_pause = std::chrono::milliseconds{100};
 
 class WaitMachine::Impl {
  public:
-  Impl(WaitWish wish, const DialogueSettings& settings, MonoTime started)
-      : wish_(std::move(wish)),
+  Impl(WaitRequest request, const MachineSettings& settings, MonoTime started)
+      : request_(std::move(request)),
         state_(settings, started),
-        watch_(settings, started, !wish_.wait),
+        watch_(settings, started, !request_.wait),
         absence_(settings),
-        joined_(wish_.wait),
+        joined_(request_.wait),
         progress_(settings, started) {
-    slot_.plan(Ask::look_up, started);
+    slot_.plan(Operation::look_up, started);
   }
 
-  WaitStep resume(const DialogueEvent& event, Now now);
+  WaitStep resume(const MachineEvent& event, Now now);
 
  private:
   enum class Due { absence_over, timeout, patience_over, outage, silence, check, no_warning };
@@ -53,10 +53,10 @@ class WaitMachine::Impl {
     bool said = false;
   };
 
-  void on_event(const DialogueEvent& event);
-  void on_answer(const Answered& event);
+  void on_event(const MachineEvent& event);
+  void on_response(const ResponseReceived& event);
   void on_primitive(const Result<json>& answer);
-  void on_claim(Ask asked, const Result<json>& answer);
+  void on_claim(Operation asked, const Result<json>& answer);
   void on_joined(const Result<json>& answer);
 
   void on_object(std::shared_ptr<const json> object);
@@ -69,25 +69,25 @@ class WaitMachine::Impl {
   [[nodiscard]] Deadlines<Due> deadlines() const;
   void on_due(Due due);
   void send_due();
-  kube::Request compose_request(Ask ask);
+  kube::Request compose_request(Operation op);
 
   void succeed();
   void fail(const Error& error);
   void finish(ExitCode code, std::string message, ErrorCause cause = {});
   [[nodiscard]] std::string why_not_yet() const;
   [[nodiscard]] ErrorCause cause_of_delay() const {
-    return absence_.lasts() ? ErrorCause{ErrorReason::primitive_not_found, wish_.primitive.ns} : ErrorCause{};
+    return absence_.lasts() ? ErrorCause{ErrorReason::primitive_not_found, request_.primitive.ns} : ErrorCause{};
   }
   [[nodiscard]] std::string what_stays_now() const;
-  [[nodiscard]] bool has_to_join() const { return wish_.join && !outcome_.joined; }
+  [[nodiscard]] bool has_to_join() const { return request_.join && !outcome_.joined; }
 
-  WaitWish wish_;
-  DialogueState<WaitStep, DialogueSettings> state_;
+  WaitRequest request_;
+  MachineState<WaitStep, MachineSettings> state_;
   RequestSlot slot_;
   PrimitiveWatch watch_;
   Absence absence_;  // lasts while the primitive does not exist
   AwaitedPrimitive primitive_;
-  Establishing establishing_;
+  ClaimCreator establishing_;
   JoinedClaim joined_;
   bool claim_gone_ = false;
   bool may_be_warned_ = false;             // the operator has yet to have its say about the claim
@@ -99,17 +99,17 @@ class WaitMachine::Impl {
   bool finished_ = false;
 };
 
-WaitMachine::WaitMachine(WaitWish wish, const DialogueSettings& settings, MonoTime started)
-    : impl_(std::make_unique<Impl>(std::move(wish), settings, started)) {}
+WaitMachine::WaitMachine(WaitRequest request, const MachineSettings& settings, MonoTime started)
+    : impl_(std::make_unique<Impl>(std::move(request), settings, started)) {}
 WaitMachine::~WaitMachine() = default;
 WaitMachine::WaitMachine(WaitMachine&&) noexcept = default;
 WaitMachine& WaitMachine::operator=(WaitMachine&&) noexcept = default;
 
-WaitStep WaitMachine::resume(const DialogueEvent& event, Now now) {
+WaitStep WaitMachine::resume(const MachineEvent& event, Now now) {
   return impl_->resume(event, now);
 }
 
-WaitStep WaitMachine::Impl::resume(const DialogueEvent& event, Now now) {
+WaitStep WaitMachine::Impl::resume(const MachineEvent& event, Now now) {
   if (finished_) return {};
   state_.begin(now);
   on_event(event);
@@ -124,8 +124,8 @@ WaitStep WaitMachine::Impl::resume(const DialogueEvent& event, Now now) {
 
 // ---- events
 
-void WaitMachine::Impl::on_event(const DialogueEvent& event) {
-  if (const auto* answered = std::get_if<Answered>(&event)) return on_answer(*answered);
+void WaitMachine::Impl::on_event(const MachineEvent& event) {
+  if (const auto* answered = std::get_if<ResponseReceived>(&event)) return on_response(*answered);
   if (const auto news = state_.follow(watch_.turn(), event)) {
     if (warning_until_) return;
     if (!news->object) return on_absence(Absence::Kind::missing);
@@ -135,24 +135,25 @@ void WaitMachine::Impl::on_event(const DialogueEvent& event) {
   if (const auto* signalled = std::get_if<Signalled>(&event)) {
     const bool terminate = signalled->signal == Signal::terminate;
     finish(terminate ? ExitCode::terminated : ExitCode::interrupted,
-           (terminate ? "terminated " : "interrupted ") + while_waiting(wish_) + what_stays_now());
+           (terminate ? "terminated " : "interrupted ") + while_waiting(request_) + what_stays_now());
   }
 }
 
-void WaitMachine::Impl::on_answer(const Answered& event) {
+void WaitMachine::Impl::on_response(const ResponseReceived& event) {
   const auto asked = slot_.take(event.id);
   if (!asked) return;
-  const std::string what = asked->ask == Ask::look_up ? watch_.doing(wish_) : doing(asked->ask, *wish_.join);
+  const std::string what = asked->op == Operation::look_up ? watch_.describe_operation(request_)
+                                                           : describe_operation(asked->op, *request_.join);
   const Result<json> answer = kube::parse_response(event.answer, what);
   if (answer) {
     state_.delay.reset();
     outage_.end();
-  } else if (asked->ask != Ask::refresh && is_retryable(answer.error().code)) {
+  } else if (asked->op != Operation::refresh && is_retryable(answer.error().code)) {
     outage_.begin(state_.now.mono, answer.error().detail);
   }
-  if (asked->ask == Ask::look_up) return on_primitive(answer);
-  if (asked->ask == Ask::refresh) return on_joined(answer);
-  on_claim(asked->ask, answer);
+  if (asked->op == Operation::look_up) return on_primitive(answer);
+  if (asked->op == Operation::refresh) return on_joined(answer);
+  on_claim(asked->op, answer);
 }
 
 // ---- the primitive
@@ -165,26 +166,26 @@ void WaitMachine::Impl::on_primitive(const Result<json>& answer) {
     if (error.code == Errc::not_found) return on_absence(Absence::Kind::missing);
     if (error.code == Errc::forbidden && watch_.may_list()) {
       watch_.forbid_list();
-      return slot_.plan(Ask::look_up, now);
+      return slot_.plan(Operation::look_up, now);
     }
     if (!is_retryable(error.code)) return fail(error);
-    return state_.plan(slot_, {Ask::look_up, error});
+    return state_.plan(slot_, {Operation::look_up, error});
   }
   const json* found = watch_.take(*answer);
   if (found == nullptr) return on_absence(Absence::Kind::missing);
   on_object(std::make_shared<const json>(*found));
   if (!claim_gone_ || finished_) return;
   finish(ExitCode::failed,
-         "somebody deleted the claim " + kube::to_string(wish_.join->claim) + " while it waited for " +
-             subject_of(wish_) + ": run the same command to join again",
+         "somebody deleted the claim " + kube::to_string(request_.join->claim) + " while it waited for " +
+             subject_of(request_) + ": run the same command to join again",
          {ErrorReason::claim_deleted});
 }
 
 void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
-  if (const auto seen = primitive_.see(std::move(object), wish_); !seen) return fail(seen.error());
+  if (const auto seen = primitive_.see(std::move(object), request_); !seen) return fail(seen.error());
   if (primitive_.is_replaced()) {
     return finish(ExitCode::no_such_object,
-                  subject_of(wish_) + " was deleted and created again " + while_waiting(wish_));
+                  subject_of(request_) + " was deleted and created again " + while_waiting(request_));
   }
   if (!primitive_.meta().deleting) {
     if (absence_.lasts()) state_.patient_from = state_.now.mono;
@@ -192,8 +193,8 @@ void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
   }
   progress_.nothing();
   outcome_.phase = kube::text_at(primitive_.object(), "status.phase");
-  outcome_.words = primitive_.verdict().message;
-  if (std::string why = why_not_round(wish_, primitive_.object()); !why.empty()) {
+  outcome_.phase_message = primitive_.verdict().message;
+  if (std::string why = why_not_round(request_, primitive_.object()); !why.empty()) {
     return finish(ExitCode::usage, std::move(why));
   }
   if (!has_to_join()) return judge();
@@ -201,27 +202,27 @@ void WaitMachine::Impl::on_object(std::shared_ptr<const json> object) {
 }
 
 void WaitMachine::Impl::on_absence(Absence::Kind kind) {
-  const std::string subject = subject_of(wish_);
+  const std::string subject = subject_of(request_);
   if (primitive_.is_bound()) {
     const bool gone = kind == Absence::Kind::missing;
     return finish(ExitCode::no_such_object,
-                  gone ? subject + " was deleted " + while_waiting(wish_) : subject + " is being deleted");
+                  gone ? subject + " was deleted " + while_waiting(request_) : subject + " is being deleted");
   }
   primitive_.forget();
   absence_.begin(state_.now.mono, kind);
-  progress_.about(absence_.state(), absence_.announcement(subject) + wish_.advice);
-  if (!wish_.wait) slot_.plan(Ask::look_up, state_.now.mono + absence_.pause(state_.delay));
+  progress_.about(absence_.state(), absence_.announcement(subject) + request_.advice);
+  if (!request_.wait) slot_.plan(Operation::look_up, state_.now.mono + absence_.pause(state_.delay));
 }
 
 /// Ends the machine if the wait is over. Otherwise notes why it is not over.
 void WaitMachine::Impl::judge() {
   if (primitive_.is_served()) {
     outcome_.served = true;
-    for (std::string& doubt : doubts_about(wish_, primitive_.object())) state_.note(std::move(doubt), Topic::setup);
+    for (std::string& doubt : doubts_about(request_, primitive_.object())) state_.note(std::move(doubt), Topic::setup);
     return succeed();
   }
   if (primitive_.has_failed()) {
-    return finish(wish_.failure, why_failed(wish_, primitive_.verdict()));
+    return finish(request_.failure, why_failed(request_, primitive_.verdict()));
   }
   if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
   primitive_.bind();
@@ -231,7 +232,7 @@ void WaitMachine::Impl::judge() {
     return;
   }
   silence_.since.reset();
-  WhyWaiting why = why_waiting(wish_, object, primitive_.verdict());
+  WhyWaiting why = why_waiting(request_, object, primitive_.verdict());
   progress_.about(std::move(why.reason), std::move(why.words));
 }
 
@@ -239,73 +240,74 @@ void WaitMachine::Impl::judge() {
 
 void WaitMachine::Impl::join() {
   if (primitive_.has_failed()) {
-    return finish(ExitCode::refused, why_failed(wish_, primitive_.verdict()) + "; nothing was created");
+    return finish(ExitCode::refused, why_failed(request_, primitive_.verdict()) + "; nothing was created");
   }
-  const std::string& failed_phase = wish_.kind->wait.failed_phase;
+  const std::string& failed_phase = request_.kind->wait.failed_phase;
   const bool over_for_others = !failed_phase.empty() && outcome_.phase == failed_phase;
   if (over_for_others) return judge();
   if (primitive_.meta().deleting) return on_absence(Absence::Kind::being_deleted);
   const core::Claim* unclear = establishing_.unclear();
   // This look at the primitive came after the unclear claim. So it shows whether that claim belongs to the primitive.
-  const Ask next =
-      unclear == nullptr ? Establishing::first(*wish_.join) : establishing_.resolve(is_of(*unclear, primitive_.meta()));
+  const Operation next = unclear == nullptr ? ClaimCreator::first(*request_.join)
+                                            : establishing_.resolve(belongs_to_primitive(*unclear, primitive_.meta()));
   slot_.plan(next, state_.now.mono);
 }
 
-void WaitMachine::Impl::on_claim(Ask asked, const Result<json>& answer) {
+void WaitMachine::Impl::on_claim(Operation asked, const Result<json>& answer) {
   // A new object cannot conflict with an older state. So the conflict comes from elsewhere, for example from a quota.
-  if (asked == Ask::create && !answer && answer.error().code == Errc::conflict) {
-    return finish(ExitCode::refused, sentence_for(answer.error()), answer.error().cause);
+  if (asked == Operation::create && !answer && answer.error().code == Errc::conflict) {
+    return finish(ExitCode::refused, message_with_advice(answer.error()), answer.error().cause);
   }
   const auto judge_it = [this](const json& object, const ClaimSnapshot& view) {
-    return judge_participant(object, view, wish_, primitive_.meta());
+    return evaluate_participant(object, view, request_, primitive_.meta());
   };
-  Establishing::Next next = establishing_.on_answer(asked, answer, *wish_.join, judge_it);
+  ClaimCreator::Next next = establishing_.on_response(asked, answer, *request_.join, judge_it);
   if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
     return finish_join(claim->view, claim->origin == EstablishedClaim::Origin::adopted);
   }
-  if (const auto* ask = std::get_if<NextAsk>(&next)) {
-    if (ask->ask == Ask::look_up) {
+  if (const auto* op = std::get_if<NextOperation>(&next)) {
+    if (op->op == Operation::look_up) {
       primitive_.unbind();
       watch_.forget();
     }
-    return state_.plan(slot_, *ask);
+    return state_.plan(slot_, *op);
   }
-  if (auto* refused = std::get_if<Establishing::Refused>(&next)) {
+  if (auto* refused = std::get_if<ClaimCreator::Refused>(&next)) {
     return finish(refused->code, std::move(refused->message));
   }
-  const auto& failed = std::get<Establishing::Failed>(next);
+  const auto& failed = std::get<ClaimCreator::Failed>(next);
   if (!is_retryable(failed.error.code)) return fail(failed.error);
   state_.plan(slot_, {failed.next, failed.error});
 }
 
 void WaitMachine::Impl::finish_join(const ClaimSnapshot& view, bool adopted) {
   if (core::is_terminal(view.claim.status.phase))
-    return finish(ExitCode::refused, why_refused(wish_, view), view.cause());
+    return finish(ExitCode::refused, why_refused(request_, view), view.cause());
   outcome_.joined = WaitOutcome::Joined{view.claim.metadata.uid, adopted, view.claim.metadata.name.name};
-  may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || wish_.wait;
+  may_be_warned_ = primitive_.is_served() ? !adopted && view.claim.spec.is_late : !adopted || request_.wait;
   hear_warning(view);
-  if (!wish_.wait && is_certain(view, wish_, primitive_.is_served())) return succeed();
+  if (!request_.wait && is_certain(view, request_, primitive_.is_served())) return succeed();
   joined_.begin(state_.now.mono);
-  if (wish_.wait) judge();
+  if (request_.wait) judge();
 }
 
 /// The operator warns when it has identified the participant, or with its answer to a late claim.
 void WaitMachine::Impl::hear_warning(const ClaimSnapshot& view) {
-  const bool is_answered = view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain(view, wish_, false);
+  const bool is_answered =
+      view.claim.spec.is_late ? !view.claim.status.served.empty() : is_certain(view, request_, false);
   if (!is_answered || !std::exchange(may_be_warned_, false)) return;
-  if (std::string warning = warning_about(wish_, view.claim); !warning.empty())
+  if (std::string warning = warning_about(request_, view.claim); !warning.empty())
     state_.note(std::move(warning), Topic::setup);
 }
 
 void WaitMachine::Impl::on_joined(const Result<json>& answer) {
-  const Result<ClaimSnapshot> view = answer ? view_of_claim(*answer, *wish_.kind) : answer.error();
+  const Result<ClaimSnapshot> view = answer ? parse_claim_snapshot(*answer, *request_.kind) : answer.error();
   if (view) hear_warning(*view);
   if (warning_until_) {
     if (!view || !may_be_warned_) return finish(ExitCode::done, {});
-    return slot_.plan(Ask::refresh, state_.now.mono + warning_pause);
+    return slot_.plan(Operation::refresh, state_.now.mono + warning_pause);
   }
-  JoinedClaim::Next next = joined_.on_look(answer, wish_, primitive_.is_served(), state_.now.mono);
+  JoinedClaim::Next next = joined_.on_look(answer, request_, primitive_.is_served(), state_.now.mono);
   if (auto* end = std::get_if<JoinedClaim::End>(&next))
     return finish(end->code, std::move(end->message), std::move(end->cause));
   if (auto* note = std::get_if<std::string>(&next)) return state_.note(std::move(*note));
@@ -313,7 +315,7 @@ void WaitMachine::Impl::on_joined(const Result<json>& answer) {
   // Kubernetes also deletes the claim if its primitive is deleted. A look shows which of them somebody deleted.
   claim_gone_ = true;
   watch_.turn().drop();
-  slot_.plan(Ask::look_up, state_.now.mono);
+  slot_.plan(Operation::look_up, state_.now.mono);
 }
 
 // ---- time
@@ -323,10 +325,10 @@ Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
   if (finished_) return all;
   all.add(warning_until_, Due::no_warning);
   if (warning_until_) return all;
-  const DialogueSettings& settings = state_.settings;
-  if (!wish_.wait) all.add(absence_.until(), Due::absence_over);
+  const MachineSettings& settings = state_.settings;
+  if (!request_.wait) all.add(absence_.until(), Due::absence_over);
   all.add(settings.deadline, Due::timeout);
-  const bool patient = !wish_.wait && !absence_.lasts() && !settings.deadline;
+  const bool patient = !request_.wait && !absence_.lasts() && !settings.deadline;
   if (patient) all.add(state_.patient_from + settings.patience, Due::patience_over);
   all.add(outage_.next(), Due::outage);
   if (silence_.since && !silence_.said) all.add(*silence_.since + settings.patience, Due::silence);
@@ -335,14 +337,14 @@ Deadlines<WaitMachine::Impl::Due> WaitMachine::Impl::deadlines() const {
 }
 
 void WaitMachine::Impl::on_due(Due due) {
-  const DialogueSettings& settings = state_.settings;
+  const MachineSettings& settings = state_.settings;
   switch (due) {
     case Due::absence_over:
-      return finish(ExitCode::no_such_object, absence_.sentence(subject_of(wish_)), cause_of_delay());
+      return finish(ExitCode::no_such_object, absence_.sentence(subject_of(request_)), cause_of_delay());
     case Due::timeout:
       return finish(ExitCode::timed_out,
                     "timed out after " + kube::to_string(*settings.deadline - state_.started) + " " +
-                        while_waiting(wish_) + why_not_yet(),
+                        while_waiting(request_) + why_not_yet(),
                     cause_of_delay());
     case Due::patience_over:
       return finish(ExitCode::unreachable, "no answer within " + kube::to_string(settings.patience) + why_not_yet(),
@@ -351,43 +353,43 @@ void WaitMachine::Impl::on_due(Due due) {
     case Due::silence:
       silence_.said = true;
       return state_.note("no operator has answered yet: is `konductor` running? Still waiting for " +
-                         subject_of(wish_));
+                         subject_of(request_));
     case Due::no_warning: return finish(ExitCode::done, {});
-    case Due::check: return slot_.plan(Ask::refresh, state_.now.mono);
+    case Due::check: return slot_.plan(Operation::refresh, state_.now.mono);
   }
 }
 
 // ---- what to send
 
 void WaitMachine::Impl::send_due() {
-  WatchTurn& turn = watch_.turn();
-  if (slot_.is_idle() && wish_.wait && !turn.runs()) {
+  WatchTracker& turn = watch_.turn();
+  if (slot_.is_idle() && request_.wait && !turn.runs()) {
     if (watch_.needs_look()) {
-      slot_.plan(Ask::look_up, turn.look_at());
+      slot_.plan(Operation::look_up, turn.look_at());
     } else {
-      state_.watch(turn, wish_.kind->primitive_resource(), wish_.primitive, watch_.take_version());
+      state_.watch(turn, request_.kind->primitive_resource(), request_.primitive, watch_.take_version());
     }
   }
-  state_.send_due(slot_, state_.settings.request_time, [this](Ask ask) { return compose_request(ask); });
+  state_.send_due(slot_, state_.settings.request_time, [this](Operation op) { return compose_request(op); });
 }
 
-kube::Request WaitMachine::Impl::compose_request(Ask ask) {
-  if (ask == Ask::look_up) {
+kube::Request WaitMachine::Impl::compose_request(Operation op) {
+  if (op == Operation::look_up) {
     watch_.turn().drop();  // an older watch may still show a state that is older than the answer
-    return watch_.look(wish_);
+    return watch_.look(request_);
   }
-  const kube::Resource claims = wish_.kind->claim_resource();
-  const ClaimWish& claim = *wish_.join;
-  if (ask == Ask::create) {
+  const kube::Resource claims = request_.kind->claim_resource();
+  const ClaimRequest& claim = *request_.join;
+  if (op == Operation::create) {
     primitive_.bind();
     const kube::WallTime requested_at = establishing_.stamp(state_.now.server);
     json object = compose_joining(claim, primitive_.meta().uid, requested_at);
     // Passing a round that was served is what a restarted participant is meant to do.
-    if (wish_.awaits_warning && primitive_.is_served() && !wish_.round)
+    if (request_.awaits_warning && primitive_.is_served() && !request_.round)
       object["metadata"]["annotations"][core::late_annotation] = "true";
     return kube::strict(kube::create(claims, claim.claim.ns, object));
   }
-  return establishing_.request_for(ask, claim);
+  return establishing_.request_for(op, claim);
 }
 
 // ---- the end
@@ -397,8 +399,8 @@ std::string WaitMachine::Impl::why_not_yet() const {
   const auto why = [this]() -> std::string {
     if (!outage_.why().empty()) return outage_.why();
     if (!primitive_.exists() && absence_.lasts()) return "it " + absence_.state();
-    if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.answerer;
-    if (!wish_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
+    if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.server_description;
+    if (!request_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";
     if (!core::has_status(primitive_.object())) return "no operator has answered yet";
     const std::string not_ready = why_not_ready(primitive_.object());
     return not_ready.empty() ? primitive_.verdict().message : "it is not ready: " + not_ready;
@@ -407,21 +409,21 @@ std::string WaitMachine::Impl::why_not_yet() const {
 }
 
 std::string WaitMachine::Impl::what_stays_now() const {
-  return what_stays(wish_, outcome_.joined.has_value(),
-                    establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Ask::create)));
+  return what_stays(request_, outcome_.joined.has_value(),
+                    establishing_.may_have_created() || (slot_.in_flight() && slot_.is_for(Operation::create)));
 }
 
 /// Ends the machine well, at the latest after warning_patience.
 void WaitMachine::Impl::succeed() {
-  if (!wish_.awaits_warning || !may_be_warned_ || claim_gone_) return finish(ExitCode::done, {});
+  if (!request_.awaits_warning || !may_be_warned_ || claim_gone_) return finish(ExitCode::done, {});
   warning_until_ = earlier(state_.now.mono + warning_patience, state_.settings.deadline);
   slot_.clear();
-  slot_.plan(Ask::refresh, state_.now.mono);
+  slot_.plan(Operation::refresh, state_.now.mono);
 }
 
 void WaitMachine::Impl::fail(const Error& error) {
   const bool known = establishing_.may_have_created() || outcome_.joined;
-  const std::string why = sentence_for(error, *wish_.kind, wish_.primitive.ns);
+  const std::string why = message_with_advice(error, *request_.kind, request_.primitive.ns);
   finish(exit_code_for(error), why + (known ? what_stays_now() : std::string{}), error.cause);
 }
 

@@ -12,12 +12,12 @@
 namespace konductor::kondctl {
 
 /// The primitive that a WaitMachine waits for, and the claim that it creates before.
-struct WaitWish {
+struct WaitRequest {
   const core::KindDeclaration* kind = nullptr;  // must outlive the wish
   kube::NamespacedName primitive;
   core::Round round;
   std::string round_flag;                // the flag that names a round: "--round"
-  std::optional<ClaimWish> join;         // create this claim first; it stays
+  std::optional<ClaimRequest> join;      // create this claim first; it stays
   bool wait = true;                      // false: only create the claim
   ExitCode failure = ExitCode::refused;  // exit code if the primitive has failed
   std::string advice;                    // what the user may have meant if there is no such primitive
@@ -25,7 +25,7 @@ struct WaitWish {
 };
 
 /// Names the primitive for people, such as "widget team/q".
-[[nodiscard]] std::string subject_of(const WaitWish& wish);
+[[nodiscard]] std::string subject_of(const WaitRequest& request);
 
 /// The result of a WaitMachine.
 struct WaitOutcome {
@@ -38,12 +38,12 @@ struct WaitOutcome {
   };
   std::optional<Joined> joined;  // absent: no claim has joined
   bool served = false;
-  std::string phase;      // phase of the primitive when it was last seen
-  std::string words;      // message of the condition that explains this phase
-  ErrorCause cause = {};  // goes with `message`
+  std::string phase;          // phase of the primitive when it was last seen
+  std::string phase_message;  // message of the condition that explains this phase
+  ErrorCause cause = {};      // goes with `message`
 };
 
-struct WaitStep : DialogueStep {
+struct WaitStep : MachineStep {
   std::optional<WaitOutcome> finish;  // set once, when the machine has ended
 };
 
@@ -53,12 +53,12 @@ class WaitMachine {
  public:
   using Outcome = WaitOutcome;
 
-  WaitMachine(WaitWish wish, const DialogueSettings& settings, MonoTime started);
+  WaitMachine(WaitRequest request, const MachineSettings& settings, MonoTime started);
   ~WaitMachine();
   WaitMachine(WaitMachine&&) noexcept;
   WaitMachine& operator=(WaitMachine&&) noexcept;
 
-  [[nodiscard]] WaitStep resume(const DialogueEvent& event, Now now);
+  [[nodiscard]] WaitStep resume(const MachineEvent& event, Now now);
 
  private:
   class Impl;

@@ -21,8 +21,9 @@ constexpr std::size_t most_traced = 16;  // calls for each survey: each walks th
 constexpr const char* cannot_search = "this wait may be a deadlock, but kondctl cannot check that: ";
 
 /// Returns whether there is nothing more to tell this call.
-bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimWish& wish, Console& console, kube::WallTime now) {
-  const Question ours{{wish.kind->claim.singular, wish.claim.ns, wish.claim.name}, wish.kind};
+bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimRequest& request, Console& console,
+                kube::WallTime now) {
+  const Question ours{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
   const auto subject = look_up(graph, ours, inventory);
   if (!subject) {
     if (subject.error().code == Errc::not_found) return false;
@@ -83,28 +84,28 @@ void DeadlockSearch::report(const std::string& ns) {
   auto calls = take_due(ns);
   std::ranges::partition(calls, [&deadlocked](const auto& one) { return deadlocked.contains(one.second->claim); });
   calls.resize(std::min(calls.size(), most_traced));
-  for (const auto& [console, wish] : calls)
-    if (trace_wait(graph, survey_->inventory(), *wish, *console, now)) remove(*console);
+  for (const auto& [console, request] : calls)
+    if (trace_wait(graph, survey_->inventory(), *request, *console, now)) remove(*console);
 }
 
 void DeadlockSearch::fail(const std::string& ns, const Error& error) {
   search_after(first_pause);
-  for (const auto& [console, wish] : take_due(ns)) {
+  for (const auto& [console, request] : take_due(ns)) {
     if (is_retryable(error.code)) continue;
     console->note(cannot_search + error.detail);
     remove(*console);
   }
 }
 
-std::vector<std::pair<Console*, const ClaimWish*>> DeadlockSearch::take_due(const std::string& ns) {
+std::vector<std::pair<Console*, const ClaimRequest*>> DeadlockSearch::take_due(const std::string& ns) {
   const kube::MonoTime now = kube::mono_now();
-  std::vector<std::pair<Console*, const ClaimWish*>> due;
+  std::vector<std::pair<Console*, const ClaimRequest*>> due;
   for (auto& [console, waiter] : waiters_) {
-    const ClaimWish* wish = waiter.awaited();
-    if (waiter.due > now || wish == nullptr || wish->claim.ns != ns) continue;
+    const ClaimRequest* request = waiter.awaited();
+    if (waiter.due > now || request == nullptr || request->claim.ns != ns) continue;
     waiter.pause = std::min(waiter.pause * 2, longest_pause);
     waiter.due = now + waiter.pause;
-    due.emplace_back(console, wish);
+    due.emplace_back(console, request);
   }
   return due;
 }

@@ -16,7 +16,7 @@ namespace konductor::kondctl {
 class DeadlockSearch {
  public:
   /// Returns the claim that waits at the moment, or null.
-  using Awaited = std::function<const ClaimWish*()>;
+  using Awaited = std::function<const ClaimRequest*()>;
 
   DeadlockSearch(Session& session, std::span<const core::KindDeclaration> kinds);
 
@@ -36,7 +36,7 @@ class DeadlockSearch {
   void report(const std::string& ns);
   void fail(const std::string& ns, const Error& error);
   /// Returns the due calls that wait in this namespace, and sets the time of their next check.
-  std::vector<std::pair<Console*, const ClaimWish*>> take_due(const std::string& ns);
+  std::vector<std::pair<Console*, const ClaimRequest*>> take_due(const std::string& ns);
 
   Session& session_;
   Catalogue catalogue_;

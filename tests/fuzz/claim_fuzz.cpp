@@ -68,7 +68,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const json object = json::parse(fuzz::text_of(data, size), nullptr, false);
   if (object.is_discarded()) return 0;
   const auto claim = core::parse_claim(object, kind);
-  const auto view = kondctl::view_of_claim(object, kind);
+  const auto view = kondctl::parse_claim_snapshot(object, kind);
   expect(claim.has_value() == view.has_value(), "operator and client take the same claims");
   if (!claim) {
     expect(!claim.error().detail.empty(), "the error has a sentence");
@@ -77,16 +77,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_claim(*claim);
   check_fields(object, kind, *claim);
 
-  kondctl::ClaimWish wish;
-  wish.kind = &kind;
-  wish.claim = claim->metadata.name;
-  wish.primitive = claim->spec.primitive;
-  wish.holder = claim->spec.holder;
-  wish.wait = claim->spec.wait;
-  static_cast<void>(kondctl::difference(object, wish));
-  const json composed = kondctl::compose_claim(wish, noon);
+  kondctl::ClaimRequest request;
+  request.kind = &kind;
+  request.claim = claim->metadata.name;
+  request.primitive = claim->spec.primitive;
+  request.holder = claim->spec.holder;
+  request.wait = claim->spec.wait;
+  static_cast<void>(kondctl::difference(object, request));
+  const json composed = kondctl::compose_claim(request, noon);
   const auto again = core::parse_claim(composed, kind);
-  expect(again && again->spec.primitive.name == claim->spec.primitive.name && again->spec.wait == wish.wait,
+  expect(again && again->spec.primitive.name == claim->spec.primitive.name && again->spec.wait == request.wait,
          "a claim that is asked for is one");
 
   const auto shown = kondctl::sorted_claims({object}, kind, view->claim.spec.primitive);

@@ -19,7 +19,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   expect(!end || !end->succeeded || kube::in_lower_case(text).find("succeeded") != std::string::npos,
          "only the word is a success");
   kondctl::StdioBacklog backlog;
-  backlog.add(members_of(kondctl::Ending{.errors = std::string(text)}), {});
+  backlog.add(line_fields(kondctl::CallOutcome{.errors = std::string(text)}), {});
   const std::string line = backlog.take();
   expect(line.ends_with('\n') && nlohmann::json::accept(line), "a line is JSON");
   expect(std::all_of(line.begin(), line.end() - 1, [](char c) { return c >= ' ' && c <= '~'; }),

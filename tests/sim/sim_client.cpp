@@ -75,21 +75,21 @@ void SimClient::end_pod() {
   }
 }
 
-kondctl::ClaimWish SimClient::wish() const {
-  kondctl::ClaimWish wish;
-  wish.kind = &kind_.declaration;
-  wish.primitive = plan_.primitive;
-  wish.claim = claim_name();
-  if (plan_.in_pod) wish.pod = kondctl::PodReference{pod_name(), pod_uid_};
-  wish.holder = actor_;
-  if (plan_.ttl != Duration{0}) wish.ttl = plan_.ttl;
-  if (plan_.priority != 0) wish.priority = plan_.priority;
-  if (plan_.runs && kind_.declaration.offers_lifetime()) wish.lifetime = core::ClaimLifetime::ttl;
-  if (plan_.with_pod) wish.lifetime = core::ClaimLifetime::pod;
-  wish.wait = plan_.wait;
+kondctl::ClaimRequest SimClient::request() const {
+  kondctl::ClaimRequest request;
+  request.kind = &kind_.declaration;
+  request.primitive = plan_.primitive;
+  request.claim = claim_name();
+  if (plan_.in_pod) request.pod = kondctl::PodReference{pod_name(), pod_uid_};
+  request.holder = actor_;
+  if (plan_.ttl != Duration{0}) request.ttl = plan_.ttl;
+  if (plan_.priority != 0) request.priority = plan_.priority;
+  if (plan_.runs && kind_.declaration.offers_lifetime()) request.lifetime = core::ClaimLifetime::ttl;
+  if (plan_.with_pod) request.lifetime = core::ClaimLifetime::pod;
+  request.wait = plan_.wait;
   const Json fields = kind_.claim_spec(plan_.units, choice_);
-  for (const auto& [field, value] : fields.items()) wish.fields.push_back({"spec." + field, value.dump()});
-  return wish;
+  for (const auto& [field, value] : fields.items()) request.fields.push_back({"spec." + field, value.dump()});
+  return request;
 }
 
 void SimClient::ask() {
@@ -116,7 +116,7 @@ void SimClient::acquire() {
   kondctl::ClaimSettings settings;
   settings.seed = ++seed_;
   if (plan_.timeout) settings.deadline = clock_.mono() + *plan_.timeout;
-  kondctl::JointNeed need{wish(), settings};
+  kondctl::RequiredClaim need{request(), settings};
   need.inspect = [this](kondctl::ClaimStep& step) {
     if (step.finish) outcome_ = *step.finish;
   };
@@ -133,14 +133,14 @@ void SimClient::wake() {
   if (process_) process_->tell(kondctl::Woken{});
 }
 
-bool SimClient::resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step) {
-  kondctl::TenureStep next = tenure_->resume(event, now);
+bool SimClient::resume(const kondctl::MachineEvent& event, kube::Now now, kondctl::MachineStep& step) {
+  kondctl::HoldingSessionStep next = tenure_->resume(event, now);
   if (next.granted) {
     const kondctl::ClaimOutcome::Grant& grant = tenure_->claims().granted().front().grant;
     granted(grant);
     if (grant.is_used_up) return false;
   }
-  for (const kondctl::Notice& notice : next.notices) on_notice(notice);
+  for (const kondctl::HoldNotice& notice : next.notices) on_notice(notice);
   if (next.finish) {
     if (const std::string why = why_unfair(outcome_); !why.empty() && on_failure)
       on_failure(actor_ + " " + why + ": " + outcome_.message);
@@ -252,12 +252,12 @@ void SimClient::run() {
 }
 
 // Work that is no command uses all the time that kondctl names.
-void SimClient::on_notice(const kondctl::Notice& notice) {
+void SimClient::on_notice(const kondctl::HoldNotice& notice) {
   if (plan_.with_pod) return;
   lost_ = !notice.allows_work();
   if (command_) return command_->tell(notice);
   hold_until_ = elapsed_at(notice.ends_at);
-  if (lost_ && notice.state != kondctl::Notice::State::expiring)
+  if (lost_ && notice.state != kondctl::HoldNotice::State::expiring)
     later(std::max(hold_until_ - world_.elapsed(), Duration{0}), &SimClient::give_back);
 }
 

@@ -92,7 +92,7 @@ class SimClient {
   void ask();
   void acquire();
   void interrupt();
-  bool resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
+  bool resume(const kondctl::MachineEvent& event, kube::Now now, kondctl::MachineStep& step);
   void wake();
   /// Returns what is wrong with this end of an acquire, or nothing.
   [[nodiscard]] std::string why_unfair(const kondctl::ClaimOutcome& outcome) const;
@@ -100,7 +100,7 @@ class SimClient {
   void take_again();
   void granted(const kondctl::ClaimOutcome::Grant& grant);
   void run();
-  void on_notice(const kondctl::Notice& notice);
+  void on_notice(const kondctl::HoldNotice& notice);
   void release(kondctl::WorkEnded end);
   void give_back();
   void work_alone() { process_.reset(); }
@@ -112,7 +112,7 @@ class SimClient {
   void end_pod();
   /// Runs `what` unless the process, or this attempt of it, is over by then.
   void later(Duration delay, void (SimClient::*what)());
-  [[nodiscard]] kondctl::ClaimWish wish() const;
+  [[nodiscard]] kondctl::ClaimRequest request() const;
   [[nodiscard]] std::string pod_name() const { return "pod-" + std::to_string(plan_.number); }
   [[nodiscard]] kube::NamespacedName claim_name() const;
 
@@ -121,7 +121,7 @@ class SimClient {
   ClientPlan plan_;
   std::string actor_;
   State state_ = State::asking;
-  std::optional<kondctl::Tenure> tenure_;
+  std::optional<kondctl::HoldingSession> tenure_;
   std::unique_ptr<SimDialogue> process_;  // drives tenure_; null: kondctl does not run
   std::unique_ptr<SimCommand> command_;
   SimClock clock_;

@@ -32,7 +32,7 @@ void SimCommand::tell(const kondctl::RunEvent& event) {
 }
 
 void SimCommand::execute(const kondctl::RunAction& action) {
-  if (const auto* one = std::get_if<kondctl::TellGuard>(&action)) guard(one->kill_at);
+  if (const auto* one = std::get_if<kondctl::SetGuardDeadline>(&action)) guard(one->kill_at);
   if (const auto* one = std::get_if<kondctl::SignalCommand>(&action)) hear(one->number);
   if (const auto* one = std::get_if<kondctl::ReleaseClaim>(&action)) hooks_.release(one->end);
   if (!std::holds_alternative<kondctl::StartCommand>(action)) return;

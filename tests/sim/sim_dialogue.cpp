@@ -8,8 +8,8 @@
 
 namespace konductor::sim {
 
-using kondctl::DialogueEvent;
-using kondctl::DialogueStep;
+using kondctl::MachineEvent;
+using kondctl::MachineStep;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -46,9 +46,9 @@ void SimDialogue::later(Duration delay, std::function<void()> what) {
   });
 }
 
-void SimDialogue::tell(const DialogueEvent& event) {
+void SimDialogue::tell(const MachineEvent& event) {
   if (over_) return;
-  DialogueStep step;
+  MachineStep step;
   over_ = !resume_(event, now(), step);
   for (const auto& sending : step.send) send(sending);
   if (over_) return;
@@ -56,13 +56,13 @@ void SimDialogue::tell(const DialogueEvent& event) {
   wake_at(step.wake_at);
 }
 
-void SimDialogue::send(const DialogueStep::Sending& sending) {
+void SimDialogue::send(const MachineStep::SendRequest& sending) {
   world_.send(
       actor_, {.request = sending.request, .patience = sending.time},
       [this, alive = std::weak_ptr(life_), sending, sent = clock_.mono()](const Result<kube::Response>& answer) {
         if (alive.expired()) return;
         clock_.learn(answer, sent);
-        tell(kondctl::Answered{sending.id, judged(sending.request, answer)});
+        tell(kondctl::ResponseReceived{sending.id, judged(sending.request, answer)});
       });
 }
 
@@ -82,7 +82,7 @@ void SimDialogue::cut_watch() {
   if (std::exchange(watch_.open, false)) end_watch(Duration{0}, Error{Errc::unavailable, "the connection was cut", 0});
 }
 
-void SimDialogue::watch(const DialogueStep::Watching& watching) {
+void SimDialogue::watch(const MachineStep::StartWatch& watching) {
   watch_ = {watching.id, false, false, watch_.stream + 1, Duration{0}};
   if (!world_.reaches(actor_) && world_.is_silent(actor_)) {
     return end_watch(silent_watch, Error{Errc::timeout, "no answer", 0});
@@ -137,9 +137,9 @@ void SimDialogue::show(const Commit& commit) {
                        Error{Errc::unavailable, "the connection was cut", 0});
     }
     if (after)
-      tell(kondctl::ObjectSeen{id, after});
+      tell(kondctl::ObjectUpdated{id, after});
     else
-      tell(kondctl::ObjectGone{id});
+      tell(kondctl::ObjectDeleted{id});
   });
 }
 

@@ -21,7 +21,7 @@ namespace konductor::sim {
 class SimDialogue {
  public:
   /// What happened, and what to do next; false when it is over. Must not destroy the dialogue.
-  using Resume = std::function<bool(const kondctl::DialogueEvent&, kube::Now, kondctl::DialogueStep&)>;
+  using Resume = std::function<bool(const kondctl::MachineEvent&, kube::Now, kondctl::MachineStep&)>;
 
   struct Start {
     std::string actor;
@@ -31,10 +31,10 @@ class SimDialogue {
   };
   SimDialogue(World& world, Start start, Resume resume);
 
-  void tell(const kondctl::DialogueEvent& event);
+  void tell(const kondctl::MachineEvent& event);
   void on_commit(const Commit& commit);
   void jump_clock(Duration by) { clock_.jump(by); }
-  void watch(const kondctl::DialogueStep::Watching& watching);
+  void watch(const kondctl::MachineStep::StartWatch& watching);
   void cut_watch();
   /// The verbs on claims that the API server has allowed this process.
   [[nodiscard]] const std::set<std::string>& allowed() const { return allowed_; }
@@ -49,7 +49,7 @@ class SimDialogue {
     Duration last_arrival{0};
   };
 
-  void send(const kondctl::DialogueStep::Sending& sending);
+  void send(const kondctl::MachineStep::SendRequest& sending);
   void open_watch(const kube::Request& request);
   /// Does to an answer what kondctl's client does.
   [[nodiscard]] Result<kube::Response> judged(const kube::Request& request, Result<kube::Response> answer);

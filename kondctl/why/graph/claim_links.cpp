@@ -70,11 +70,12 @@ std::vector<Cure> cures_for_refusal(const Graph& graph, const Link& link, const 
 
 std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const ClaimSnapshot& view) {
   const std::string& reason = view.claim.status.reason;
-  if (view.answered && reason != core::exceeds_limit && reason != core::not_available && reason != core::unknown_field)
+  if (view.has_status && reason != core::exceeds_limit && reason != core::not_available &&
+      reason != core::unknown_field)
     return std::nullopt;
   const std::string asker = graph.label(link.from);
   const std::string asked = graph.subject(link.to);
-  if (!view.answered)
+  if (!view.has_status)
     return Cause{
         "NoOperator", fmt::format("no operator has answered {} for {}", asker, asked), {}, *link.since + usual_silence};
   return Cause{reason, fmt::format("{} cannot get {}{}", asker, asked, after_colon(view.why())),
@@ -108,7 +109,7 @@ LinkId link_of_claim(Graph& graph, const Snapshot& cluster, Link::Kind kind, Nod
     link.units = bounded(claim.spec.units);
     link.since = wall_time(claim.metadata.created);
     link.is_plain = is_only_queued(claim);
-    const bool is_silent = !known.view.answered && graph.nodes[primitive].kind->mode == core::Mode::granted;
+    const bool is_silent = !known.view.has_status && graph.nodes[primitive].kind->mode == core::Mode::granted;
     link.message = is_silent ? "no operator has answered yet" : kube::one_line(known.view.why(), longest_message);
   }
   return graph.connect(std::move(link));
@@ -200,7 +201,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
   for (const ClaimRecord* known : waiting) {
     Link& link = graph.links[link_of_claim(graph, cluster, Link::Kind::waits, id, *known)];
     link.cause = cause_of_wait(graph, link, known->view);
-    const bool is_skipped = link.cause && known->view.answered;
+    const bool is_skipped = link.cause && known->view.has_status;
     if (sees_all && facts != nullptr && !is_skipped) link.place = ++graph.nodes[id].places;
   }
   Node& node = graph.nodes[id];
@@ -224,7 +225,8 @@ void add_counted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     const Claim& claim = known->view.claim;
     const std::int64_t round = claim.spec.round;
     if (!is_open.contains(round)) is_open.emplace(round, lets_pass(cluster, graph.nodes[id], round));
-    const bool has_passed = claim.status.served == "True" || is_open.at(round) || (meta && !is_of(claim, *meta));
+    const bool has_passed =
+        claim.status.served == "True" || is_open.at(round) || (meta && !belongs_to_primitive(claim, *meta));
     const ObjectRef pod{pod_type, claim.metadata.name.ns, claim.spec.pod_name};
     const auto* facts = pod.name.empty() ? nullptr : std::get_if<PodFacts>(cluster.facts_of(pod));
     const bool is_gone = facts != nullptr ? facts->has_ended() || facts->uid != claim.spec.pod_uid

@@ -165,7 +165,7 @@ std::optional<PrimitiveFacts> read_primitive(std::shared_ptr<const json> object,
 
 std::optional<ClaimRecord> read_claim(const json& object, const core::KindDeclaration& kind,
                                       const Catalogue& catalogue) {
-  auto view = view_of_claim(object, kind);
+  auto view = parse_claim_snapshot(object, kind);
   if (!view) return std::nullopt;
   return ClaimRecord{std::move(*view), workload_of(object, catalogue),
                      parse_enclosing(kube::entry_at(object, "metadata.annotations", enclosing_annotation)),

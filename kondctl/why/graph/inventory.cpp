@@ -38,7 +38,7 @@ bool Inventory::apply(const Source& source, const ViewEvent& event, kube::WallTi
 bool Inventory::store(const Source& source, const ViewEvent& event, kube::WallTime now) {
   Listing& listing = listings_.at(source);
   if (event.kind == ViewEvent::Kind::failed) {
-    const bool is_final = is_refusal(event.code, listing.is_synced());
+    const bool is_final = is_permanent_failure(event.code, listing.is_synced());
     listing.trouble.reset();
     (is_final ? listing.refusal : listing.trouble) = Error{event.code, event.message};
     listing.abandon_list();

@@ -8,28 +8,28 @@
 namespace konductor::sim::needs {
 namespace {
 
-std::vector<kondctl::JointNeed> needs_of(const Cast& cast, const Work& work) {
-  std::vector<kondctl::JointNeed> all;
+std::vector<kondctl::RequiredClaim> needs_of(const Cast& cast, const Work& work) {
+  std::vector<kondctl::RequiredClaim> all;
   for (const Use& use : work.uses) {
     const Object& object = cast.objects[use.object];
-    kondctl::ClaimWish wish;
-    wish.kind = &object.kind();
-    wish.primitive = {home, object.name};
-    wish.claim = {home, work.name + "-" + object.name};
-    wish.holder = "run/" + work.name;
-    wish.priority = work.priority;
-    wish.ttl = std::chrono::seconds{30};
-    wish.wait = true;
-    if (use.units > 1) wish.fields.push_back({"spec." + wish.kind->units_field, std::to_string(use.units)});
-    if (!use.key.empty()) wish.fields.push_back({"spec.key", '"' + use.key + '"'});
-    if (use.reads) wish.fields.push_back({"spec.mode", R"("Read")"});
-    all.push_back({std::move(wish), {}, !use.key.empty()});
+    kondctl::ClaimRequest request;
+    request.kind = &object.kind();
+    request.primitive = {home, object.name};
+    request.claim = {home, work.name + "-" + object.name};
+    request.holder = "run/" + work.name;
+    request.priority = work.priority;
+    request.ttl = std::chrono::seconds{30};
+    request.wait = true;
+    if (use.units > 1) request.fields.push_back({"spec." + request.kind->units_field, std::to_string(use.units)});
+    if (!use.key.empty()) request.fields.push_back({"spec.key", '"' + use.key + '"'});
+    if (use.reads) request.fields.push_back({"spec.mode", R"("Read")"});
+    all.push_back({std::move(request), {}, !use.key.empty()});
   }
-  std::ranges::sort(all, {}, [](const kondctl::JointNeed& one) {
-    return core::acquisition_rank(*one.wish.kind, one.wish.primitive.ns, one.wish.primitive.name);
+  std::ranges::sort(all, {}, [](const kondctl::RequiredClaim& one) {
+    return core::acquisition_rank(*one.request.kind, one.request.primitive.ns, one.request.primitive.name);
   });
   // Each lane serves one claim here, so the lanes must have the machine's order.
-  core::put_identities_first(all, [](const auto& one) { return std::pair(one.wish.kind, one.has_identity); });
+  core::put_identities_first(all, [](const auto& one) { return std::pair(one.request.kind, one.has_identity); });
   return all;
 }
 
@@ -42,7 +42,7 @@ SimRun::SimRun(World& world, const Cast& cast, Work& work)
       tenure_(needs_, {.recovers = true}, world.mono(Duration{0})) {
   for (const auto& need : needs_) {
     const SimDialogue::Start start{
-        work.name, need.wish.kind->claim_resource(), need.wish.claim, {world, Duration{0}, Duration{0}}};
+        work.name, need.request.kind->claim_resource(), need.request.claim, {world, Duration{0}, Duration{0}}};
     lanes_.emplace_back(world, start, [this, is_first = lanes_.empty()](const auto& event, kube::Now now, auto& step) {
       if (is_first) return resume(event, now, step);
       lanes_.front().tell(event);
@@ -63,15 +63,15 @@ void SimRun::kill() {
   work_.failure = "killed";
 }
 
-bool SimRun::resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step) {
-  kondctl::TenureStep next = tenure_.resume(event, now);
+bool SimRun::resume(const kondctl::MachineEvent& event, kube::Now now, kondctl::MachineStep& step) {
+  kondctl::HoldingSessionStep next = tenure_.resume(event, now);
   for (const auto& error : next.errors) work_.failure += error;
   if (next.finish) work_.ended = world_.wall();
   if (next.granted) {
     work_.started = world_.wall();
     ends_at_ = now.mono + work_.takes;
   }
-  const bool may_work = std::ranges::all_of(next.notices, &kondctl::Notice::allows_work);
+  const bool may_work = std::ranges::all_of(next.notices, &kondctl::HoldNotice::allows_work);
   if (ends_at_ && (now.mono >= *ends_at_ || !may_work)) {
     ends_at_.reset();
     work_.ended = world_.wall();

@@ -20,12 +20,12 @@ class SimRun {
   void kill();
 
  private:
-  bool resume(const kondctl::DialogueEvent& event, kube::Now now, kondctl::DialogueStep& step);
+  bool resume(const kondctl::MachineEvent& event, kube::Now now, kondctl::MachineStep& step);
 
   World& world_;
   Work& work_;
-  std::vector<kondctl::JointNeed> needs_;
-  kondctl::Tenure tenure_;
+  std::vector<kondctl::RequiredClaim> needs_;
+  kondctl::HoldingSession tenure_;
   std::deque<SimDialogue> lanes_;  // each has the watch of one need; the first one also has the requests and the timer
   std::optional<MonoTime> ends_at_;
 };

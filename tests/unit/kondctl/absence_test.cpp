@@ -33,7 +33,7 @@ TEST(Absence, lasts_for_30_seconds_or_until_the_deadline) {
        {Case{std::nullopt, seconds{0}, seconds{30}, "30s"}, Case{std::nullopt, seconds{70}, seconds{100}, "30s"},
         Case{seconds{20}, seconds{0}, seconds{20}, "20s"}, Case{seconds{20}, seconds{15}, seconds{20}, "5s"},
         Case{seconds{60}, seconds{1}, seconds{31}, "30s"}}) {
-    DialogueSettings settings;
+    MachineSettings settings;
     if (one.deadline) settings.deadline = MonoTime{*one.deadline};
     Absence absence(settings);
     EXPECT_EQ(absence.until(), std::nullopt);
@@ -136,13 +136,13 @@ TEST(ClaimMachine, says_which_field_allows_no_longer_ttl) {
   for (const auto& [asked, notes] : std::vector<std::pair<std::optional<Duration>, std::vector<std::string>>>{
            {std::chrono::hours{3}, {cut}}, {std::chrono::minutes{5}, {}}, {seconds{90}, {}}, {std::nullopt, {}}}) {
     ClaimWorld world(true);
-    world.wish.ttl = asked;
+    world.request.ttl = asked;
     EXPECT_EQ(world.run().code, ExitCode::done);
     EXPECT_EQ(world.notes, notes);
   }
   ClaimWorld unlimited(true);
   unlimited.primitive["spec"].erase("ttl");
-  unlimited.wish.ttl = std::chrono::hours{3};
+  unlimited.request.ttl = std::chrono::hours{3};
   EXPECT_EQ(unlimited.run().code, ExitCode::done);
   EXPECT_THAT(unlimited.notes, IsEmpty());
 }

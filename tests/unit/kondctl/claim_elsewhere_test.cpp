@@ -25,7 +25,7 @@ using testing::Not;
 /// The claim is in namespace team, and its primitive in namespace shared.
 ClaimWorld elsewhere(bool wait, bool in_pod = true) {
   ClaimWorld world(wait, in_pod);
-  world.wish.primitive = {"shared", "q"};
+  world.request.primitive = {"shared", "q"};
   return world;
 }
 
@@ -68,7 +68,7 @@ TEST(ClaimElsewhere, says_that_the_primitive_allows_no_lifetime_pod) {
   for (const auto& [granted, of_primitive] :
        {std::pair{"TTL", ClaimLifetime::ttl}, {"Pod", ClaimLifetime::unspecified}}) {
     ClaimWorld world = elsewhere(true);
-    world.wish.lifetime = ClaimLifetime::pod;
+    world.request.lifetime = ClaimLifetime::pod;
     world.on_created = [lifetime = std::string(granted)](ClaimWorld& w) {
       w.set_status({{"phase", "Granted"}, {"token", 7}, {"units", 1}, {"ttl", "5m"}, {"lifetime", lifetime}});
     };
@@ -137,7 +137,7 @@ TEST(ClaimElsewhere, is_renewed_more_often_after_it_lost_its_place) {
 
 TEST(ClaimElsewhere, does_not_look_for_its_place_in_a_line_that_it_may_not_see) {
   ClaimWorld world = elsewhere(true);
-  world.settings.place_in_line = [](const json&, const json&, const std::string&) { return std::string("1 of 1"); };
+  world.settings.describe_position = [](const json&, const json&, const std::string&) { return std::string("1 of 1"); };
   world.on_created = [](ClaimWorld& w) {
     w.set_waiting("Waiting", "3 of 3 are held");
     w.at(seconds{20}, [](ClaimWorld& later) { later.grant(); });
@@ -150,18 +150,19 @@ TEST(ClaimElsewhere, differs_from_a_claim_on_the_same_name_at_home) {
   const ClaimWorld away = elsewhere(true);
   const ClaimWorld home(true, true);
   struct Case {
-    const ClaimWish& wish;
-    const ClaimWish& there;
+    const ClaimRequest& request;
+    const ClaimRequest& there;
     std::string differs;
   };
-  for (const Case& one : {Case{away.wish, away.wish, ""}, Case{home.wish, home.wish, ""},
-                          Case{away.wish, home.wish, "spec.namespace"}, Case{home.wish, away.wish, "spec.namespace"}}) {
+  for (const Case& one :
+       {Case{away.request, away.request, ""}, Case{home.request, home.request, ""},
+        Case{away.request, home.request, "spec.namespace"}, Case{home.request, away.request, "spec.namespace"}}) {
     const json there = compose_claim(one.there, epoch);
-    EXPECT_EQ(difference(there, one.wish), one.differs);
-    EXPECT_EQ(difference_of_joining(there, one.wish), one.differs);
-    EXPECT_EQ(view_of_claim(there, *one.there.kind)->claim.spec.primitive, one.there.primitive);
+    EXPECT_EQ(difference(there, one.request), one.differs);
+    EXPECT_EQ(difference_of_joining(there, one.request), one.differs);
+    EXPECT_EQ(parse_claim_snapshot(there, *one.there.kind)->claim.spec.primitive, one.there.primitive);
   }
-  EXPECT_NE(claim_name({"u-pod", away.wish.primitive, ""}), claim_name({"u-pod", home.wish.primitive, ""}));
+  EXPECT_NE(claim_name({"u-pod", away.request.primitive, ""}), claim_name({"u-pod", home.request.primitive, ""}));
 }
 
 TEST(ReleaseCommand, says_where_the_claim_is_and_where_its_primitive) {

@@ -15,7 +15,7 @@ using testing::HasSubstr;
 // An operator that grants ten seconds after the create; long enough for requests of every sort, with a TTL of 12 s.
 ClaimWorld slow_world() {
   ClaimWorld world(true);
-  world.wish.ttl = seconds{12};
+  world.request.ttl = seconds{12};
   world.on_created = [](ClaimWorld& w) { w.at(seconds{10}, [](ClaimWorld& later) { later.grant(); }); };
   return world;
 }
@@ -58,7 +58,7 @@ TEST(ClaimFaults, keeps_its_timeout_whatever_request_is_lost) {
       const ClaimOutcome outcome = world.run();
       EXPECT_EQ(outcome.code, ExitCode::timed_out);
       EXPECT_GE(world.elapsed(), milliseconds{7350});
-      EXPECT_LE(world.elapsed(), milliseconds{7350} + withdrawal_patience);
+      EXPECT_LE(world.elapsed(), milliseconds{7350} + withdrawal_timeout);
       const bool can_be_gone = outcome.message.find("left behind") == std::string::npos;
       EXPECT_TRUE(!can_be_gone || world.claim.is_null()) << outcome.message;
       if (fault == ClaimWorld::Fault::none) {
@@ -87,17 +87,17 @@ TEST(ClaimFaults, says_that_the_server_is_silent_and_not_that_others_hold) {
   const std::string asked = "timed out after 5s waiting for widget team/q: no answer from ";
   struct Case {
     int lost;  // the first request of which nothing comes back
-    std::string answerer;
+    std::string server_description;
   };
   for (const Case& one : {Case{0, "the API server"}, Case{1, "the API server"}, Case{0, "the exec plugin login"}}) {
     for (const bool wait : {true, false}) {
       ClaimWorld world(wait);
       for (int request = one.lost; request < 10; ++request) world.faults[request] = ClaimWorld::Fault::request_lost;
-      world.settings.answerer = one.answerer;
+      world.settings.server_description = one.server_description;
       world.settings.deadline = world.start + seconds{5};
       const ClaimOutcome outcome = world.run();
       EXPECT_EQ(outcome.code, ExitCode::timed_out);
-      EXPECT_THAT(outcome.message, testing::StartsWith(asked + one.answerer));
+      EXPECT_THAT(outcome.message, testing::StartsWith(asked + one.server_description));
     }
   }
 }
@@ -363,13 +363,13 @@ TEST(ClaimFaults, keeps_the_claim_of_a_pod_at_a_termination_and_withdraws_any_ot
 // The machine is total: events that answer to nothing change nothing.
 TEST(ClaimFaults, ignores_what_it_did_not_ask_for) {
   ClaimWorld world(true);
-  ClaimMachine machine(world.wish, {}, world.start);
+  ClaimMachine machine(world.request, {}, world.start);
   const Now now{world.start, {}};
   const auto object = std::make_shared<const json>(json{{"status", {{"phase", "Granted"}}}});
-  for (const DialogueEvent& event :
-       {DialogueEvent{Answered{99, Error{Errc::forbidden, "no", 0}}}, DialogueEvent{ObjectSeen{5, object}},
-        DialogueEvent{ObjectGone{5}}, DialogueEvent{WatchEnded{5, std::nullopt}},
-        DialogueEvent{ObjectSeen{0, nullptr}}}) {
+  for (const MachineEvent& event :
+       {MachineEvent{ResponseReceived{99, Error{Errc::forbidden, "no", 0}}}, MachineEvent{ObjectUpdated{5, object}},
+        MachineEvent{ObjectDeleted{5}}, MachineEvent{WatchEnded{5, std::nullopt}},
+        MachineEvent{ObjectUpdated{0, nullptr}}}) {
     EXPECT_FALSE(machine.resume(event, now).finish);
   }
 }
@@ -440,12 +440,12 @@ TEST(ClaimFaults, goes_on_slowly_while_a_renewal_meets_conflicts) {
 TEST(ClaimFaults, survives_answers_that_make_no_sense) {
   for (const std::string body : {"", "null", "[]", "{\"metadata\":5}", "not json"}) {
     ClaimWorld world(true);
-    ClaimMachine machine(world.wish, {}, world.start);
+    ClaimMachine machine(world.request, {}, world.start);
     const Now now{world.start, {}};
     ClaimStep step = machine.resume(Woken{}, now);
     ASSERT_EQ(step.send.size(), 1U);
     kube::Response response{.status = 200, .body = body, .retry_after_s = 0, .date = {}};
-    step = machine.resume(Answered{step.send[0].id, response}, now);
+    step = machine.resume(ResponseReceived{step.send[0].id, response}, now);
     EXPECT_TRUE(step.finish || !step.send.empty());
   }
 }

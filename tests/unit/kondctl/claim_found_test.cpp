@@ -39,7 +39,7 @@ TEST(ClaimMachine, replaces_a_terminal_claim_of_the_same_name) {
 TEST(ClaimMachine, warns_that_a_second_acquire_of_one_holder_excludes_nobody) {
   for (const bool is_exclusive : {false, true}) {
     ClaimWorld world(true);
-    world.wish.is_exclusive = is_exclusive;
+    world.request.is_exclusive = is_exclusive;
     world.claim = old_claim("Granted");
     EXPECT_EQ(world.run().code, ExitCode::done);
     EXPECT_EQ(testing::Value(world.notes, Contains(HasSubstr("do not exclude each other: use --slot"))), !is_exclusive);
@@ -67,9 +67,9 @@ TEST(ClaimMachine, reports_spent_units_once_however_late_it_learns_of_its_claim)
     auto kind = widget_kind();
     kind.use_within = 5'000'000;
     ClaimWorld world(true);
-    world.wish.kind = &kind;
-    world.wish.starts_work = false;
-    world.wish.counts_once = true;
+    world.request.kind = &kind;
+    world.request.starts_work = false;
+    world.request.counts_once = true;
     world.watch_forbidden = true;
     world.ways[1] = seconds{one.delay};
     if (one.is_answer_lost) world.faults[1] = ClaimWorld::Fault::answer_lost;
@@ -90,7 +90,7 @@ TEST(ClaimMachine, asks_again_only_after_the_outcome_of_an_earlier_process_is_re
   auto kind = widget_kind();
   kind.holders_report = true;
   ClaimWorld world(true);
-  world.wish.kind = &kind;
+  world.request.kind = &kind;
   world.claim = old_claim("Granted");
   world.claim["spec"]["outcome"] = "Failed";
   world.at(seconds{5}, [](ClaimWorld& at) { at.set_status({{"phase", "Finished"}}); });
@@ -112,7 +112,7 @@ TEST(ClaimMachine, uses_a_consumed_grant_only_while_it_is_fresh_whatever_the_dat
     auto kind = widget_kind();
     kind.use_within = 5'000'000;
     ClaimWorld world(false);
-    world.wish.kind = &kind;
+    world.request.kind = &kind;
     world.settings.deadline = world.start + seconds{100};
     const kube::WallTime began = epoch - seconds{one.date_ahead};  // on the operator's clock
     world.on_created = [&](ClaimWorld& at) {
@@ -191,7 +191,7 @@ TEST(ClaimMachine, does_not_share_a_claim_with_another_container_of_its_pod) {
   for (const std::string phase : {"Granted", "Revoking", "Pending"}) {
     ClaimWorld world(true, true);
     world.claim = claim_of_container(phase, "a");
-    world.wish.container = "b";
+    world.request.container = "b";
     const ClaimOutcome outcome = world.run();
     EXPECT_EQ(outcome.code, ExitCode::usage);
     EXPECT_EQ(
@@ -210,7 +210,7 @@ TEST(ClaimMachine, shares_a_claim_with_an_earlier_life_of_its_container_and_wher
   for (const Case& one : {Case{"a", "a"}, Case{"", "b"}, Case{"a", ""}}) {
     ClaimWorld world(true, true);
     world.claim = claim_of_container("Granted", one.there);
-    world.wish.container = one.asks;
+    world.request.container = one.asks;
     const ClaimOutcome outcome = world.run();
     EXPECT_EQ(outcome.code, ExitCode::done) << outcome.message;
     EXPECT_EQ(world.claim["metadata"]["uid"], "u-old") << one.there << one.asks;
@@ -220,7 +220,7 @@ TEST(ClaimMachine, shares_a_claim_with_an_earlier_life_of_its_container_and_wher
 TEST(ClaimMachine, replaces_what_another_container_of_its_pod_has_lost) {
   ClaimWorld world(true, true);
   world.claim = claim_of_container("Expired", "a");
-  world.wish.container = "b";
+  world.request.container = "b";
   EXPECT_EQ(world.run().code, ExitCode::done);
   EXPECT_EQ(world.claim["metadata"]["annotations"]["sync.konductor.io/container"], "b");
 }

@@ -16,8 +16,8 @@ using testing::HasSubstr;
 
 // `host` is empty for a claim of a former release.
 void find_claim_of(ClaimWorld& world, const std::string& host, const std::string& phase = "Granted") {
-  world.wish.host = "db-0/boot-here/1";
-  world.wish.is_exclusive = true;
+  world.request.host = "db-0/boot-here/1";
+  world.request.is_exclusive = true;
   world.claim = {{"metadata", {{"name", "q-1"}, {"namespace", "team"}, {"uid", "u-old"}, {"resourceVersion", "50"}}},
                  {"spec", {{"widget", "q"}, {"wait", true}}},
                  {"status", {{"phase", phase}, {"token", 6001}, {"ttl", "5m"}}}};
@@ -55,7 +55,7 @@ TEST(ClaimOfAnotherHost, is_followed_by_a_new_claim_after_its_end) {
       EXPECT_GE(world.elapsed(), seconds{100});
       EXPECT_LE(world.elapsed(), polls ? seconds{106} : seconds{101});
       EXPECT_LE(world.sent.size(), polls ? 35U : 6U);
-      EXPECT_EQ(world.claim["metadata"]["annotations"][host_annotation], world.wish.host);
+      EXPECT_EQ(world.claim["metadata"]["annotations"][host_annotation], world.request.host);
       EXPECT_THAT(world.notes, testing::AllOf(testing::SizeIs(2), testing::Each(HasSubstr("on another host"))));
     }
   }
@@ -75,7 +75,7 @@ TEST(ClaimOfAnotherHost, stays_after_a_timeout) {
 TEST(ClaimOfAnotherHost, is_still_taken_over_by_acquire) {
   ClaimWorld world(true);
   find_claim_of(world, "db-0/boot-there/1");
-  world.wish.is_exclusive = false;
+  world.request.is_exclusive = false;
   EXPECT_EQ(world.run().grant.value().token, 6001);
 }
 

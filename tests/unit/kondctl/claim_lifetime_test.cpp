@@ -25,7 +25,7 @@ void grant_with_pod(ClaimWorld& world) {
 /// The claim of a Pod that asked for lifetime Pod and was granted it.
 json held_with_pod() {
   ClaimWorld world(true, true);
-  world.wish.lifetime = ClaimLifetime::pod;
+  world.request.lifetime = ClaimLifetime::pod;
   world.on_created = grant_with_pod;
   EXPECT_TRUE(world.run().grant);
   return world.claim;
@@ -33,7 +33,7 @@ json held_with_pod() {
 
 TEST(ClaimMachineLifetime, is_asked_for_and_reported) {
   ClaimWorld world(true, true);
-  world.wish.lifetime = ClaimLifetime::pod;
+  world.request.lifetime = ClaimLifetime::pod;
   world.on_created = [](ClaimWorld& w) { w.at(seconds{3000}, grant_with_pod); };
   const auto outcome = world.run();
   ASSERT_TRUE(outcome.grant) << outcome.message;
@@ -44,7 +44,7 @@ TEST(ClaimMachineLifetime, is_asked_for_and_reported) {
 
 TEST(ClaimMachineLifetime, of_a_claim_that_is_there_needs_no_renewal) {
   ClaimWorld later(true, true);
-  later.wish.lifetime = ClaimLifetime::pod;
+  later.request.lifetime = ClaimLifetime::pod;
   later.claim = held_with_pod();
   const auto again = later.run();
   ASSERT_TRUE(again.grant) << again.message;
@@ -56,7 +56,7 @@ TEST(ClaimMachineLifetime, of_a_claim_that_is_there_needs_no_renewal) {
 TEST(ClaimMachineLifetime, keeps_a_claim_that_was_asked_back_for_a_container_that_starts_again) {
   const json held = held_with_pod();
   ClaimWorld later(true, true);
-  later.wish.lifetime = ClaimLifetime::pod;
+  later.request.lifetime = ClaimLifetime::pod;
   later.claim = held;
   later.claim["status"]["phase"] = "Revoking";
   const auto again = later.run();
@@ -68,7 +68,7 @@ TEST(ClaimMachineLifetime, of_a_held_claim_that_ends_by_time_is_not_taken_for_th
   ClaimWorld world(true, true);
   ASSERT_TRUE(world.run().grant);
   ClaimWorld later(true, true);
-  later.wish.lifetime = ClaimLifetime::pod;
+  later.request.lifetime = ClaimLifetime::pod;
   later.claim = world.claim;
   const auto outcome = later.run();
   EXPECT_FALSE(outcome.grant);
@@ -77,7 +77,7 @@ TEST(ClaimMachineLifetime, of_a_held_claim_that_ends_by_time_is_not_taken_for_th
 
 TEST(ClaimMachineLifetime, ttl_is_left_out_where_the_crds_are_older) {
   ClaimWorld world(true, true);
-  world.wish.lifetime = ClaimLifetime::ttl;
+  world.request.lifetime = ClaimLifetime::ttl;
   world.answers[1] = status_of(400, "BadRequest", "strict decoding error: unknown field \"spec.lifetime\"");
   const auto outcome = world.run();
   ASSERT_TRUE(outcome.grant) << outcome.message;
@@ -89,7 +89,7 @@ std::string said(ClaimLifetime got, ClaimLifetime asked, ClaimLifetime of_primit
   grant.ttl = std::chrono::seconds{5};
   grant.lifetime = got;
   grant.of_primitive = of_primitive;
-  return about_end(widget_kind(), "q", grant, asked, kube::WallTime{std::chrono::seconds{1'700'000'000}});
+  return expiry_warning(widget_kind(), "q", grant, asked, kube::WallTime{std::chrono::seconds{1'700'000'000}});
 }
 
 TEST(LifetimeWords, say_when_a_claim_ends_and_what_to_use_instead) {

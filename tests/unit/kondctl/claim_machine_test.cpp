@@ -153,7 +153,7 @@ TEST(ClaimMachine, asks_for_its_place_in_line_if_the_user_sees_it) {
   world.settings.progress_every = seconds{1};
   world.settings.progress_again = false;
   std::vector<std::string> uids;
-  world.settings.place_in_line = [&uids](const json& primitive, const json& claims, const std::string& uid) {
+  world.settings.describe_position = [&uids](const json& primitive, const json& claims, const std::string& uid) {
     EXPECT_EQ(primitive["metadata"]["uid"], "u-q");
     EXPECT_EQ(claims["items"][0]["metadata"]["uid"], uid);
     uids.push_back(uid);
@@ -196,7 +196,7 @@ TEST(ClaimMachine, names_the_first_holders_once_and_without_a_request) {
 
 TEST(ClaimMachine, waits_without_its_place_if_it_may_not_list) {
   ClaimWorld world(true);
-  world.settings.place_in_line = [](const json&, const json&, const std::string&) { return "never"; };
+  world.settings.describe_position = [](const json&, const json&, const std::string&) { return "never"; };
   world.refusals["LIST tickets"] = status_of(403, "Forbidden", "no");
   world.on_created = [](ClaimWorld& w) {
     w.set_waiting("Waiting", "its turn has not come");
@@ -303,7 +303,7 @@ TEST(ClaimMachine, polls_if_it_may_not_watch) {
 
 TEST(ClaimMachine, renews_at_a_third_of_the_ttl_while_it_waits_outside_of_pods) {
   ClaimWorld world(true);
-  world.wish.ttl = seconds{30};
+  world.request.ttl = seconds{30};
   world.on_created = [](ClaimWorld& w) { w.at(seconds{95}, [](ClaimWorld& later) { later.grant(); }); };
   EXPECT_EQ(world.run().code, ExitCode::done);
   EXPECT_EQ(std::count(world.sent.begin(), world.sent.end(), "PATCH tickets"), 9);
@@ -312,7 +312,7 @@ TEST(ClaimMachine, renews_at_a_third_of_the_ttl_while_it_waits_outside_of_pods) 
 // The operator does not count a renewal that changes nothing.
 TEST(ClaimMachine, renews_with_another_time_each_time_even_if_the_clock_of_the_server_stands) {
   ClaimWorld world(true);
-  world.wish.ttl = seconds{30};
+  world.request.ttl = seconds{30};
   world.clock_stands = true;
   world.on_created = [](ClaimWorld& w) { w.at(seconds{95}, [](ClaimWorld& later) { later.grant(); }); };
   EXPECT_EQ(world.run().code, ExitCode::done);

@@ -79,15 +79,15 @@ class Server {
 class ClaimOwner : public testing::Test {
  protected:
   ClaimOwner() {
-    wish_.kind = &kind_;
-    wish_.primitive = {"team", "q"};
-    wish_.claim = {"team", usual};
-    wish_.own_only = true;
+    request_.kind = &kind_;
+    request_.primitive = {"team", "q"};
+    request_.claim = {"team", usual};
+    request_.own_only = true;
   }
 
   void in_pod() {
-    wish_.pod = PodReference{"pod-1", "u-pod"};
-    wish_.reserved_name = reserved;
+    request_.pod = PodReference{"pod-1", "u-pod"};
+    request_.reserved_name = reserved;
   }
 
   /// Returns how the claim was established, such as "created q-1".
@@ -96,38 +96,39 @@ class ClaimOwner : public testing::Test {
       const bool over = core::is_terminal(view.claim.status.phase);
       return ExistingClaim{over ? ExistingClaim::Use::replace : ExistingClaim::Use::adopt, {}, {}};
     };
-    Establishing establishing;
-    Ask ask = Establishing::first(wish_);
+    ClaimCreator establishing;
+    Operation op = ClaimCreator::first(request_);
     for (int round = 0; round < 10; ++round) {
-      const auto request = ask == Ask::create
-                               ? kube::create(kind_.claim_resource(), "team", compose_claim(wish_, epoch))
-                               : establishing.request_for(ask, wish_);
-      const auto next = establishing.on_answer(ask, server.execute(request), wish_, judge);
+      const auto request = op == Operation::create
+                               ? kube::create(kind_.claim_resource(), "team", compose_claim(request_, epoch))
+                               : establishing.request_for(op, request_);
+      const auto next = establishing.on_response(op, server.execute(request), request_, judge);
       if (const auto* claim = std::get_if<EstablishedClaim>(&next)) {
-        EXPECT_EQ(claim->view.claim.metadata.name, wish_.claim);
-        return (claim->origin == EstablishedClaim::Origin::created ? "created " : "adopted ") + wish_.claim.name;
+        EXPECT_EQ(claim->view.claim.metadata.name, request_.claim);
+        return (claim->origin == EstablishedClaim::Origin::created ? "created " : "adopted ") + request_.claim.name;
       }
-      if (const auto* refused = std::get_if<Establishing::Refused>(&next)) {
+      if (const auto* refused = std::get_if<ClaimCreator::Refused>(&next)) {
         EXPECT_EQ(refused->code, ExitCode::usage);
         return refused->message;
       }
-      if (std::holds_alternative<Establishing::Failed>(next)) return "failed";
-      ask = std::get<NextAsk>(next).ask;
+      if (std::holds_alternative<ClaimCreator::Failed>(next)) return "failed";
+      op = std::get<NextOperation>(next).op;
     }
     return "no end";
   }
 
   /// Returns the name of the claim that `release` or `renew` finds, or why there is none.
   std::string find(Server& server) {
-    ClaimSearch search(wish_);
-    while (const auto ask = search.next()) search.on_answer(server.execute(reading(*ask, search.wish())));
+    ClaimSearch search(request_);
+    while (const auto op = search.next())
+      search.on_response(server.execute(compose_read_request(*op, search.request())));
     if (search.found()) return search.found()->view.claim.metadata.name.name;
     EXPECT_EQ(search.found().error().code, Errc::not_found);
     return search.found().error().detail;
   }
 
   core::KindDeclaration kind_ = widget_kind();
-  ClaimWish wish_;
+  ClaimRequest request_;
 };
 
 TEST_F(ClaimOwner, of_a_pod_gets_the_name_that_earlier_releases_know) {
@@ -147,13 +148,13 @@ TEST_F(ClaimOwner, of_a_pod_gets_the_reserved_name_if_another_has_the_usual_one)
        {of_pod(claim_named(usual), "pod-2", "u-2"), of_pod(claim_named(usual, "Granted"), "pod-1", "u-before"),
         of_pod(claim_named(usual, "Expired"), "dead", "u-dead"), collected,
         of_user(claim_named(usual, "Granted"), "eve"), claim_named(usual, "Granted")}) {
-    wish_.claim.name = usual;
+    request_.claim.name = usual;
     Server server = Server{}.with(other);
     EXPECT_EQ(establish(server), "created q-1.u-pod") << other;
     EXPECT_EQ(server.claims[usual], other) << "it is left alone";
-    wish_.claim.name = usual;
+    request_.claim.name = usual;
     EXPECT_EQ(find(server), reserved);
-    wish_.claim.name = usual;
+    request_.claim.name = usual;
     EXPECT_EQ(establish(server), "adopted q-1.u-pod") << "a container that was restarted";
   }
 }
@@ -207,7 +208,7 @@ TEST_F(ClaimOwner, outside_of_pods_is_asked_for_once) {
   EXPECT_EQ(find(server), "q-1");
   EXPECT_THAT(server.asked, ElementsAre("GET q-1", "POST selfsubjectreviews"));
   server.asked.clear();
-  wish_.user = "ann";  // kept from the first search
+  request_.user = "ann";  // kept from the first search
   EXPECT_EQ(find(server), "q-1");
   EXPECT_THAT(server.asked, ElementsAre("GET q-1"));
 }
@@ -228,7 +229,7 @@ TEST_F(ClaimOwner, outside_of_pods_counts_for_all_if_a_name_is_missing) {
   Server earlier_release = Server{}.with(claim_named(usual, "Granted"));
   EXPECT_EQ(establish(earlier_release), "adopted q-1");
   EXPECT_EQ(find(earlier_release), "q-1");
-  wish_.user.clear();
+  request_.user.clear();
   Server unknown = Server{}.with(of_user(claim_named(usual, "Granted"), "eve"));
   unknown.user.clear();
   EXPECT_EQ(establish(unknown), "adopted q-1");
@@ -236,8 +237,8 @@ TEST_F(ClaimOwner, outside_of_pods_counts_for_all_if_a_name_is_missing) {
 }
 
 TEST_F(ClaimOwner, does_not_matter_if_the_command_names_the_claim_or_its_participant) {
-  wish_.own_only = false;
-  wish_.pod = PodReference{"pod-1", "u-pod"};
+  request_.own_only = false;
+  request_.pod = PodReference{"pod-1", "u-pod"};
   Server server = Server{}.with(of_pod(claim_named(usual, "Granted"), "pod-2", "u-2"));
   EXPECT_EQ(find(server), "q-1");
   EXPECT_EQ(establish(server), "adopted q-1");
@@ -259,8 +260,8 @@ json answered_with(json claim) {
 
 ClaimWorld taken_world() {
   ClaimWorld world(true, true);
-  world.wish.own_only = true;
-  world.wish.reserved_name = reserved;
+  world.request.own_only = true;
+  world.request.reserved_name = reserved;
   return world;
 }
 
@@ -280,7 +281,7 @@ TEST(ClaimMachine, watches_and_reports_the_claim_that_has_the_reserved_name) {
 
 TEST(ClaimMachine, does_not_share_a_claim_of_the_reserved_name_with_another_container) {
   ClaimWorld world = taken_world();
-  world.wish.container = "b";
+  world.request.container = "b";
   json claim = of_pod(claim_named(reserved, "Granted"), "pod-1", "u-pod");
   claim["metadata"]["annotations"] = {{"sync.konductor.io/container", "a"}};
   world.answers[1] = answered_with(claim);

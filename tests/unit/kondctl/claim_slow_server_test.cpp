@@ -20,7 +20,7 @@ using testing::Not;
 // Granted 8 s after the create, for 12 s: it is renewed before it is reported. Every later answer takes `way`.
 ClaimWorld world_with_slow_renewals(Duration way) {
   ClaimWorld world(true, true);
-  world.wish.ttl = seconds{12};
+  world.request.ttl = seconds{12};
   world.on_created = [](ClaimWorld& w) { w.at(seconds{8}, [](ClaimWorld& later) { later.grant("12s"); }); };
   for (int request = 2; request < 1000; ++request) world.ways[request] = way;
   return world;
@@ -60,7 +60,7 @@ TEST(ClaimSlowServer, gets_only_the_renewal_of_a_granted_claim_as_one_that_keeps
 
   ClaimWorld waiting(true, false);
   waiting.on_created = nullptr;
-  waiting.wish.ttl = seconds{12};
+  waiting.request.ttl = seconds{12};
   waiting.settings.deadline = waiting.start + seconds{60};
   ASSERT_FALSE(waiting.run().grant);
   EXPECT_THAT(waiting.sent, Contains("PATCH tickets"));
@@ -81,7 +81,7 @@ TEST(ClaimSlowServer, does_not_say_of_what_was_granted_that_its_turn_has_not_com
   world.settings.deadline = world.start + seconds{20};  // while the second renewal is under way
   const ClaimOutcome outcome = world.run();
   EXPECT_EQ(outcome.code, ExitCode::timed_out);
-  EXPECT_LE(world.elapsed(), seconds{20} + withdrawal_patience);
+  EXPECT_LE(world.elapsed(), seconds{20} + withdrawal_timeout);
   EXPECT_THAT(outcome.message, Not(HasSubstr("its turn has not come")));
 }
 
@@ -89,12 +89,12 @@ TEST(ClaimSlowServer, is_given_up_in_time) {
   ClaimWorld world = world_with_slow_renewals(milliseconds{8500});
   world.settings.deadline = world.start + milliseconds{25'500};  // just after the second renewal is answered
   EXPECT_FALSE(world.run().grant);
-  EXPECT_LE(world.elapsed(), milliseconds{25'500} + withdrawal_patience);
+  EXPECT_LE(world.elapsed(), milliseconds{25'500} + withdrawal_timeout);
 }
 
 TEST(ClaimSlowServer, is_no_reason_to_say_not_available_of_what_was_granted) {
   ClaimWorld world(false, true);
-  world.wish.ttl = seconds{3};
+  world.request.ttl = seconds{3};
   world.on_created = [](ClaimWorld& w) { w.grant("3s"); };
   for (int request = 0; request < 100; ++request) world.ways[request] = milliseconds{2200};
   EXPECT_EQ(world.run().code, ExitCode::unreachable);
@@ -103,7 +103,7 @@ TEST(ClaimSlowServer, is_no_reason_to_say_not_available_of_what_was_granted) {
 TEST(ClaimSlowServer, keeps_nobody_from_giving_up) {
   for (const Signal signal : {Signal::interrupt, Signal::terminate}) {
     ClaimWorld world = world_with_slow_renewals(milliseconds{8500});
-    world.wish.pod.reset();
+    world.request.pod.reset();
     world.at(seconds{20}, [signal](ClaimWorld& w) {
       w.ways.clear();
       w.signal(signal);
@@ -128,20 +128,20 @@ TEST(ClaimSlowServer, that_refuses_each_renewal_as_a_conflict_is_asked_less_and_
 class Frozen : public testing::Test {
  protected:
   Frozen() {
-    wish.ttl = seconds{12};
+    request.ttl = seconds{12};
     settings.deadline = start + seconds{20};
-    machine.emplace(wish, settings, start);
+    machine.emplace(request, settings, start);
     ClaimStep step = resume(Woken{}, {});
-    step = resume(Answered{step.send.at(0).id, answer(200, kept.primitive)}, milliseconds{1});
+    step = resume(ResponseReceived{step.send.at(0).id, answer(200, kept.primitive)}, milliseconds{1});
     claim = json::parse(step.send.at(0).request.body);
     claim["metadata"]["uid"] = "u-1";
     claim["metadata"]["resourceVersion"] = "101";
     claim["metadata"]["creationTimestamp"] = "2023-11-14T22:13:20Z";
-    step = resume(Answered{step.send.at(0).id, answer(201, claim)}, milliseconds{2});
+    step = resume(ResponseReceived{step.send.at(0).id, answer(201, claim)}, milliseconds{2});
     watch = step.watch.value().id;
   }
 
-  ClaimStep resume(const DialogueEvent& event, Duration at) { return machine->resume(event, {start + at, epoch + at}); }
+  ClaimStep resume(const MachineEvent& event, Duration at) { return machine->resume(event, {start + at, epoch + at}); }
 
   static void expect_withdrawal(const ClaimStep& step) {
     ASSERT_EQ(step.send.size(), 1U);
@@ -151,7 +151,7 @@ class Frozen : public testing::Test {
 
   const ClaimWorld kept{true, true};  // its kind belongs to it
   const MonoTime start{seconds{1000}};
-  ClaimWish wish = kept.wish;
+  ClaimRequest request = kept.request;
   ClaimSettings settings;
   std::optional<ClaimMachine> machine;
   json claim;
@@ -160,9 +160,9 @@ class Frozen : public testing::Test {
 
 TEST_F(Frozen, beyond_its_deadline_it_still_gives_back_what_it_holds) {
   claim["status"] = {{"phase", "Granted"}, {"token", 7001}, {"units", 1}, {"ttl", "12s"}};
-  const ClaimStep step = resume(ObjectSeen{watch, std::make_shared<const json>(claim)}, seconds{8});
+  const ClaimStep step = resume(ObjectUpdated{watch, std::make_shared<const json>(claim)}, seconds{8});
   ASSERT_EQ(step.send.size(), 1U) << "a renewal";
-  expect_withdrawal(resume(Answered{step.send[0].id, answer(200, claim)}, seconds{21}));
+  expect_withdrawal(resume(ResponseReceived{step.send[0].id, answer(200, claim)}, seconds{21}));
 }
 
 TEST_F(Frozen, for_a_moment_at_its_deadline_it_still_withdraws_what_waits) {

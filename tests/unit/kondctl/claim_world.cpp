@@ -9,12 +9,12 @@ namespace konductor::kondctl::test {
 ClaimWorld::ClaimWorld(bool wait, bool in_pod) {
   primitive = {{"metadata", {{"name", "q"}, {"namespace", "team"}, {"uid", "u-q"}, {"resourceVersion", "7"}}},
                {"spec", {{"ttl", "5m"}}}};
-  wish.kind = &kind_;
-  wish.primitive = {"team", "q"};
-  wish.claim = {"team", "q-1"};
-  wish.holder = "tester";
-  wish.wait = wait;
-  if (in_pod) wish.pod = PodReference{"pod-1", "u-pod"};
+  request.kind = &kind_;
+  request.primitive = {"team", "q"};
+  request.claim = {"team", "q-1"};
+  request.holder = "tester";
+  request.wait = wait;
+  if (in_pod) request.pod = PodReference{"pod-1", "u-pod"};
   on_created = [](ClaimWorld& world) { world.grant(); };
 }
 
@@ -23,41 +23,42 @@ bool ClaimWorld::holds() const {
 }
 
 ClaimOutcome ClaimWorld::run() {
-  return converse_with(ClaimMachine(wish, settings, start));
+  return converse_with(ClaimMachine(request, settings, start));
 }
 
-std::string ClaimWorld::words_for(const kube::Request& request) const {
-  const bool listed = request.method == kube::Method::get && request.target.find("/tickets?") != std::string::npos;
+std::string ClaimWorld::words_for(const kube::Request& api_request) const {
+  const bool listed =
+      api_request.method == kube::Method::get && api_request.target.find("/tickets?") != std::string::npos;
   if (listed) return "LIST tickets";
-  const bool of_claim = request.target.find("/tickets") != std::string::npos;
-  return std::string(to_string(request.method)) + (of_claim ? " tickets" : " widgets");
+  const bool of_claim = api_request.target.find("/tickets") != std::string::npos;
+  return std::string(to_string(api_request.method)) + (of_claim ? " tickets" : " widgets");
 }
 
 // What happened after the resourceVersion that it starts from comes first.
-void ClaimWorld::start_watch(const DialogueStep::Watching& watching) {
+void ClaimWorld::start_watch(const MachineStep::StartWatch& watching) {
   watch_ = watching.id;
   if (watch_forbidden) {
     const Error error{Errc::forbidden, "watch is forbidden", 0};
     return at(hop, [id = watch_, error](ClaimWorld& world) { world.tell(WatchEnded{id, error}); });
   }
-  if (claim.is_null()) return at(hop, [id = watch_](ClaimWorld& world) { world.tell(ObjectGone{id}); });
+  if (claim.is_null()) return at(hop, [id = watch_](ClaimWorld& world) { world.tell(ObjectDeleted{id}); });
   const std::string from = "resourceVersion=" + claim["metadata"]["resourceVersion"].get<std::string>() + "&";
   if (watching.request.target.find(from) == std::string::npos) changed();
 }
 
-Result<kube::Response> ClaimWorld::execute(const kube::Request& request) {
-  if (request.target.find("/tickets") != std::string::npos) return execute_on_claim(request);
+Result<kube::Response> ClaimWorld::execute(const kube::Request& api_request) {
+  if (api_request.target.find("/tickets") != std::string::npos) return execute_on_claim(api_request);
   return primitive.is_null() ? answer(404, not_found("widgets \"q\"")) : answer(200, primitive);
 }
 
-Result<kube::Response> ClaimWorld::execute_on_claim(const kube::Request& request) {
-  if (words_for(request) == "LIST tickets") {
+Result<kube::Response> ClaimWorld::execute_on_claim(const kube::Request& api_request) {
+  if (words_for(api_request) == "LIST tickets") {
     json items = others;
     if (!claim.is_null()) items.push_back(claim);
     return answer(200, {{"items", items}});
   }
-  const json body = json::parse(request.body, nullptr, false);
-  if (request.method == kube::Method::post) {
+  const json body = json::parse(api_request.body, nullptr, false);
+  if (api_request.method == kube::Method::post) {
     if (!claim.is_null()) return answer(409, status_of(409, "AlreadyExists", "tickets \"q-1\" already exists"));
     claim = body;
     claim["metadata"]["uid"] = "u-" + std::to_string(revision_);
@@ -67,8 +68,8 @@ Result<kube::Response> ClaimWorld::execute_on_claim(const kube::Request& request
     return answer(201, claim);
   }
   if (claim.is_null()) return answer(404, not_found("tickets \"q-1\""));
-  if (request.method == kube::Method::get) return answer(200, claim);
-  if (request.method == kube::Method::patch) {
+  if (api_request.method == kube::Method::get) return answer(200, claim);
+  if (api_request.method == kube::Method::patch) {
     if (body["metadata"]["uid"] != claim["metadata"]["uid"]) return answer(422, status_of(422, "Invalid", "other uid"));
     claim.merge_patch(body);
     claim = stamped(claim);
@@ -88,7 +89,7 @@ json ClaimWorld::stamped(json object) {
 void ClaimWorld::changed() {
   if (watch_ == 0 || watch_forbidden) return;
   at(hop, [id = watch_, object = std::make_shared<const json>(claim)](ClaimWorld& world) {
-    world.tell(ObjectSeen{id, object});
+    world.tell(ObjectUpdated{id, object});
   });
 }
 
@@ -111,7 +112,7 @@ void ClaimWorld::set_waiting(const std::string& reason, const std::string& messa
 void ClaimWorld::delete_claim() {
   claim = nullptr;
   if (watch_ == 0 || watch_forbidden) return;
-  at(hop, [id = watch_](ClaimWorld& world) { world.tell(ObjectGone{id}); });
+  at(hop, [id = watch_](ClaimWorld& world) { world.tell(ObjectDeleted{id}); });
 }
 
 }  // namespace konductor::kondctl::test

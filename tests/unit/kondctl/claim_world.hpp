@@ -20,7 +20,7 @@ class ClaimWorld : public WorldOf<ClaimWorld, ClaimMachine> {
   json claim;                                   // null: there is none
   json others = json::array();                  // the claims that a list shows before `claim`
   std::function<void(ClaimWorld&)> on_created;  // the operator: called a millisecond after a create
-  ClaimWish wish;
+  ClaimRequest request;
   ClaimSettings settings;
 
   /// Until it finishes, or virtual time is a day old.
@@ -34,10 +34,10 @@ class ClaimWorld : public WorldOf<ClaimWorld, ClaimMachine> {
   [[nodiscard]] bool holds() const;
 
  private:
-  void start_watch(const DialogueStep::Watching& watching) override;
-  Result<kube::Response> execute(const kube::Request& request) override;
-  [[nodiscard]] std::string words_for(const kube::Request& request) const override;
-  Result<kube::Response> execute_on_claim(const kube::Request& request);
+  void start_watch(const MachineStep::StartWatch& watching) override;
+  Result<kube::Response> execute(const kube::Request& api_request) override;
+  [[nodiscard]] std::string words_for(const kube::Request& api_request) const override;
+  Result<kube::Response> execute_on_claim(const kube::Request& api_request);
   void changed();
   json stamped(json object);
 

@@ -41,9 +41,9 @@ void DialogueWorld::converse() {
   }
 }
 
-void DialogueWorld::tell(const DialogueEvent& event) {
+void DialogueWorld::tell(const MachineEvent& event) {
   if (over_) return;
-  DialogueStep step;
+  MachineStep step;
   over_ = !resume(event, {now_, clock_stands ? epoch : epoch + (now_ - start)}, step);
   wake_at_ = step.wake_at;
   for (const Note& note : step.notes) notes.push_back(note.text);
@@ -52,10 +52,10 @@ void DialogueWorld::tell(const DialogueEvent& event) {
     watched.push_back(step.watch->request.target);
     start_watch(*step.watch);
   }
-  for (const DialogueStep::Sending& sending : step.send) serve(sending);
+  for (const MachineStep::SendRequest& sending : step.send) serve(sending);
 }
 
-void DialogueWorld::serve(const DialogueStep::Sending& sending) {
+void DialogueWorld::serve(const MachineStep::SendRequest& sending) {
   sent.push_back(words_for(sending.request));
   bodies.push_back(json::parse(sending.request.body, nullptr, false));
   targets.push_back(sending.request.target);
@@ -65,14 +65,15 @@ void DialogueWorld::serve(const DialogueStep::Sending& sending) {
   const Fault what = fault == faults.end() ? Fault::none : fault->second;
   const std::uint64_t id = sending.id;
   if (unreachable || what == Fault::request_lost) {
-    return after(sending.time,
-                 [this, id] { tell(Answered{id, Error{Errc::timeout, "no answer from https://example.test", 0}}); });
+    return after(sending.time, [this, id] {
+      tell(ResponseReceived{id, Error{Errc::timeout, "no answer from https://example.test", 0}});
+    });
   }
   after(hop, [this, id, what, number, request = sending.request] {
     Result<kube::Response> got = answer_to(number, request);
     if (what == Fault::answer_lost) got = Error{Errc::unavailable, "the connection was cut", 0};
     const auto way = ways.find(number);
-    after(way == ways.end() ? hop : way->second, [this, id, got] { tell(Answered{id, got}); });
+    after(way == ways.end() ? hop : way->second, [this, id, got] { tell(ResponseReceived{id, got}); });
   });
 }
 

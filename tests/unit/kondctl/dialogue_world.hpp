@@ -54,18 +54,18 @@ class DialogueWorld {
   DialogueWorld& operator=(const DialogueWorld&) = default;
 
   /// Passes the event to the machine. Returns false when the dialogue is over.
-  virtual bool resume(const DialogueEvent& event, Now now, DialogueStep& step) = 0;
-  virtual void start_watch(const DialogueStep::Watching& watching) = 0;
+  virtual bool resume(const MachineEvent& event, Now now, MachineStep& step) = 0;
+  virtual void start_watch(const MachineStep::StartWatch& watching) = 0;
   virtual Result<kube::Response> execute(const kube::Request& request) = 0;
   [[nodiscard]] virtual std::string words_for(const kube::Request& request) const = 0;
 
   /// Runs until the dialogue is over, but at most for a day of virtual time.
   void converse();
   void after(Duration delay, std::function<void()> what) { scheduled_.emplace(now_ + delay, std::move(what)); }
-  void tell(const DialogueEvent& event);
+  void tell(const MachineEvent& event);
 
  private:
-  void serve(const DialogueStep::Sending& sending);
+  void serve(const MachineStep::SendRequest& sending);
   Result<kube::Response> answer_to(int number, const kube::Request& request);
 
   MonoTime now_{start};
@@ -96,7 +96,7 @@ class WorldOf : public DialogueWorld {
   friend World;
   WorldOf() = default;
 
-  bool resume(const DialogueEvent& event, Now now, DialogueStep& step) override {
+  bool resume(const MachineEvent& event, Now now, MachineStep& step) override {
     auto next = machine_->resume(event, now);
     outcome_ = next.finish;
     step = std::move(next);

@@ -69,7 +69,7 @@ Result<core::Plan> decide_mobile(const core::Observation& observation) {
 /// A machine, and the watches that it asks for.
 class Mobile {
  public:
-  explicit Mobile(const json& spec, const DialogueSettings& settings = {}) : kind_(mobile_kind()) {
+  explicit Mobile(const json& spec, const MachineSettings& settings = {}) : kind_(mobile_kind()) {
     kind_.decide = [this](const core::Observation& observation) {
       ++decisions;
       return decide_mobile(observation);
@@ -150,7 +150,7 @@ TEST(EvaluationMachine, watches_what_the_decision_asks_for_until_its_phase_is_re
   EXPECT_EQ(mobile.step.finish->code, ExitCode::done);
   EXPECT_TRUE(mobile.step.finish->served);
   EXPECT_EQ(mobile.step.finish->phase, "Straight");
-  EXPECT_EQ(mobile.step.finish->words, "2 of 2 threads hold");
+  EXPECT_EQ(mobile.step.finish->phase_message, "2 of 2 threads hold");
   EXPECT_EQ(mobile.status()["phase"], "Straight");
   EXPECT_EQ(mobile.status()["conditions"][0]["status"], "False");
 }
@@ -240,7 +240,7 @@ TEST(EvaluationMachine, says_each_warning_of_the_decision_once) {
 }
 
 TEST(EvaluationMachine, keeps_its_timeout_and_hears_signals) {
-  DialogueSettings settings;
+  MachineSettings settings;
   settings.deadline = began + seconds{9};
   Mobile mobile(by({"a"}), settings);
   mobile.show("a", "swings");
@@ -275,7 +275,7 @@ TEST(EvaluationMachine, says_once_that_the_server_is_away_where_that_lasts) {
 }
 
 TEST(EvaluationMachine, says_why_the_types_cannot_be_listed) {
-  DialogueSettings settings;
+  MachineSettings settings;
   settings.deadline = began + seconds{4};
   Mobile mobile(by({"a"}), settings);
   mobile.tell(TypesListed{Error{Errc::unavailable, "a proxy answered 404", 0}});

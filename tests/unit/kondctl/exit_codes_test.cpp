@@ -40,10 +40,10 @@ TEST(ExitCodes, follow_from_every_error) {
 }
 
 TEST(Advice, says_how_to_install_what_is_missing) {
-  EXPECT_NE(sentence_for({Errc::not_installed, "list widgets: not found", 0}).find("konductor manifests"),
+  EXPECT_NE(message_with_advice({Errc::not_installed, "list widgets: not found", 0}).find("konductor manifests"),
             std::string::npos);
-  EXPECT_EQ(sentence_for({Errc::forbidden, "no", 0}), "no");
-  EXPECT_EQ(sentence_for({Errc::timeout, "", 0}), to_string(Errc::timeout));
+  EXPECT_EQ(message_with_advice({Errc::forbidden, "no", 0}), "no");
+  EXPECT_EQ(message_with_advice({Errc::timeout, "", 0}), to_string(Errc::timeout));
 }
 
 }  // namespace

@@ -58,22 +58,22 @@ class HoldWorld : public DialogueWorld {
   }
   void remove() {
     claim = nullptr;
-    if (watch_ != 0) tell(ObjectGone{watch_});
+    if (watch_ != 0) tell(ObjectDeleted{watch_});
   }
-  void forget(std::uint64_t watch) { tell(ObjectGone{watch}); }
+  void forget(std::uint64_t watch) { tell(ObjectDeleted{watch}); }
   void end_watch(std::optional<Error> error) { tell(WatchEnded{std::exchange(watch_, 0), std::move(error)}); }
   [[nodiscard]] std::ptrdiff_t count(const std::string& words) const { return std::ranges::count(sent, words); }
 
   json claim;
   HeldClaim held;
-  DialogueSettings settings;
-  std::optional<Loss> loss;
+  MachineSettings settings;
+  std::optional<ClaimLoss> loss;
   std::optional<MonoTime> lost_at;
   bool finished = false;
   std::string problem;
 
  private:
-  bool resume(const DialogueEvent& event, Now now, DialogueStep& step) override {
+  bool resume(const MachineEvent& event, Now now, MachineStep& step) override {
     HoldStep next = machine_->resume(event, now);
     if (next.lost_at) lost_at = next.lost_at;
     if (next.loss) loss = next.loss;
@@ -82,7 +82,7 @@ class HoldWorld : public DialogueWorld {
     step = std::move(next);
     return !loss && !finished;
   }
-  void start_watch(const DialogueStep::Watching& watching) override {
+  void start_watch(const MachineStep::StartWatch& watching) override {
     watch_ = watching.id;
     if (!watch_forbidden) return;
     after(hop, [this] { end_watch(Error{Errc::forbidden, "watch is forbidden", 0}); });
@@ -105,7 +105,7 @@ class HoldWorld : public DialogueWorld {
     return std::string(to_string(request.method));
   }
   void changed() {
-    if (watch_ != 0) tell(ObjectSeen{watch_, std::make_shared<const json>(claim)});
+    if (watch_ != 0) tell(ObjectUpdated{watch_, std::make_shared<const json>(claim)});
   }
 
   core::KindDeclaration kind_ = widget_kind();

@@ -19,7 +19,7 @@ class HolderLookupTest : public testing::Test {
   HolderLookupTest() {
     kind.identity_field = "tag";
     kind.claim_fields.push_back({.path = "spec.tag"});
-    world.wish.kind = &kind;
+    world.request.kind = &kind;
   }
 
   /// The widget has room for two.
@@ -42,8 +42,8 @@ class HolderLookupTest : public testing::Test {
   /// The claim asks for a tag whose holder the widget's status does not show.
   void ask_for_held_tag(bool wait) {
     show_holders({"ann"});
-    world.wish.wait = wait;
-    world.wish.fields.push_back({"spec.tag", R"("a,b=c")"});
+    world.request.wait = wait;
+    world.request.fields.push_back({"spec.tag", R"("a,b=c")"});
     world.on_created = [wait](ClaimWorld& w) {
       json other = w.claim;
       other["spec"]["holder"] = "zoe";

@@ -57,7 +57,7 @@ TEST(Join, creates_a_claim_that_goes_with_the_primitive) {
 
 WaitWorld unnamed_in_a_pod() {
   WaitWorld world(Do::join);
-  world.wish.join->fields.clear();
+  world.request.join->fields.clear();
   return world;
 }
 
@@ -105,8 +105,8 @@ TEST(Join, of_a_pod_is_certain_at_once_where_it_is_open) {
 
 TEST(Join, takes_the_reserved_name_if_the_claim_of_another_pod_has_the_usual_one) {
   WaitWorld world(Do::join);
-  world.wish.join->own_only = true;
-  world.wish.join->reserved_name = "p-1.u-pod";
+  world.request.join->own_only = true;
+  world.request.join->reserved_name = "p-1.u-pod";
   json other = old_guest("u-party-1");
   other["spec"]["pod"] = {{"name", "pod-2"}, {"uid", "u-2"}};
   other["code"] = 200;
@@ -309,8 +309,8 @@ TEST(Join, warns_once_that_a_retry_would_count_again_however_soon_it_ends) {
   for (const auto& [what, opens_after] :
        {std::pair(Do::join, 20'000), {Do::join_and_wait, 20'000}, {Do::join_and_wait, 200}}) {
     WaitWorld world(what);
-    world.wish.awaits_warning = true;
-    world.wish.join->fields.clear();
+    world.request.awaits_warning = true;
+    world.request.join->fields.clear();
     world.at(milliseconds{150}, [](WaitWorld& w) { w.guest["status"] = answer_with_warning("PodIsParticipant"); });
     world.at(milliseconds{opens_after}, [](WaitWorld& w) { w.set_phase("Begun", "3 of 3"); });
     EXPECT_EQ(world.run().code, ExitCode::done);
@@ -322,7 +322,7 @@ TEST(Join, at_an_open_primitive_is_warned_only_if_it_is_surplus) {
   for (const Do what : {Do::join, Do::join_and_wait}) {
     for (const bool is_surplus : {false, true}) {
       WaitWorld world(what);
-      world.wish.awaits_warning = true;
+      world.request.awaits_warning = true;
       world.set_phase("Begun", "3 of 3");
       const json answer = answer_with_warning(is_surplus ? "Surplus" : "PodIsParticipant");
       world.at(milliseconds{300}, [&answer](WaitWorld& w) { w.guest["status"] = answer; });
@@ -336,7 +336,7 @@ TEST(Join, at_an_open_primitive_is_warned_only_if_it_is_surplus) {
 TEST(Join, passes_an_open_primitive_within_its_timeout_although_no_operator_answers) {
   for (const auto& [timeout, takes] : {std::pair(1, 1), {60, 2}}) {
     WaitWorld world(Do::join_and_wait);
-    world.wish.awaits_warning = true;
+    world.request.awaits_warning = true;
     world.settings.deadline = world.start + seconds{timeout};
     world.set_phase("Begun", "3 of 3");
     EXPECT_EQ(world.run().code, ExitCode::done);

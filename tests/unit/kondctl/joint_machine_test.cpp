@@ -29,7 +29,7 @@ struct Row {
   const char* history;
 };
 
-TEST(JointMachine, gets_all_claims_in_order_and_releases_them) {
+TEST(MultiClaimMachine, gets_all_claims_in_order_and_releases_them) {
   const std::vector<Row> rows = {
       {"one lock", {unlocked}, "create a, grant a, start, delete a"},
       {"a wait of several TTLs for the second lock",
@@ -61,7 +61,7 @@ TEST(JointMachine, gets_all_claims_in_order_and_releases_them) {
   }
 }
 
-TEST(JointMachine, withdraws_before_it_releases_after_timeout_or_signal) {
+TEST(MultiClaimMachine, withdraws_before_it_releases_after_timeout_or_signal) {
   const std::vector<Row> rows = {
       {"the first lock", {locked, unlocked}, "create a, delete a"},
       {"the second lock", {unlocked, locked}, "create a, grant a, create b, delete b, delete a"},
@@ -82,7 +82,7 @@ TEST(JointMachine, withdraws_before_it_releases_after_timeout_or_signal) {
   }
 }
 
-TEST(JointMachine, blames_timeout_only_on_awaited_claim) {
+TEST(MultiClaimMachine, blames_timeout_only_on_awaited_claim) {
   for (const Widgets& widgets : {Widgets{unlocked, locked, keyed}, Widgets{rate, {Kind::rate, forever}}}) {
     JointWorld world(widgets);
     world.timeout = seconds{3};
@@ -93,7 +93,7 @@ TEST(JointMachine, blames_timeout_only_on_awaited_claim) {
   }
 }
 
-TEST(JointMachine, keeps_waiting_claim_of_terminated_pod_only_if_it_is_the_only_one) {
+TEST(MultiClaimMachine, keeps_waiting_claim_of_terminated_pod_only_if_it_is_the_only_one) {
   const std::vector<Row> rows = {{"one", {locked}, "create a"},
                                  {"two", {unlocked, locked}, "create a, grant a, create b, delete b, delete a"}};
   for (const Row& row : rows) {
@@ -106,7 +106,7 @@ TEST(JointMachine, keeps_waiting_claim_of_terminated_pod_only_if_it_is_the_only_
   }
 }
 
-TEST(JointMachine, gives_up_when_announced_claim_is_denied) {
+TEST(MultiClaimMachine, gives_up_when_announced_claim_is_denied) {
   JointWorld world(Widgets{unlocked, locked, keyed});
   world.after(seconds{3}, [&] { world.deny("c"); });
   world.run();
@@ -114,7 +114,7 @@ TEST(JointMachine, gives_up_when_announced_claim_is_denied) {
   EXPECT_EQ(world.failure, ExitCode::refused);
 }
 
-TEST(JointMachine, starts_nothing_after_loss_during_wait) {
+TEST(MultiClaimMachine, starts_nothing_after_loss_during_wait) {
   JointWorld world(Widgets{unlocked, {Kind::held, seconds{5}}});
   world.after(seconds{3}, [&] { world.delete_claim("a"); });
   world.run();
@@ -123,7 +123,7 @@ TEST(JointMachine, starts_nothing_after_loss_during_wait) {
   EXPECT_THAT(world.errors, HasSubstr("widget team/a: somebody deleted"));
 }
 
-TEST(JointMachine, names_lost_claim_and_holds_the_other_until_work_ends) {
+TEST(MultiClaimMachine, names_lost_claim_and_holds_the_other_until_work_ends) {
   JointWorld world(Widgets{unlocked, unlocked});
   world.after(milliseconds{500}, [&] { world.delete_claim("a"); });
   world.run();
@@ -133,7 +133,7 @@ TEST(JointMachine, names_lost_claim_and_holds_the_other_until_work_ends) {
   EXPECT_GT(world.elapsed(), world.work_time);
 }
 
-TEST(JointMachine, takes_deadline_from_claim_that_expires_first) {
+TEST(MultiClaimMachine, takes_deadline_from_claim_that_expires_first) {
   const Widget brief{Kind::held, seconds{0}, seconds{6}};
   for (const Widgets& widgets : {Widgets{brief, unlocked}, Widgets{unlocked, brief}}) {
     JointWorld world(widgets);
@@ -148,7 +148,7 @@ TEST(JointMachine, takes_deadline_from_claim_that_expires_first) {
   }
 }
 
-TEST(JointMachine, reports_grant_as_unused_only_if_work_did_not_begin) {
+TEST(MultiClaimMachine, reports_grant_as_unused_only_if_work_did_not_begin) {
   for (const bool begins : {true, false}) {
     JointWorld world(Widgets{Widget{Kind::reports_unused_grants}});
     world.work_begins = begins;
@@ -157,7 +157,7 @@ TEST(JointMachine, reports_grant_as_unused_only_if_work_did_not_begin) {
   }
 }
 
-TEST(JointMachine, names_each_claim_that_it_cannot_release) {
+TEST(MultiClaimMachine, names_each_claim_that_it_cannot_release) {
   JointWorld world(Widgets{unlocked, unlocked});
   world.refusals["DELETE"] = status_of(403, "Forbidden", "no deletes");
   world.run();
@@ -165,7 +165,7 @@ TEST(JointMachine, names_each_claim_that_it_cannot_release) {
   EXPECT_THAT(world.released.value_or(""), HasSubstr("team/b could not be released"));
 }
 
-TEST(JointMachine, writes_held_claims_on_waiting_claim) {
+TEST(MultiClaimMachine, writes_held_claims_on_waiting_claim) {
   JointWorld world(Widgets{unlocked, locked});
   world.timeout = seconds{3};
   world.refusals["DELETE"] = status_of(403, "Forbidden", "no deletes");
@@ -174,7 +174,7 @@ TEST(JointMachine, writes_held_claims_on_waiting_claim) {
   EXPECT_EQ(annotation_of(world.claim("b"), enclosing_annotation), kube::text_at(world.claim("a"), "metadata.uid"));
 }
 
-TEST(JointMachine, returns_announced_claim_that_previous_operator_grants) {
+TEST(MultiClaimMachine, returns_announced_claim_that_previous_operator_grants) {
   JointWorld world(Widgets{{Kind::held, seconds{2}}, keyed});
   world.operator_knows_intents = false;
   world.run();
@@ -218,7 +218,7 @@ void expect_no_claim_left(const JointWorld& world, const Widgets& widgets) {
   }
 }
 
-TEST(JointMachine, keeps_order_and_leaves_no_claim_with_lost_answers_timeouts_and_signals) {
+TEST(MultiClaimMachine, keeps_order_and_leaves_no_claim_with_lost_answers_timeouts_and_signals) {
   std::map<ExitCode, int> endings;
   for (unsigned seed = 0; seed < 150; ++seed) {
     SCOPED_TRACE(seed);

@@ -34,15 +34,15 @@ JointWorld::JointWorld(const std::vector<Widget>& widgets) {
 }
 
 void JointWorld::run() {
-  std::vector<JointNeed> needs;
+  std::vector<RequiredClaim> needs;
   for (const auto& [name, state] : states_) {
-    JointNeed& need = needs.emplace_back();
-    need.wish.kind = &state.kind;
-    need.wish.primitive = {"team", name};
-    need.wish.claim = {"team", name};
-    need.wish.holder = "tester";
-    need.wish.pod = pod;
-    need.wish.wait = true;
+    RequiredClaim& need = needs.emplace_back();
+    need.request.kind = &state.kind;
+    need.request.primitive = {"team", name};
+    need.request.claim = {"team", name};
+    need.request.holder = "tester";
+    need.request.pod = pod;
+    need.request.wait = true;
     need.has_identity = state.widget.kind == Kind::keyed || state.widget.kind == Kind::keyed_rate;
     if (timeout) need.settings.deadline = start + *timeout;
     after(state.widget.free_after, [this, widget = name] { decide(widget); });
@@ -51,8 +51,8 @@ void JointWorld::run() {
   converse();
 }
 
-bool JointWorld::resume(const DialogueEvent& event, Now time, DialogueStep& step) {
-  JointStep next = machine_->resume(event, time);
+bool JointWorld::resume(const MachineEvent& event, Now time, MachineStep& step) {
+  MultiClaimStep next = machine_->resume(event, time);
   if (next.granted) {
     term = next.granted;
     record("start");
@@ -66,7 +66,7 @@ bool JointWorld::resume(const DialogueEvent& event, Now time, DialogueStep& step
   for (const std::string& error : next.errors) errors += error + "\n";
   failure = next.finish;
   released = next.released;
-  step = std::move(static_cast<DialogueStep&>(next));
+  step = std::move(static_cast<MachineStep&>(next));
   return !failure && !released;
 }
 
@@ -81,25 +81,25 @@ bool JointWorld::is_granted(const std::string& widget) const {
 
 // ---- the API server
 
-std::string JointWorld::words_for(const kube::Request& request) const {
-  const bool of_claim = request.target.find("/tickets") != std::string::npos;
-  return std::string(to_string(request.method)) + (of_claim ? " tickets" : " widgets");
+std::string JointWorld::words_for(const kube::Request& api_request) const {
+  const bool of_claim = api_request.target.find("/tickets") != std::string::npos;
+  return std::string(to_string(api_request.method)) + (of_claim ? " tickets" : " widgets");
 }
 
-Result<kube::Response> JointWorld::execute(const kube::Request& request) {
-  const json body = json::parse(request.body, nullptr, false);
-  if (request.method == kube::Method::post) return create(body);
-  const std::string path = request.target.substr(0, request.target.find('?'));
+Result<kube::Response> JointWorld::execute(const kube::Request& api_request) {
+  const json body = json::parse(api_request.body, nullptr, false);
+  if (api_request.method == kube::Method::post) return create(body);
+  const std::string path = api_request.target.substr(0, api_request.target.find('?'));
   const std::string name = path.substr(path.rfind('/') + 1);
   if (name == "tickets") return answer(200, {{"items", json::array()}});
-  if (words_for(request) == "GET widgets") {
+  if (words_for(api_request) == "GET widgets") {
     const json metadata = {{"name", name}, {"namespace", "team"}, {"uid", "u-" + name}, {"resourceVersion", "7"}};
     return answer(200, {{"metadata", metadata}, {"spec", {{"ttl", kube::to_string(states_.at(name).widget.ttl)}}}});
   }
   const json before = claim(name);
   if (before.is_null()) return answer(404, status_of(404, "NotFound", "the ticket was not found", name));
-  if (request.method == kube::Method::get) return answer(200, before);
-  if (request.method != kube::Method::patch) {
+  if (api_request.method == kube::Method::get) return answer(200, before);
+  if (api_request.method != kube::Method::patch) {
     delete_claim(name, "delete");
     return answer(200, before);
   }
@@ -137,7 +137,7 @@ void JointWorld::delete_claim(const std::string& widget, const std::string& verb
   record(verb + " " + widget);
 }
 
-void JointWorld::start_watch(const DialogueStep::Watching& watching) {
+void JointWorld::start_watch(const MachineStep::StartWatch& watching) {
   for (auto& [name, other] : states_)
     if (other.lane == watching.lane) other.watch = 0;
   State& state = states_.at(watching.object.name);
@@ -148,8 +148,8 @@ void JointWorld::start_watch(const DialogueStep::Watching& watching) {
 
 void JointWorld::notify(const State& state) {
   if (state.watch == 0) return;
-  DialogueEvent event = ObjectGone{state.watch};
-  if (!state.claim.is_null()) event = ObjectSeen{state.watch, std::make_shared<const json>(state.claim)};
+  MachineEvent event = ObjectDeleted{state.watch};
+  if (!state.claim.is_null()) event = ObjectUpdated{state.watch, std::make_shared<const json>(state.claim)};
   after(hop, [this, event] { tell(event); });
 }
 

@@ -12,7 +12,7 @@
 
 namespace konductor::kondctl::test {
 
-/// A JointMachine, its work, and the widgets a, b, c and so on. Each widget has one name for a ticket.
+/// A MultiClaimMachine, its work, and the widgets a, b, c and so on. Each widget has one name for a ticket.
 class JointWorld : public DialogueWorld {
  public:
   enum class Kind { held, keyed, reports_unused_grants, rate, keyed_rate };
@@ -37,10 +37,10 @@ class JointWorld : public DialogueWorld {
   void delete_claim(const std::string& widget, const std::string& verb = "lose");
 
   std::string history;  // "create a, grant a, start, delete a"; without renewals
-  std::optional<JointTerm> term;
+  std::optional<CombinedExpiry> term;
   std::optional<ExitCode> failure;
   std::optional<std::string> released;
-  std::vector<Loss> losses;
+  std::vector<ClaimLoss> losses;
   std::string errors;
   std::function<void()> on_change;  // called after each addition to `history`
 
@@ -57,10 +57,10 @@ class JointWorld : public DialogueWorld {
     std::size_t lane = 0;
   };
 
-  bool resume(const DialogueEvent& event, Now time, DialogueStep& step) override;
-  void start_watch(const DialogueStep::Watching& watching) override;
-  Result<kube::Response> execute(const kube::Request& request) override;
-  [[nodiscard]] std::string words_for(const kube::Request& request) const override;
+  bool resume(const MachineEvent& event, Now time, MachineStep& step) override;
+  void start_watch(const MachineStep::StartWatch& watching) override;
+  Result<kube::Response> execute(const kube::Request& api_request) override;
+  [[nodiscard]] std::string words_for(const kube::Request& api_request) const override;
   kube::Response create(const json& body);
   void decide(const std::string& widget);
   void write(const std::string& widget, const json& patch);
@@ -68,7 +68,7 @@ class JointWorld : public DialogueWorld {
   void record(const std::string& event);
 
   std::map<std::string, State> states_;  // by the widget's name, which is its ticket's name too
-  std::optional<JointMachine> machine_;
+  std::optional<MultiClaimMachine> machine_;
   std::int64_t revision_ = 100;
 };
 

@@ -21,20 +21,20 @@ std::vector<std::string> orphans_among(const std::vector<std::string>& patches) 
   ClaimWorld world(true, true);
   core::KindDeclaration kind = widget_kind();
   kind.holders_report = true;
-  world.wish.kind = &kind;
-  world.wish.container = "main";
-  world.wish.mark = {"boot-1", "7-dead"};
+  world.request.kind = &kind;
+  world.request.container = "main";
+  world.request.mark = {"boot-1", "7-dead"};
   json list;
   for (const std::string& patch : patches) {
-    json claim = compose_claim(world.wish, {});
+    json claim = compose_claim(world.request, {});
     const std::string name = std::to_string(list["items"].size());
     claim["metadata"].update({{"name", name}, {"uid", "u-" + name}, {"resourceVersion", "5"}});
     claim.merge_patch(json::parse(patch));
     list["items"].push_back(claim);
   }
-  world.wish.mark.socket = "7-new";
+  world.request.mark.socket = "7-new";
   std::vector<std::string> names;
-  for (const auto& one : orphans_in(list, world.wish, [](const std::string& name) { return name != "8-live"; }))
+  for (const auto& one : orphans_in(list, world.request, [](const std::string& name) { return name != "8-live"; }))
     names.push_back(one.metadata.name.name);
   return names;
 }
@@ -63,8 +63,8 @@ TEST(OrphanedClaims, a_claim_that_may_still_be_needed_is_no_orphan) {
 
 // A sweep that says `unknown` once, then `result` once, and then `none`.
 void give_sweep(ClaimWorld& world, Orphans result, int& calls) {
-  world.wish.mark = {"boot-1", "7-new"};
-  world.settings.delete_orphans = [result, &calls](const ClaimWish&, MonoTime) {
+  world.request.mark = {"boot-1", "7-new"};
+  world.settings.delete_orphans = [result, &calls](const ClaimRequest&, MonoTime) {
     if (++calls == 1) return Orphans::unknown;
     return calls == 2 ? result : Orphans::none;
   };

@@ -19,7 +19,7 @@ using testing::IsEmpty;
 constexpr MonoTime wait_began{seconds{1000}};
 
 Progress progress(Duration every, bool again) {
-  DialogueSettings settings;
+  MachineSettings settings;
   settings.progress_every = every;
   settings.progress_again = again;
   return {settings, wait_began};

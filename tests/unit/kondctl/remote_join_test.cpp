@@ -52,9 +52,9 @@ struct GuestServer {
     return answer(200, guest);
   }
 
-  WaitOutcome run(const WaitWish& wish, const DialogueSettings& settings = {}) {
+  WaitOutcome run(const WaitRequest& request, const MachineSettings& settings = {}) {
     const MonoTime start{seconds{1000}};
-    RemoteJoinMachine machine(wish, settings, start);
+    RemoteJoinMachine machine(request, settings, start);
     const auto now = [&] { return Now{start + elapsed, epoch + elapsed}; };
     WaitStep step = machine.resume(Woken{}, now());
     std::uint64_t watch = 0;
@@ -66,34 +66,34 @@ struct GuestServer {
       if (step.send.empty() && watch != 0 && !decision.is_null()) {
         elapsed += std::chrono::minutes{30};
         guest["status"]["conditions"] = json::array({decision});
-        step = machine.resume(ObjectSeen{watch, std::make_shared<const json>(guest)}, now());
+        step = machine.resume(ObjectUpdated{watch, std::make_shared<const json>(guest)}, now());
       } else if (step.send.empty()) {
         elapsed = *step.wake_at - start;
         step = machine.resume(Woken{}, now());
       } else {
-        const DialogueStep::Sending sending = step.send.front();
+        const MachineStep::SendRequest sending = step.send.front();
         elapsed += hop;
-        step = machine.resume(Answered{sending.id, execute(sending.request)}, now());
+        step = machine.resume(ResponseReceived{sending.id, execute(sending.request)}, now());
       }
     }
     return step.finish.value_or(WaitOutcome{});
   }
 };
 
-WaitWish to_join() {
-  WaitWish wish;
-  wish.kind = &kind;
-  wish.primitive = {"shared", "p"};
-  ClaimWish claim;
+WaitRequest to_join() {
+  WaitRequest request;
+  request.kind = &kind;
+  request.primitive = {"shared", "p"};
+  ClaimRequest claim;
   claim.kind = &kind;
-  claim.primitive = wish.primitive;
+  claim.primitive = request.primitive;
   claim.claim = {"team", "p-1"};
   claim.holder = "tester";
   claim.pod = PodReference{"pod-1", "u-pod"};
   claim.fields = {{"spec.seat", "\"7\""}};
-  wish.join = std::move(claim);
-  wish.wait = false;
-  return wish;
+  request.join = std::move(claim);
+  request.wait = false;
+  return request;
 }
 
 json denied(const std::string& reason, const std::string& message) {
@@ -125,13 +125,13 @@ TEST(RemoteJoin, waits_for_the_decision_that_the_claim_shows) {
     SCOPED_TRACE(phase);
     GuestServer server{.status = {{"primitiveUID", "u-party"}}};
     server.decision = {{"type", "Served"}, {"status", status}, {"reason", phase}, {"message", "9 guests"}};
-    WaitWish wish = to_join();
-    wish.wait = true;
-    const WaitOutcome outcome = server.run(wish);
+    WaitRequest request = to_join();
+    request.wait = true;
+    const WaitOutcome outcome = server.run(request);
     EXPECT_EQ(outcome.code, code) << outcome.message;
     EXPECT_EQ(outcome.served, code == ExitCode::done);
     EXPECT_EQ(outcome.phase, phase);
-    EXPECT_EQ(outcome.words, "9 guests");
+    EXPECT_EQ(outcome.phase_message, "9 guests");
     EXPECT_TRUE(outcome.joined);
     EXPECT_THAT(server.targets, Each(HasSubstr("/namespaces/team/guests"))) << "there is no right in the other one";
     EXPECT_LT(server.sent.size(), 20U) << "it does not ask again and again";
@@ -139,13 +139,13 @@ TEST(RemoteJoin, waits_for_the_decision_that_the_claim_shows) {
 }
 
 TEST(RemoteJoin, waits_until_it_is_known_for_whom_its_pod_stands) {
-  WaitWish wish = to_join();
-  wish.join->fields.clear();
+  WaitRequest request = to_join();
+  request.join->fields.clear();
   GuestServer known{.status = {{"primitiveUID", "u-party"}, {"participant", "job/3"}}};
-  EXPECT_EQ(known.run(wish).code, ExitCode::done);
+  EXPECT_EQ(known.run(request).code, ExitCode::done);
   const json condition = {{"type", "Participant"}, {"status", "Unknown"}, {"reason", "PodGone"}, {"message", "gone"}};
   GuestServer unknown{.status = {{"primitiveUID", "u-party"}, {"conditions", json::array({condition})}}};
-  const WaitOutcome outcome = unknown.run(wish);
+  const WaitOutcome outcome = unknown.run(request);
   EXPECT_EQ(outcome.code, ExitCode::refused);
   EXPECT_EQ(outcome.message, "party shared/p does not count this Pod: gone");
 }
@@ -167,7 +167,7 @@ TEST(RemoteJoin, gives_up_later_than_the_operator_may_refuse) {
   EXPECT_THAT(outcome.message, HasSubstr("no operator has counted the claim yet"));
   EXPECT_THAT(outcome.message, HasSubstr("the claim team/p-1 stays"));
 
-  DialogueSettings settings;
+  MachineSettings settings;
   settings.deadline = MonoTime{seconds{1005}};
   GuestServer hasty;
   EXPECT_EQ(hasty.run(to_join(), settings).code, ExitCode::timed_out);
@@ -199,7 +199,7 @@ TEST(RemoteJoin, says_what_the_server_refuses) {
   const WaitStep asked = machine.resume(Woken{}, {});
   ASSERT_EQ(asked.send.size(), 1U);
   const kube::Response no = answer(403, status_of(403, "Forbidden", "cannot create guests"));
-  const WaitStep step = machine.resume(Answered{asked.send[0].id, no}, {});
+  const WaitStep step = machine.resume(ResponseReceived{asked.send[0].id, no}, {});
   ASSERT_TRUE(step.finish);
   EXPECT_EQ(step.finish->code, ExitCode::refused);
   EXPECT_THAT(step.finish->message, HasSubstr("cannot create guests"));

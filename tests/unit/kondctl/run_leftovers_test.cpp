@@ -64,7 +64,7 @@ class Play {
  public:
   explicit Play(const Scenario& scenario) : actors_(scenario.actors), machine_(scenario.settings) {
     const MonoTime far = at(never);
-    tell(Notice{Notice::State::granted, {far, far, far}, far});
+    tell(HoldNotice{HoldNotice::State::granted, {far, far, far}, far});
     for (; !is_over_ && now_ < seconds{100}; now_ += milliseconds{1}) {
       for (const auto& [time, cause] : scenario.causes) {
         if (time == now_) apply(cause);
@@ -102,16 +102,17 @@ class Play {
 
   void apply(Cause cause) {
     const MonoTime now = at(now_);
-    if (cause == Cause::sigterm) tell(SignalCame{SIGTERM, list()});
-    if (cause == Cause::sigint) tell(SignalCame{SIGINT, list()});
-    if (cause == Cause::sighup) tell(SignalCame{SIGHUP, list()});
+    if (cause == Cause::sigterm) tell(SignalReceived{SIGTERM, list()});
+    if (cause == Cause::sigint) tell(SignalReceived{SIGINT, list()});
+    if (cause == Cause::sighup) tell(SignalReceived{SIGHUP, list()});
     if (cause == Cause::ctrl_c) {
       deliver(-first_pid, SIGINT);
-      tell(SignalCame{SIGINT, list(), true});
+      tell(SignalReceived{SIGINT, list(), true});
     }
-    if (cause == Cause::deletion) tell(Notice{Notice::State::lost, {now, now, now}, now, "deleted"});
+    if (cause == Cause::deletion) tell(HoldNotice{HoldNotice::State::lost, {now, now, now}, now, "deleted"});
     if (cause == Cause::hand_over)
-      tell(Notice{Notice::State::revoking, {now, now + seconds{10}, now + seconds{11}}, now + seconds{30}, "leave"});
+      tell(HoldNotice{
+          HoldNotice::State::revoking, {now, now + seconds{10}, now + seconds{11}}, now + seconds{30}, "leave"});
   }
 
   void deliver(int target, int number) {
@@ -314,7 +315,7 @@ TEST(RunMachine, knows_by_the_time_that_the_guard_has_killed_a_reader) {
   const MonoTime start{seconds{1000}};
   const MonoTime end = start + seconds{60};
   RunMachine machine;
-  std::ignore = machine.resume(Notice{Notice::State::granted, {end, end, end}, end}, start);
+  std::ignore = machine.resume(HoldNotice{HoldNotice::State::granted, {end, end, end}, end}, start);
   std::ignore = machine.resume(CommandEnded{0, 0, {reader.process}}, start);
   EXPECT_EQ(std::get<ReleaseClaim>(machine.resume(ProcessesListed{}, end).actions.at(0)).code, 125);
 }

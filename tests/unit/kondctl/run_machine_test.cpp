@@ -31,13 +31,13 @@ std::string words_for(const RunAction& action, MonoTime since) {
   };
   if (std::holds_alternative<StartCommand>(action)) return "start";
   if (const auto* one = std::get_if<SignalCommand>(&action)) return "signal " + std::to_string(one->number);
-  if (const auto* one = std::get_if<TellGuard>(&action)) return "guard " + span(one->kill_at);
+  if (const auto* one = std::get_if<SetGuardDeadline>(&action)) return "guard " + span(one->kill_at);
   const auto* one = std::get_if<ReleaseClaim>(&action);
   if (one == nullptr) return "exit";
   return one->end.succeeded ? "succeeded" : (one->end.has_begun ? "release " : "unused ") + std::to_string(one->code);
 }
 
-using AnyEvent = std::variant<Woken, ClaimRenewed, Loss, CommandNotStarted, CommandEnded, SignalCame>;
+using AnyEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, CommandNotStarted, CommandEnded, SignalReceived>;
 
 /// A machine that gets the notices of a StopMachine.
 class Told {
@@ -97,9 +97,9 @@ TEST(RunMachine, reports_success_only_for_a_command_that_ends_well_by_itself) {
     return run.tell(CommandEnded{0, 0}).at(0);
   };
   EXPECT_EQ(after(Woken{}), "succeeded");
-  EXPECT_EQ(after(SignalCame{SIGWINCH}), "succeeded");
-  EXPECT_EQ(after(SignalCame{SIGTERM}), "release 0");
-  EXPECT_EQ(after(Loss{"deleted", start + ttl}), "release 125");
+  EXPECT_EQ(after(SignalReceived{SIGWINCH}), "succeeded");
+  EXPECT_EQ(after(SignalReceived{SIGTERM}), "release 0");
+  EXPECT_EQ(after(ClaimLoss{"deleted", start + ttl}), "release 125");
 }
 
 TEST(RunMachine, starts_the_command_once_the_guard_knows) {
@@ -140,13 +140,13 @@ TEST(RunMachine, answers_each_event_in_each_state) {
   const std::map<std::string, AnyEvent> events{{"time", Woken{}},
                                                {"ended", CommandEnded{7, 0}},
                                                {"killed", CommandEnded{137, SIGKILL}},
-                                               {"interrupt", SignalCame{SIGINT}},
-                                               {"terminate", SignalCame{SIGTERM}},
-                                               {"user 1", SignalCame{SIGUSR1}},
+                                               {"interrupt", SignalReceived{SIGINT}},
+                                               {"terminate", SignalReceived{SIGTERM}},
+                                               {"user 1", SignalReceived{SIGUSR1}},
                                                {"renewed", ClaimRenewed{start + seconds{100}}},
                                                {"renewed late", ClaimRenewed{start + seconds{20}}},
-                                               {"lost", Loss{"why", start}},
-                                               {"revoked", Loss{"why", start + seconds{55}}}};
+                                               {"lost", ClaimLoss{"why", start}},
+                                               {"revoked", ClaimLoss{"why", start + seconds{55}}}};
   const std::map<std::string, Words> expected{
       {"running/ended", {"release 7"}},
       {"running/killed", {"release 137"}},
@@ -246,25 +246,25 @@ TEST(RunMachine, takes_no_renewal_for_good_that_it_hears_of_after_the_guards_tim
 TEST(RunMachine, hurries_at_the_second_interrupt_and_kills_at_the_third) {
   Told run;
   run.running();
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{1}), ElementsAre("signal 2"));
+  EXPECT_THAT(run.tell(SignalReceived{SIGINT}, seconds{1}), ElementsAre("signal 2"));
   EXPECT_EQ(run.wake_at, start + seconds{49});
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{3}), ElementsAre("signal 2"));
+  EXPECT_THAT(run.tell(SignalReceived{SIGINT}, seconds{3}), ElementsAre("signal 2"));
   EXPECT_EQ(run.wake_at, start + seconds{5});
   EXPECT_THAT(run.tell(Woken{}, seconds{5}), ElementsAre("signal 9"));
   EXPECT_THAT(run.tell(CommandEnded{137, SIGKILL}, seconds{5}), ElementsAre("release 137"));
   Told impatient;
-  impatient.running().tell(SignalCame{SIGINT}, seconds{1});
-  EXPECT_THAT(impatient.tell(SignalCame{SIGINT}, milliseconds{1003}), IsEmpty()) << "timeout(1) sends each twice";
-  impatient.tell(SignalCame{SIGINT}, milliseconds{1100});
-  EXPECT_THAT(impatient.tell(SignalCame{SIGINT}, milliseconds{1200}), ElementsAre("signal 2", "signal 9"));
+  impatient.running().tell(SignalReceived{SIGINT}, seconds{1});
+  EXPECT_THAT(impatient.tell(SignalReceived{SIGINT}, milliseconds{1003}), IsEmpty()) << "timeout(1) sends each twice";
+  impatient.tell(SignalReceived{SIGINT}, milliseconds{1100});
+  EXPECT_THAT(impatient.tell(SignalReceived{SIGINT}, milliseconds{1200}), ElementsAre("signal 2", "signal 9"));
   EXPECT_THAT(impatient.errors, ElementsAre(HasSubstr("SIGINT again")));
 }
 
 TEST(RunMachine, does_not_wait_for_the_release_after_two_interrupts) {
   Told run;
   run.releasing();
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{2}), IsEmpty());
-  EXPECT_THAT(run.tell(SignalCame{SIGINT}, seconds{3}), ElementsAre("exit"));
+  EXPECT_THAT(run.tell(SignalReceived{SIGINT}, seconds{2}), IsEmpty());
+  EXPECT_THAT(run.tell(SignalReceived{SIGINT}, seconds{3}), ElementsAre("exit"));
 }
 
 TEST(RunMachine, starts_nothing_in_the_last_part_of_a_ttl) {
@@ -275,22 +275,22 @@ TEST(RunMachine, starts_nothing_in_the_last_part_of_a_ttl) {
 TEST(RunMachine, kills_within_the_grace_that_is_left) {
   Told run(seconds{3});
   run.running();
-  EXPECT_THAT(run.tell(Loss{"asked back", start + seconds{30}}, seconds{10}),
+  EXPECT_THAT(run.tell(ClaimLoss{"asked back", start + seconds{30}}, seconds{10}),
               ElementsAre("guard 13500ms", "signal 15", "signal 18"));
   EXPECT_EQ(run.wake_at, start + seconds{13}) << "its own grace is shorter";
   Told patient;
-  patient.running().tell(Loss{"asked back", start + seconds{15}}, seconds{10});
+  patient.running().tell(ClaimLoss{"asked back", start + seconds{15}}, seconds{10});
   EXPECT_EQ(patient.wake_at, start + seconds{14}) << "what the claim leaves is shorter";
 }
 
 TEST(RunMachine, does_not_call_a_hand_over_a_loss) {
-  const Loss asked{"widget team/q asks this holder to leave", start + seconds{30}, false, true};
+  const ClaimLoss asked{"widget team/q asks this holder to leave", start + seconds{30}, false, true};
   Told run;
   run.running().tell(asked, seconds{10});
   EXPECT_THAT(run.tell(CommandEnded{0, 0}, seconds{11}), ElementsAre("release 125"));
   EXPECT_THAT(run.errors, ElementsAre("stopping the command: widget team/q asks this holder to leave"));
   Told lost;
-  lost.running().tell(Loss{"somebody deleted it", start}, seconds{10});
+  lost.running().tell(ClaimLoss{"somebody deleted it", start}, seconds{10});
   EXPECT_THAT(lost.errors, ElementsAre("stopping the command: the claim is lost: somebody deleted it"));
 }
 

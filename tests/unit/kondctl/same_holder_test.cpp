@@ -17,12 +17,13 @@ TEST(ClaimsShownWith, name_the_claims_of_a_shown_holder) {
       claim("q-1", "ann@laptop", Phase::granted), claim("q-2", "bob@laptop", Phase::pending),
       claim("q-3", "bob@laptop", Phase::granted), claim("q-4", "ann@laptop", Phase::expired)};
   const std::string words = " is the holder of another claim: use ";
-  EXPECT_EQ(claims_shown_with(claims, "ann@laptop", "q-9"), "; \"ann@laptop\"" + words + "--claim q-1");
-  EXPECT_EQ(claims_shown_with(claims, "bob@laptop", "q-9"), "; \"bob@laptop\"" + words + "--claim q-2 or --claim q-3");
-  EXPECT_EQ(claims_shown_with(claims, "bob@laptop", "q-2"), "; \"bob@laptop\"" + words + "--claim q-3");
-  EXPECT_EQ(claims_shown_with(claims, "ann@laptop", "q-1"), "");
-  EXPECT_EQ(claims_shown_with(claims, "ann", "q-9"), "");
-  EXPECT_EQ(claims_shown_with({}, "ann@laptop", "q-9"), "");
+  EXPECT_EQ(describe_claims_of_holder(claims, "ann@laptop", "q-9"), "; \"ann@laptop\"" + words + "--claim q-1");
+  EXPECT_EQ(describe_claims_of_holder(claims, "bob@laptop", "q-9"),
+            "; \"bob@laptop\"" + words + "--claim q-2 or --claim q-3");
+  EXPECT_EQ(describe_claims_of_holder(claims, "bob@laptop", "q-2"), "; \"bob@laptop\"" + words + "--claim q-3");
+  EXPECT_EQ(describe_claims_of_holder(claims, "ann@laptop", "q-1"), "");
+  EXPECT_EQ(describe_claims_of_holder(claims, "ann", "q-9"), "");
+  EXPECT_EQ(describe_claims_of_holder({}, "ann@laptop", "q-9"), "");
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ MonoTime second_of_stream(int number) {
   return MonoTime{std::chrono::seconds{1000 + number}};
 }
 
-DialogueStep::Watching watching_after(const std::string& name, int version) {
+MachineStep::StartWatch watching_after(const std::string& name, int version) {
   return {.id = 7, .request = {}, .object = {"ns", name}, .resource_version = std::to_string(version)};
 }
 
@@ -30,8 +30,8 @@ kube::WatchEvent stream_event(const std::string& name, int version, WatchEventTy
 std::string told_by(const SharedWatch::Step& step) {
   std::string text;
   for (const auto& [key, event] : step.events) {
-    const auto* seen = std::get_if<ObjectSeen>(&event);
-    const char* other = std::holds_alternative<ObjectGone>(event) ? "gone" : "ended";
+    const auto* seen = std::get_if<ObjectUpdated>(&event);
+    const char* other = std::holds_alternative<ObjectDeleted>(event) ? "gone" : "ended";
     text += std::to_string(key) + ":" + (seen != nullptr ? seen->object->at("version").dump() : other) + " ";
   }
   return text + (step.open ? "open" : "");
@@ -93,7 +93,7 @@ TEST(SharedWatch, brings_each_machine_to_the_last_version_whenever_it_subscribes
     const auto take = [&](const SharedWatch::Step& step) {
       if (step.open) streamed = 0;  // the oldest state that a server may begin with
       for (const auto& [key, event] : step.events) {
-        const int version = std::get<ObjectSeen>(event).object->at("version");
+        const int version = std::get<ObjectUpdated>(event).object->at("version");
         EXPECT_GT(version, std::exchange(known[key].second, version)) << seed;
       }
     };

@@ -34,11 +34,11 @@ double second_of(MonoTime time) {
 
 std::vector<std::string> words_of(const StopStep& step) {
   std::vector<std::string> words;
-  for (const Notice& notice : step.notices) {
+  for (const HoldNotice& notice : step.notices) {
     constexpr std::array names{"granted", "renewed", "expiring", "revoking", "lost", "overdue"};
     std::string& word = words.emplace_back(names.at(static_cast<std::size_t>(notice.state)));
     if (notice.allows_work()) word += fmt::format(" {:g}", second_of(notice.times.terminate));
-    if (notice.state != Notice::State::overdue) word += fmt::format(" by {:g}", second_of(notice.times.kill));
+    if (notice.state != HoldNotice::State::overdue) word += fmt::format(" by {:g}", second_of(notice.times.kill));
   }
   if (step.release) words.emplace_back(step.release->end.succeeded ? "succeeded" : "release");
   return words;
@@ -54,7 +54,7 @@ class StdioHolder : public testing::Test {
   }
 
   StopMachine machine{{}, {ttl, at(60)}};
-  Notice last;
+  HoldNotice last;
 };
 
 TEST_F(StdioHolder, moves_both_times_with_a_renewal_and_releases_when_the_work_has_ended) {
@@ -69,7 +69,7 @@ TEST_F(StdioHolder, reports_a_loss_in_time_and_never_takes_it_back) {
   EXPECT_THAT(tell(Woken{}, 49), ElementsAre("lost by 59"));
   EXPECT_THAT(tell(ClaimRenewed{at(110)}, 50), IsEmpty());
   EXPECT_THAT(tell(Woken{}, 59), ElementsAre("overdue"));
-  EXPECT_THAT(tell(Loss{"expired", at(60)}, 60), IsEmpty());
+  EXPECT_THAT(tell(ClaimLoss{"expired", at(60)}, 60), IsEmpty());
   EXPECT_THAT(tell(WorkEnded{true}, 500), ElementsAre("release"));
   EXPECT_THAT(last.message, testing::HasSubstr("could not be renewed"));
 }
@@ -84,11 +84,11 @@ TEST_F(StdioHolder, records_no_success_and_sends_no_signal_for_work_that_ended_d
 
 TEST_F(StdioHolder, leaves_no_time_if_the_claim_was_deleted) {
   EXPECT_THAT(tell(Woken{}, 49), ElementsAre("lost by 59"));
-  EXPECT_THAT(tell(Loss{"deleted", at(51)}, 51), ElementsAre("lost by 50", "overdue"));
+  EXPECT_THAT(tell(ClaimLoss{"deleted", at(51)}, 51), ElementsAre("lost by 50", "overdue"));
 }
 
 TEST_F(StdioHolder, keeps_a_revoked_claim_until_the_work_has_ended) {
-  EXPECT_THAT(tell(Loss{"hand-over", at(35), false, true}, 5), ElementsAre("revoking by 15"));
+  EXPECT_THAT(tell(ClaimLoss{"hand-over", at(35), false, true}, 5), ElementsAre("revoking by 15"));
   EXPECT_THAT(tell(Woken{}, 15), ElementsAre("lost by 15", "overdue"));
   EXPECT_THAT(tell(WorkEnded{}, 30), ElementsAre("release"));
   EXPECT_EQ(last.message, "hand-over");
@@ -112,7 +112,7 @@ TEST_F(RecoveringHolder, loses_the_claim_at_its_deadline) {
 
 TEST_F(RecoveringHolder, stays_revoked_when_another_claim_is_renewed) {
   tell(Woken{}, 49);
-  EXPECT_THAT(tell(Loss{"hand-over", at(80), false, true}, 50), ElementsAre("revoking by 59"));
+  EXPECT_THAT(tell(ClaimLoss{"hand-over", at(80), false, true}, 50), ElementsAre("revoking by 59"));
   EXPECT_THAT(tell(ClaimRenewed{at(110)}, 51), IsEmpty());
   EXPECT_EQ(last.ends_at, at(60));
 }
@@ -125,15 +125,15 @@ TEST(StopMachine, promises_no_time_beyond_the_claim_and_is_overdue_before_its_en
     MonoTime lost_at = now + life;
     StopMachine machine({.stop_grace = seconds{random() % 20}, .recovers = seed % 2 == 0}, {life, lost_at});
     StopStep step = machine.resume(Woken{}, now);
-    while (step.notices.empty() || step.notices.back().state != Notice::State::overdue) {
+    while (step.notices.empty() || step.notices.back().state != HoldNotice::State::overdue) {
       ASSERT_TRUE(step.wake_at && !step.release) << "seed " << seed;
       const MonoTime next = now + life * static_cast<int>(random() % 90) / 100;
       now = std::min(next, *step.wake_at);
       StopEvent event = Woken{};
       if (now == next) event = ClaimRenewed{lost_at = now + life};
-      if (now == next && random() % 8 == 0) event = Loss{"hand-over", now + life / 2, false, true};
+      if (now == next && random() % 8 == 0) event = ClaimLoss{"hand-over", now + life / 2, false, true};
       step = machine.resume(event, now);
-      for (const Notice& notice : step.notices)
+      for (const HoldNotice& notice : step.notices)
         ASSERT_TRUE(notice.times.kill < notice.times.guard && notice.times.guard < lost_at) << "seed " << seed;
     }
   }
@@ -147,13 +147,13 @@ TEST(StdioLines, are_read_as_programs_write_them) {
 }
 
 TEST(StdioLines, say_when_to_try_again_as_a_number) {
-  EXPECT_EQ(members_of(Ending{.retry_after_s = 40}).value("retryAfter", -1), 40);
-  EXPECT_FALSE(members_of(Ending{.errors = "the key \"; try again in 1s\" is held"}).contains("retryAfter"));
+  EXPECT_EQ(line_fields(CallOutcome{.retry_after_s = 40}).value("retryAfter", -1), 40);
+  EXPECT_FALSE(line_fields(CallOutcome{.errors = "the key \"; try again in 1s\" is held"}).contains("retryAfter"));
 }
 
 TEST(StdioBacklog, keeps_the_first_notes_and_the_last) {
   StdioBacklog backlog;
-  for (int i = 0; i < 1000; ++i) backlog.add(members_of(Note{std::to_string(i), Topic::deadlock}), at(0));
+  for (int i = 0; i < 1000; ++i) backlog.add(line_fields(Note{std::to_string(i), Topic::deadlock}), at(0));
   std::string messages;
   while (!backlog.is_empty()) messages += nlohmann::json::parse(backlog.take()).value("message", "") + " ";
   EXPECT_EQ(messages, "0 1 2 3 4 5 6 999 ");

@@ -55,7 +55,7 @@ TEST(Succession, finds_the_holder_that_is_meant) {
            {one_holder, {"z", ""}, "none: nothing to hand over: there is no claim z on lock team/x"},
            {one_holder, {"z", "job-9"}, "none: nothing to hand over: \"job-9\" does not hold lock team/x"},
        }) {
-    EXPECT_EQ(said(holder_meant(one.claims, one.who, "lock team/x")), one.found);
+    EXPECT_EQ(said(find_holder(one.claims, one.who, "lock team/x")), one.found);
   }
 }
 
@@ -76,9 +76,9 @@ TEST(Succession, finds_the_successor_that_is_meant) {
            {"job-5", "none: no claim or holder \"job-5\" waits for lock team/x; " + waiting},
            {"nobody", "none: no claim or holder \"nobody\" waits for lock team/x; " + waiting},
        }) {
-    EXPECT_EQ(said(successor_meant(one_holder, one_holder[0], one.to, "lock team/x")), one.found);
+    EXPECT_EQ(said(find_successor(one_holder, one_holder[0], one.to, "lock team/x")), one.found);
   }
-  EXPECT_EQ(said(successor_meant(std::span(one_holder).first(1), one_holder[0], "x", "lock team/x")),
+  EXPECT_EQ(said(find_successor(std::span(one_holder).first(1), one_holder[0], "x", "lock team/x")),
             "none: no claim or holder \"x\" waits for lock team/x; nobody waits for it");
 }
 
@@ -101,7 +101,7 @@ TEST(Succession, never_mixes_up_holders_of_two_namespaces) {
            {{"a", "", "third"}, "none: nothing to hand over: there is no claim a on lock team/x"},
            {{"", "third/job-1"}, "none: nothing to hand over: \"third/job-1\" does not hold lock team/x"},
        }) {
-    EXPECT_EQ(said(holder_meant(twins, one.who, "lock team/x")), one.found) << one.who.claim << " " << one.who.holder;
+    EXPECT_EQ(said(find_holder(twins, one.who, "lock team/x")), one.found) << one.who.claim << " " << one.who.holder;
   }
 }
 
@@ -125,18 +125,18 @@ TEST(Succession, stays_in_the_namespace_of_the_holder) {
             "none: the claim other/d cannot be the successor: it must be in namespace team, like the holder's claim" +
                 waiting},
        }) {
-    EXPECT_EQ(said(successor_meant(twins, twins[0], one.to, "lock team/x")), one.found);
+    EXPECT_EQ(said(find_successor(twins, twins[0], one.to, "lock team/x")), one.found);
   }
   const std::vector<ClaimSnapshot> apart{twins[0], twins[3]};
-  EXPECT_EQ(said(successor_meant(apart, apart[0], "x", "lock team/x")),
+  EXPECT_EQ(said(find_successor(apart, apart[0], "x", "lock team/x")),
             "none: no claim or holder \"x\" waits for lock team/x; nobody waits in namespace team");
-  EXPECT_EQ(said(successor_meant(twins, twins[1], "other/b", "lock team/x")), "other/b");
+  EXPECT_EQ(said(find_successor(twins, twins[1], "other/b", "lock team/x")), "other/b");
 }
 
 TEST(Succession, lists_no_more_than_ten) {
   std::vector<ClaimSnapshot> many{claim("a", "first", Phase::granted)};
   for (int i = 0; i < 12; ++i) many.push_back(claim("w" + std::to_string(i), "h", Phase::pending));
-  EXPECT_THAT(said(successor_meant(many, many[0], "x", "lock team/x")), testing::EndsWith("w9 (h) and 2 more"));
+  EXPECT_THAT(said(find_successor(many, many[0], "x", "lock team/x")), testing::EndsWith("w9 (h) and 2 more"));
 }
 
 }  // namespace

@@ -11,10 +11,10 @@ namespace {
 /// Each task writes its letter.
 class CallTurns : public testing::Test {
  protected:
-  void calls(const Turn& turn, const std::string& letters) {
+  void calls(const FlowKey& turn, const std::string& letters) {
     for (const char letter : letters) queue.push_call(turn, [this, letter] { order += letter; });
   }
-  void requests(const Turn& turn, bool is_urgent, const std::string& letters) {
+  void requests(const FlowKey& turn, bool is_urgent, const std::string& letters) {
     for (const char letter : letters) queue.push_request(turn, is_urgent, [this, letter] { order += letter; });
   }
   std::string drain() {
@@ -23,7 +23,7 @@ class CallTurns : public testing::Test {
     return order;
   }
 
-  TurnQueue queue;
+  FairQueue queue;
   std::string order;
 };
 
@@ -60,7 +60,7 @@ TEST_F(CallTurns, calls_for_many_objects_begin_no_faster_than_their_requests_are
   int waiting = 0;
   int most = 0;
   for (int i = 0; i < 400; ++i) {
-    const Turn turn{"wait", std::to_string(i), ""};
+    const FlowKey turn{"wait", std::to_string(i), ""};
     queue.push_call(turn, [&, turn] {
       for (int n = 0; n < 3; ++n) queue.push_request(turn, false, [&] { --waiting; });
       waiting += 3;

@@ -163,7 +163,7 @@ TEST(WaitFaults, says_who_is_silent) {
   for (const Do what : {Do::wait, Do::join, Do::join_and_wait}) {
     WaitWorld world(what);
     world.unreachable = true;
-    world.settings.answerer = "the exec plugin login";
+    world.settings.server_description = "the exec plugin login";
     world.settings.deadline = world.start + seconds{5};
     EXPECT_THAT(world.run().message, HasSubstr(" team/p: no answer from the exec plugin login"));
   }

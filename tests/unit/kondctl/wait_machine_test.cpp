@@ -24,7 +24,7 @@ TEST(WaitMachine, watches_the_one_object_until_its_phase_serves) {
   EXPECT_EQ(outcome.code, ExitCode::done) << outcome.message;
   EXPECT_TRUE(outcome.served);
   EXPECT_EQ(outcome.phase, "Begun");
-  EXPECT_EQ(outcome.words, "3 of 3 have come");
+  EXPECT_EQ(outcome.phase_message, "3 of 3 have come");
   EXPECT_FALSE(outcome.joined);
   EXPECT_THAT(world.sent, ElementsAre("LIST parties", "WATCH parties"));
   EXPECT_THAT(world.notes,
@@ -103,7 +103,7 @@ TEST(WaitMachine, waits_for_a_primitive_that_does_not_exist_yet) {
   WaitWorld never(Do::wait);
   never.delete_party();
   never.settings.deadline = never.start + seconds{5};
-  never.wish.advice = ". Is it a ball?";
+  never.request.advice = ". Is it a ball?";
   const WaitOutcome outcome = never.run();
   EXPECT_THAT(never.notes, ElementsAre("party team/p does not exist yet; waiting for it to be created. Is it a ball?"));
   EXPECT_EQ(outcome.code, ExitCode::timed_out);

@@ -10,34 +10,36 @@ namespace konductor::kondctl::test {
 
 WaitWorld::WaitWorld(Do what, core::Round round) {
   create_party();
-  wish.kind = &kind_;
-  wish.primitive = {"team", "p"};
-  wish.round = round;
-  wish.round_flag = "--evening";
-  wish.wait = what != Do::join;
+  request.kind = &kind_;
+  request.primitive = {"team", "p"};
+  request.round = round;
+  request.round_flag = "--evening";
+  request.wait = what != Do::join;
   if (round) change_party({{"spec", {{"weekly", true}}}});
   if (what == Do::wait) return;
-  ClaimWish claim;
+  ClaimRequest claim;
   claim.kind = &kind_;
-  claim.primitive = wish.primitive;
+  claim.primitive = request.primitive;
   claim.claim = {"team", "p-1"};
   claim.holder = "tester";
   claim.pod = PodReference{"pod-1", "u-pod"};
   claim.fields = {{"spec.seat", "\"7\""}};
   if (round) claim.fields.push_back({"spec.evening", std::to_string(*round)});
-  wish.join = std::move(claim);
+  request.join = std::move(claim);
 }
 
 WaitOutcome WaitWorld::run() {
-  return converse_with(WaitMachine(wish, settings, start));
+  return converse_with(WaitMachine(request, settings, start));
 }
 
-std::string WaitWorld::words_for(const kube::Request& request) const {
-  if (request.target.find("/guests") != std::string::npos) return std::string(to_string(request.method)) + " guests";
-  return request.target.find("fieldSelector=metadata.name%3Dp") != std::string::npos ? "LIST parties" : "GET parties";
+std::string WaitWorld::words_for(const kube::Request& api_request) const {
+  if (api_request.target.find("/guests") != std::string::npos)
+    return std::string(to_string(api_request.method)) + " guests";
+  return api_request.target.find("fieldSelector=metadata.name%3Dp") != std::string::npos ? "LIST parties"
+                                                                                         : "GET parties";
 }
 
-void WaitWorld::start_watch(const DialogueStep::Watching& watching) {
+void WaitWorld::start_watch(const MachineStep::StartWatch& watching) {
   sent.push_back("WATCH parties");
   watch_ = watching.id;
   if (watch_forbidden) return cut_watch(Error{Errc::forbidden, "watch is forbidden", 0});
@@ -52,8 +54,8 @@ void WaitWorld::start_watch(const DialogueStep::Watching& watching) {
 
 void WaitWorld::show(const Change& change) {
   after(watch_lag, [this, id = watch_, object = change.object] {
-    if (object) return tell(ObjectSeen{id, object});
-    tell(ObjectGone{id});
+    if (object) return tell(ObjectUpdated{id, object});
+    tell(ObjectDeleted{id});
   });
 }
 
@@ -61,9 +63,9 @@ void WaitWorld::cut_watch(std::optional<Error> error) {
   after(hop, [this, id = std::exchange(watch_, 0), error = std::move(error)] { tell(WatchEnded{id, error}); });
 }
 
-Result<kube::Response> WaitWorld::execute(const kube::Request& request) {
-  if (request.target.find("/guests") != std::string::npos) return execute_on_guest(request);
-  if (words_for(request) == "GET parties") {
+Result<kube::Response> WaitWorld::execute(const kube::Request& api_request) {
+  if (api_request.target.find("/guests") != std::string::npos) return execute_on_guest(api_request);
+  if (words_for(api_request) == "GET parties") {
     return party_.is_null() ? answer(404, not_found("parties \"p\"")) : answer(200, party_);
   }
   json items = json::array();
@@ -71,9 +73,9 @@ Result<kube::Response> WaitWorld::execute(const kube::Request& request) {
   return answer(200, {{"metadata", {{"resourceVersion", std::to_string(revision_)}}}, {"items", items}});
 }
 
-Result<kube::Response> WaitWorld::execute_on_guest(const kube::Request& request) {
-  const json body = json::parse(request.body, nullptr, false);
-  if (request.method == kube::Method::post) {
+Result<kube::Response> WaitWorld::execute_on_guest(const kube::Request& api_request) {
+  const json body = json::parse(api_request.body, nullptr, false);
+  if (api_request.method == kube::Method::post) {
     if (!guest.is_null()) return answer(409, status_of(409, "AlreadyExists", "guests \"p-1\" already exists"));
     ++created_;
     guest = body;
@@ -84,7 +86,7 @@ Result<kube::Response> WaitWorld::execute_on_guest(const kube::Request& request)
     return answer(201, guest);
   }
   if (guest.is_null()) return answer(404, not_found("guests \"p-1\""));
-  if (request.method == kube::Method::get) return answer(200, guest);
+  if (api_request.method == kube::Method::get) return answer(200, guest);
   if (!fits(body["preconditions"], guest)) return answer(409, status_of(409, "Conflict", "the precondition failed"));
   guest = nullptr;
   return answer(200, {{"kind", "Status"}, {"status", "Success"}});

@@ -22,8 +22,8 @@ class WaitWorld : public WorldOf<WaitWorld, WaitMachine> {
   json guest;                                  // null: there is none
   std::function<void(WaitWorld&)> on_created;  // the operator: called a millisecond after a create
   Duration watch_lag = hop;
-  WaitWish wish;
-  DialogueSettings settings;
+  WaitRequest request;
+  MachineSettings settings;
 
   WaitOutcome run();
 
@@ -51,10 +51,10 @@ class WaitWorld : public WorldOf<WaitWorld, WaitMachine> {
     std::shared_ptr<const json> object;  // null: deleted
   };
 
-  void start_watch(const DialogueStep::Watching& watching) override;
-  Result<kube::Response> execute(const kube::Request& request) override;
-  [[nodiscard]] std::string words_for(const kube::Request& request) const override;
-  Result<kube::Response> execute_on_guest(const kube::Request& request);
+  void start_watch(const MachineStep::StartWatch& watching) override;
+  Result<kube::Response> execute(const kube::Request& api_request) override;
+  [[nodiscard]] std::string words_for(const kube::Request& api_request) const override;
+  Result<kube::Response> execute_on_guest(const kube::Request& api_request);
   json stamped(json object);
   void changed();
   void show(const Change& change);

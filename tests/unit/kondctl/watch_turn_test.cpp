@@ -23,8 +23,8 @@ using testing::Le;
 
 constexpr MonoTime began{seconds{1000}};
 
-WatchTurn turn_of(std::uint64_t seed) {
-  DialogueSettings settings;
+WatchTracker turn_of(std::uint64_t seed) {
+  MachineSettings settings;
   settings.seed = seed;
   return {settings, began};
 }
@@ -39,7 +39,7 @@ std::vector<int> timeouts(const DialogueWorld& world) {
   return found;
 }
 
-TEST(WatchTurn, a_thousand_that_begin_together_end_apart) {
+TEST(WatchTracker, a_thousand_that_begin_together_end_apart) {
   std::map<int, int> ending;  // how many, by second
   for (std::uint64_t seed = 0; seed < 1000; ++seed) ++ending[turn_of(seed).begin(1, began)];
   EXPECT_EQ(ending.begin()->first, 240);
@@ -47,14 +47,14 @@ TEST(WatchTurn, a_thousand_that_begin_together_end_apart) {
   for (const auto& [second, how_many] : ending) EXPECT_LE(how_many, 50) << "after " << second << " s";
 }
 
-TEST(WatchTurn, runs_for_another_time_each_time) {
-  WatchTurn turn = turn_of(7);
+TEST(WatchTracker, runs_for_another_time_each_time) {
+  WatchTracker turn = turn_of(7);
   std::set<int> times;
   for (std::uint64_t id = 1; id <= 10; ++id) times.insert(turn.begin(id, began));
   EXPECT_GE(times.size(), 5U);
 }
 
-TEST(WatchTurn, is_what_each_machine_asks_the_server_for) {
+TEST(WatchTracker, is_what_each_machine_asks_the_server_for) {
   std::set<int> waits, claims;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     WaitWorld wait(WaitWorld::Do::wait);

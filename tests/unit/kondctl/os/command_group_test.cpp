@@ -54,7 +54,7 @@ CommandEnd end_of(const std::vector<std::string>& words, const std::vector<std::
   EXPECT_TRUE(started) << words.front();
   if (!started) return {};
   await_end(pid);
-  const auto end = command.look();
+  const auto end = command.on_sigchld();
   EXPECT_TRUE(end);
   return end.value_or(CommandEnd{});
 }
@@ -85,7 +85,7 @@ TEST(CommandGroup, inherits_what_is_ignored_and_nothing_that_was_opened_later) {
   const std::string script = "test ! -e /proc/$$/fd/" + std::to_string(fileno(later)) + " && kill -PIPE $$; exit 1";
   ASSERT_TRUE(command.start({"sh", "-c", script}, {}, [&pid](pid_t group) { pid = group; }));
   await_end(pid);
-  EXPECT_EQ(command.look()->signal, SIGPIPE);
+  EXPECT_EQ(command.on_sigchld()->signal, SIGPIPE);
   std::fclose(later);
   std::signal(SIGPIPE, SIG_DFL);
 }
@@ -96,7 +96,7 @@ TEST(CommandGroup, signals_what_is_left_in_the_group_until_that_is_empty) {
   pid_t pid = 0;
   ASSERT_TRUE(command.start({"sh", "-c", "sleep 1000 & exit 3"}, {}, [&pid](pid_t group) { pid = group; }));
   await_end(pid);
-  EXPECT_EQ(command.look()->code, 3);
+  EXPECT_EQ(command.on_sigchld()->code, 3);
   EXPECT_FALSE(command.forget_if_empty());
   command.signal(SIGKILL, true);
   command.signal(SIGTERM);
@@ -119,7 +119,7 @@ TEST(GroupGuard, kills_the_group_at_the_time_that_it_was_told_last) {
   (*guard)->kill_at(at);
   await_end(pid);
   EXPECT_GE(mono_now(), at);
-  EXPECT_EQ(command.look()->signal, SIGKILL);
+  EXPECT_EQ(command.on_sigchld()->signal, SIGKILL);
 }
 
 TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
@@ -133,7 +133,7 @@ TEST(GroupGuard, kills_the_group_when_nobody_tells_it_anything_any_more) {
   }));
   guard->reset();
   await_end(pid);
-  EXPECT_EQ(command.look()->signal, SIGKILL);
+  EXPECT_EQ(command.on_sigchld()->signal, SIGKILL);
 }
 
 /// Returns the signal that ends a process group with this environment, if it gets SIGTERM after the guard has acted.
@@ -151,7 +151,7 @@ int signal_for_other_group(const std::function<std::string(const std::string&)>&
   other.signal(SIGTERM);
   other.signal(SIGCONT);
   await_end(other.pid());
-  return other.look()->signal;
+  return other.on_sigchld()->signal;
 }
 
 TEST(GroupGuard, kills_other_groups_only_if_they_have_its_variable) {
@@ -184,7 +184,7 @@ TEST(GroupGuard, keeps_its_deadline_without_a_timer) {
   guard->kill_at(at);
   await_end(pid);
   EXPECT_GE(mono_now(), at);
-  EXPECT_EQ(command.look()->signal, SIGKILL);
+  EXPECT_EQ(command.on_sigchld()->signal, SIGKILL);
 }
 
 TEST(GroupGuard, kills_nothing_once_it_is_done) {
@@ -200,7 +200,7 @@ TEST(GroupGuard, kills_nothing_once_it_is_done) {
   EXPECT_EQ(kill(pid, 0), 0);
   command.signal(SIGTERM);
   await_end(pid);
-  EXPECT_EQ(command.look()->signal, SIGTERM) << "not by the guard";
+  EXPECT_EQ(command.on_sigchld()->signal, SIGTERM) << "not by the guard";
 }
 
 TEST(GroupGuard, is_started_again_where_somebody_killed_it) {
@@ -212,11 +212,11 @@ TEST(GroupGuard, is_started_again_where_somebody_killed_it) {
   const pid_t first = (*guard)->pid();
   kill(first, SIGKILL);
   await_end(first);
-  EXPECT_TRUE((*guard)->look());
+  EXPECT_TRUE((*guard)->on_sigchld());
   EXPECT_NE((*guard)->pid(), first);
   (*guard)->kill_at(mono_now() + milliseconds{10});
   await_end(pid);
-  EXPECT_EQ(command.look()->signal, SIGKILL);
+  EXPECT_EQ(command.on_sigchld()->signal, SIGKILL);
 }
 
 TEST(NameLock, gives_a_name_to_one_at_a_time) {
@@ -248,9 +248,9 @@ class Folder {
   std::filesystem::path path_ = std::filesystem::temp_directory_path() / ("konductor-file-" + std::to_string(getpid()));
 };
 
-TEST(TellingFile, is_there_whole_or_not_at_all) {
+TEST(MarkerFile, is_there_whole_or_not_at_all) {
   const Folder folder;
-  TellingFile file(folder / "ready");
+  MarkerFile file(folder / "ready");
   ASSERT_TRUE(file.write("one\n"));
   ASSERT_TRUE(file.write("two\n"));
   EXPECT_EQ(folder.files(), 1);
@@ -258,14 +258,14 @@ TEST(TellingFile, is_there_whole_or_not_at_all) {
   file.remove();
   file.remove();
   EXPECT_FALSE(std::filesystem::exists(folder / "ready"));
-  EXPECT_EQ(TellingFile(folder / "none/ready").write("x").error().code, Errc::bad_config);
+  EXPECT_EQ(MarkerFile(folder / "none/ready").write("x").error().code, Errc::bad_config);
 }
 
-TEST(TellingFile, is_left_alone_while_somebody_tells_by_it) {
+TEST(MarkerFile, is_left_alone_while_somebody_tells_by_it) {
   const Folder folder;
-  const TellingFile other(folder / "ready");
+  const MarkerFile other(folder / "ready");
   {
-    TellingFile teller(folder / "ready");
+    MarkerFile teller(folder / "ready");
     ASSERT_TRUE(teller.write("one\n"));
     const auto cleared = other.clear();
     ASSERT_FALSE(cleared);
@@ -276,13 +276,13 @@ TEST(TellingFile, is_left_alone_while_somebody_tells_by_it) {
   EXPECT_TRUE(other.clear());
   EXPECT_FALSE(std::filesystem::exists(folder / "ready"));
   EXPECT_TRUE(other.clear()) << "where there is none";
-  TellingFile first(folder / "ready");
-  TellingFile second(folder / "ready");
+  MarkerFile first(folder / "ready");
+  MarkerFile second(folder / "ready");
   ASSERT_TRUE(first.write("one\n"));
   EXPECT_FALSE(second.write("two\n")) << "not over another's";
   second.remove();
   EXPECT_TRUE(std::filesystem::exists(folder / "ready"));
-  EXPECT_FALSE(TellingFile("/proc/version").clear()) << "it would say for ever what is not so";
+  EXPECT_FALSE(MarkerFile("/proc/version").clear()) << "it would say for ever what is not so";
 }
 
 }  // namespace

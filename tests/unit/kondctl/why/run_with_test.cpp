@@ -64,31 +64,31 @@ TEST(JointGrant, stops_the_command_no_later_than_any_claim_alone) {
   std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp)
   for (int round = 0; round < 500; ++round) {
     std::vector<GrantedClaim> claims(3);
-    for (auto& [wish, grant] : claims) {
+    for (auto& [request, grant] : claims) {
       grant.ttl = std::chrono::seconds{1 + random() % 40};
       grant.lost_at = MonoTime{} + std::chrono::milliseconds{60'000 + random() % 1000};
     }
-    const JointTerm term = joint_term(claims);
+    const CombinedExpiry term = combined_expiry(claims);
     const StopTimes joint = stop_times(term.lost_at, term.ttl, {});
-    for (const auto& [wish, grant] : claims) {
+    for (const auto& [request, grant] : claims) {
       EXPECT_LE(joint.kill, stop_times(grant.lost_at, grant.ttl, {}).kill);
       EXPECT_LE(joint.guard, stop_times(grant.lost_at, grant.ttl, {}).guard);
     }
-    EXPECT_EQ(joint_term(std::span(claims).first(1)).lost_at, claims[0].grant.lost_at);
+    EXPECT_EQ(combined_expiry(std::span(claims).first(1)).lost_at, claims[0].grant.lost_at);
   }
 }
 
 TEST(JointGrant, gives_the_command_all_tokens) {
   std::vector<GrantedClaim> claims(2);
-  for (auto& [wish, grant] : claims) wish.kind = &with_kinds.front();
-  claims[0].wish.primitive = {"team-a", "db"};
-  claims[0].wish.enclosing = {"outer"};
+  for (auto& [request, grant] : claims) request.kind = &with_kinds.front();
+  claims[0].request.primitive = {"team-a", "db"};
+  claims[0].request.enclosing = {"outer"};
   claims[0].grant.uid = "first";
   claims[0].grant.token = 1;
-  claims[1].wish.primitive = {"team", "my-q"};
+  claims[1].request.primitive = {"team", "my-q"};
   claims[1].grant.uid = "second";
   claims[1].grant.token = 2;
-  EXPECT_THAT(variables_of(claims, claims[1], "team"),
+  EXPECT_THAT(grant_variables(claims, claims[1], "team"),
               IsSupersetOf({"KONDUCTOR_TOKEN=2", "KONDUCTOR_PRIMITIVE=my-q", "KONDUCTOR_TOKEN_WIDGET_MY_Q=2",
                             "KONDUCTOR_TOKEN_WIDGET_TEAM_A__DB=1", "KONDUCTOR_HELD=outer,first,second"}));
 }
