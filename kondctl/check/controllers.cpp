@@ -24,7 +24,8 @@ constexpr std::array<Controller, 3> controllers{{{core::lock_name, "operator", "
                                                  {core::pods_lock_name, "pods", "no scheduling gate opens"}}};
 
 /// An empty `ns` means any.
-const nlohmann::json* deployment_of(const Reply& deployments, const std::string& ns, const std::string& controller) {
+const nlohmann::json* deployment_of(const JsonResponse& deployments, const std::string& ns,
+                                    const std::string& controller) {
   for (const nlohmann::json& one : items_of(deployments)) {
     if (kube::text_at(one, R"(metadata.labels.app\.kubernetes\.io/name)") == controller &&
         (ns.empty() || kube::text_at(one, "metadata.namespace") == ns))
@@ -45,8 +46,8 @@ CheckLine judge_leader(const Evidence& seen, const Controller& controller) {
   const std::string version = kube::leader_version(lease);
   const std::string leads = fmt::format("{} leads, version {}", kube::text_at(lease, "spec.holderIdentity"),
                                         version.empty() ? "unknown" : version);
-  if (!exceeds_version_skew(version, seen.own_version)) return {controller.check, Grade::ok, leads};
-  return {controller.check, Grade::warning,
+  if (!exceeds_version_skew(version, seen.own_version)) return {controller.check, CheckStatus::ok, leads};
+  return {controller.check, CheckStatus::warning,
           fmt::format("{}; kondctl {} is more than one minor version away", leads, seen.own_version),
           "upgrade the older one"};
 }
@@ -56,9 +57,9 @@ CheckLine judge_vacancy(const Evidence& seen, const Controller& controller, cons
   const bool has_led = seen.elections.at(controller.name).has_value();
   const bool is_operator = std::string_view(controller.name) == core::lock_name;
   if (is_operator && seen.tried && seen.tried->is_answered())
-    return {controller.check, Grade::not_checked, "an operator has answered --try, but " + why};
-  CheckLine line{controller.check, Grade::failed, fmt::format("no replica leads, so {}: {}", controller.without, why),
-                 look_at_pods(seen, controller)};
+    return {controller.check, CheckStatus::not_checked, "an operator has answered --try, but " + why};
+  CheckLine line{controller.check, CheckStatus::failed,
+                 fmt::format("no replica leads, so {}: {}", controller.without, why), look_at_pods(seen, controller)};
   if (is_in_use(seen, controller.name)) return line;
   if (is_operator) {
     if (!has_led)
@@ -69,24 +70,25 @@ CheckLine judge_vacancy(const Evidence& seen, const Controller& controller, cons
   }
   // Its policy has its name, and is installed also if the controller runs elsewhere.
   if (installation_in(seen).enforces(controller.name)) {
-    line.status = has_led ? Grade::failed : Grade::warning;
+    line.status = has_led ? CheckStatus::failed : CheckStatus::warning;
     return line;
   }
   if (seen.deployments)
-    return {controller.check, Grade::off, fmt::format("`konductor {}` is not installed", controller.check)};
+    return {controller.check, CheckStatus::off, fmt::format("`konductor {}` is not installed", controller.check)};
   if (!has_led)
     return {
-        controller.check, Grade::not_checked,
+        controller.check, CheckStatus::not_checked,
         fmt::format("no `konductor {}` has led in namespace {}; it is optional", controller.check, seen.operator_ns)};
-  return {controller.check, Grade::warning, line.message, "unless it was uninstalled, " + line.fix};
+  return {controller.check, CheckStatus::warning, line.message, "unless it was uninstalled, " + line.fix};
 }
 
 CheckLine judge_election(const Evidence& seen, const Controller& controller) {
-  const Reply& lease = seen.elections.at(controller.name);
+  const JsonResponse& lease = seen.elections.at(controller.name);
   const Leadership leadership = leadership_in(seen, controller.name);
   if (leadership.state == Leadership::State::leads) return judge_leader(seen, controller);
   if (lease && parse_election(**lease).is_restored)
-    return {controller.check, Grade::failed, leadership.why, "follow the steps of that page; a restart does not help"};
+    return {controller.check, CheckStatus::failed, leadership.why,
+            "follow the steps of that page; a restart does not help"};
   if (lease || is_not_found(lease)) return judge_vacancy(seen, controller, leadership.why);
   CheckLine line = line_for_error(controller.check, lease.error());
   line.message = leadership.why;
@@ -98,12 +100,12 @@ CheckLine judge_election(const Evidence& seen, const Controller& controller) {
 CheckLine judge_controller(const Evidence& seen, const Controller& controller) {
   CheckLine line = judge_election(seen, controller);
   const nlohmann::json* deployment = deployment_of(seen.deployments, seen.operator_ns, controller.name);
-  if (line.status == Grade::ok && !seen.deployments) line.message += "; its readiness is not checked";
-  if (line.status == Grade::failed || deployment == nullptr) return line;
+  if (line.status == CheckStatus::ok && !seen.deployments) line.message += "; its readiness is not checked";
+  if (line.status == CheckStatus::failed || deployment == nullptr) return line;
   const auto wanted = kube::integer_at(*deployment, "spec.replicas").value_or(1);
   const auto ready = kube::integer_at(*deployment, "status.readyReplicas").value_or(0);
   if (ready >= wanted) return line;
-  return {controller.check, ready == 0 ? Grade::failed : Grade::warning,
+  return {controller.check, ready == 0 ? CheckStatus::failed : CheckStatus::warning,
           fmt::format("{} of {} replicas are ready; {}", ready, wanted, line.message), look_at_pods(seen, controller)};
 }
 
@@ -116,7 +118,7 @@ kube::Request list_controllers(const std::string& ns) {
   return kube::list({"apps", "v1", "deployments"}, ns, options);
 }
 
-std::string namespace_of_operator(const Reply& deployments, const std::string& usual) {
+std::string namespace_of_operator(const JsonResponse& deployments, const std::string& usual) {
   const nlohmann::json* any = deployment_of(deployments, "", core::lock_name);
   if (any == nullptr || deployment_of(deployments, usual, core::lock_name) != nullptr) return usual;
   return kube::text_at(*any, "metadata.namespace");
@@ -131,7 +133,7 @@ CheckLines check_controllers(const Evidence& seen) {
   CheckLines lines;
   if (seen.is_operator_ns_unusual)
     lines.push_back(
-        {"operator", Grade::warning,
+        {"operator", CheckStatus::warning,
          fmt::format("it is in namespace {}, where `why`, `history` and `version` do not look", seen.operator_ns),
          fmt::format("export {}={}", operator_ns_variable, seen.operator_ns)});
   for (const Controller& controller : controllers) lines.push_back(judge_controller(seen, controller));

@@ -10,7 +10,7 @@ namespace konductor::kondctl {
 /// Lists the Deployments of controller_names. `ns` may be empty.
 [[nodiscard]] kube::Request list_controllers(const std::string& ns);
 /// Returns the namespace of the operator's Deployment. Returns `usual` if one is there, or if the list has none.
-[[nodiscard]] std::string namespace_of_operator(const Reply& deployments, const std::string& usual);
+[[nodiscard]] std::string namespace_of_operator(const JsonResponse& deployments, const std::string& usual);
 
 /// Returns whether the controller leads, or has a Deployment.
 [[nodiscard]] bool is_in_use(const Evidence& seen, const std::string& controller);

@@ -7,14 +7,14 @@
 
 namespace konductor::kondctl {
 
-std::span<const nlohmann::json> items_of(const Reply& list) {
+std::span<const nlohmann::json> items_of(const JsonResponse& list) {
   return list ? elements_at(**list, "items") : std::span<const nlohmann::json>{};
 }
 
 Leadership leadership_in(const Evidence& seen, const std::string& controller) {
-  const Reply& lease = seen.elections.at(controller);
-  return leadership_by({seen.operator_ns, controller},
-                       lease ? Result<Election>(parse_election(**lease)) : lease.error(), seen.now);
+  const JsonResponse& lease = seen.elections.at(controller);
+  return evaluate_leadership({seen.operator_ns, controller},
+                             lease ? Result<Election>(parse_election(**lease)) : lease.error(), seen.now);
 }
 
 nlohmann::json lease_of_leader(const Evidence& seen, const std::string& controller) {

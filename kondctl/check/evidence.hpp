@@ -15,14 +15,14 @@
 namespace konductor::kondctl {
 
 /// An answer of the API server. The pointer is never null.
-using Reply = Result<std::shared_ptr<const nlohmann::json>>;
+using JsonResponse = Result<std::shared_ptr<const nlohmann::json>>;
 
 /// What became of the claim of --try.
 struct TriedClaim {
   std::string object;  // "widget/team-a/w"
   ClaimOutcome outcome = {};
-  kube::Duration to_answer{0};  // from the first request to the grant or the denial
-  kube::Duration to_release{0};
+  kube::Duration time_to_decision{0};  // from the first request to the grant or the denial
+  kube::Duration time_to_release{0};
   std::string release_error = {};
 
   [[nodiscard]] bool is_answered() const { return outcome.grant || outcome.code == ExitCode::not_available; }
@@ -31,8 +31,8 @@ struct TriedClaim {
 /// The objects of one kind.
 struct ObjectLists {
   core::KindDeclaration kind;
-  Reply primitives;
-  Reply unanswered;  // claims without a status; an empty list unless the kind grants
+  JsonResponse primitives;
+  JsonResponse unanswered;  // claims without a status; an empty list unless the kind grants
 };
 
 /// All that `kondctl check` has found out, before it judges.
@@ -42,24 +42,24 @@ struct Evidence {
   std::vector<std::string> refused_plugins;  // file and reason
   std::string server;
 
-  Reply version = Error{};
-  Reply caller = Error{};  // a SelfSubjectReview
-  Reply discovery = Error{};
-  Reply crds = Error{};
-  Reply policies = Error{};
-  Reply bindings = Error{};
-  std::map<std::string, Reply> roles;  // each of jobs::checked_roles
+  JsonResponse version = Error{};
+  JsonResponse caller = Error{};  // a SelfSubjectReview
+  JsonResponse discovery = Error{};
+  JsonResponse crds = Error{};
+  JsonResponse policies = Error{};
+  JsonResponse bindings = Error{};
+  std::map<std::string, JsonResponse> roles;  // each of jobs::checked_roles
 
-  Reply deployments = Error{};
+  JsonResponse deployments = Error{};
   std::string operator_ns;
-  bool is_operator_ns_unusual = false;     // other commands would look into another namespace
-  kube::WallTime now{};                    // by the API server, before the Leases were read
-  std::map<std::string, Reply> elections;  // each of controller_names
+  bool is_operator_ns_unusual = false;            // other commands would look into another namespace
+  kube::WallTime now{};                           // by the API server, before the Leases were read
+  std::map<std::string, JsonResponse> elections;  // each of controller_names
 
-  std::string ns;                             // whose permissions are checked
-  kube::NamespacedName account;               // without a name: the caller's permissions are checked
-  Reply subject = Error{};                    // the service account, or else the namespace
-  std::map<jobs::Permission, Reply> reviews;  // ends with the first error
+  std::string ns;                                    // whose permissions are checked
+  kube::NamespacedName account;                      // without a name: the caller's permissions are checked
+  JsonResponse subject = Error{};                    // the service account, or else the namespace
+  std::map<jobs::Permission, JsonResponse> reviews;  // ends with the first error
 
   std::string objects_ns;  // empty: all namespaces
   std::vector<ObjectLists> objects;
@@ -70,11 +70,11 @@ struct Evidence {
 /// Each is the name of a controller's Lease, and its label app.kubernetes.io/name.
 inline constexpr std::array controller_names = {core::lock_name, core::jobs_lock_name, core::pods_lock_name};
 
-[[nodiscard]] inline bool is_not_found(const Reply& reply) {
+[[nodiscard]] inline bool is_not_found(const JsonResponse& reply) {
   return !reply && reply.error().code == Errc::not_found;
 }
 /// Returns the objects of a list, or none if the request has failed.
-[[nodiscard]] std::span<const nlohmann::json> items_of(const Reply& list);
+[[nodiscard]] std::span<const nlohmann::json> items_of(const JsonResponse& list);
 
 [[nodiscard]] Leadership leadership_in(const Evidence& seen, const std::string& controller);
 /// Returns the controller's Lease, or an empty object unless its holder still leads.

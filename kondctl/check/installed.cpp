@@ -37,7 +37,7 @@ CheckLine unless_other_version(const Evidence& seen, const KindDeclaration* kind
   const bool is_other_plugin =
       kind != nullptr && plugin != plugins.end() && plugin->second.version != kind->plugin_version;
   if (!is_other_plugin && (release.empty() || release == seen.own_version)) return failure;
-  failure.status = Grade::warning;
+  failure.status = CheckStatus::warning;
   failure.fix =
       "the operator's version may not need it: check with kondctl and plugins of that version (`kondctl version`)";
   return failure;
@@ -54,14 +54,15 @@ std::optional<CheckLine> problem_of_crd(const Evidence& seen, const KindDeclarat
   for (const nlohmann::json& crd : items_of(seen.crds)) {
     if (kube::text_at(crd, "metadata.name") != name) continue;
     if (!kube::text_at(crd, "metadata.deletionTimestamp").empty())
-      return CheckLine{"schemas", Grade::failed, fmt::format("the CRD {} is being deleted", name),
+      return CheckLine{"schemas", CheckStatus::failed, fmt::format("the CRD {} is being deleted", name),
                        "when it is gone, " + apply_again()};
     const std::string why = core::why_not_served(crd, kind, place);
     if (why.empty()) return std::nullopt;
     const std::string without_fix = why.substr(0, why.rfind(std::string("; run ") + core::apply_manifests));
-    return unless_other_version(seen, &kind, {"schemas", Grade::failed, without_fix, apply_again()});
+    return unless_other_version(seen, &kind, {"schemas", CheckStatus::failed, without_fix, apply_again()});
   }
-  return CheckLine{"schemas", Grade::not_checked, fmt::format("no CRD {} has the label {}", name, core::our_crds)};
+  return CheckLine{"schemas", CheckStatus::not_checked,
+                   fmt::format("no CRD {} has the label {}", name, core::our_crds)};
 }
 
 /// Returns a line for each plugin of the cluster for which `lacks` returns names. `what` goes before them.
@@ -72,10 +73,11 @@ CheckLines lacks_of_plugins(const Evidence& seen, const char* check, const char*
     const auto names = lacks(kinds);
     if (names.empty()) continue;
     const KindDeclaration& kind = kinds.front();
-    lines.push_back(unless_other_version(
-        seen, &kind,
-        {check, Grade::failed, fmt::format("plugin {} lacks {} {}", kind.plugin_name, what, fmt::join(names, ", ")),
-         apply_again(installation_in(seen).apply_command(kind))}));
+    lines.push_back(
+        unless_other_version(seen, &kind,
+                             {check, CheckStatus::failed,
+                              fmt::format("plugin {} lacks {} {}", kind.plugin_name, what, fmt::join(names, ", ")),
+                              apply_again(installation_in(seen).apply_command(kind))}));
   }
   return lines;
 }
@@ -92,10 +94,10 @@ CheckLine check_crds(const Evidence& seen) {
   if (!seen.discovery) return line_for_error("crds", seen.discovery.error());
   const auto types = served_types(**seen.discovery);
   if (types.empty())
-    return {"crds", Grade::not_checked, "the API server, or a proxy before it, has no aggregated discovery"};
+    return {"crds", CheckStatus::not_checked, "the API server, or a proxy before it, has no aggregated discovery"};
   const auto kinds = served_kinds(seen);
   if (kinds.empty())
-    return {"crds", Grade::failed, "the cluster serves no kind of this kondctl",
+    return {"crds", CheckStatus::failed, "the cluster serves no kind of this kondctl",
             "install Konductor as docs/install.md says, or choose another cluster with --context"};
   std::set<std::string> missing;
   std::vector<std::string> names;
@@ -107,8 +109,9 @@ CheckLine check_crds(const Evidence& seen) {
     if (kind.mode != core::Mode::observed) missing.insert(core::crd_name(kind.claim, kind.group));
   }
   std::erase_if(missing, [&types](const std::string& name) { return types.contains(name); });
-  if (missing.empty()) return {"crds", Grade::ok, fmt::format("the cluster serves {}", fmt::join(names, ", "))};
-  return {"crds", Grade::failed, fmt::format("the cluster does not serve {}", fmt::join(missing, ", ")), apply_again()};
+  if (missing.empty()) return {"crds", CheckStatus::ok, fmt::format("the cluster serves {}", fmt::join(names, ", "))};
+  return {"crds", CheckStatus::failed, fmt::format("the cluster does not serve {}", fmt::join(missing, ", ")),
+          apply_again()};
 }
 
 CheckLines check_schemas(const Evidence& seen) {
@@ -117,7 +120,7 @@ CheckLines check_schemas(const Evidence& seen) {
   for (const KindDeclaration& kind : served_kinds(seen))
     for (const auto place : {core::ResourceRole::primitive, core::ResourceRole::claim})
       if (auto problem = problem_of_crd(seen, kind, place)) lines.push_back(std::move(*problem));
-  return or_else(std::move(lines), {"schemas", Grade::ok, "the CRDs have all fields that this kondctl knows"});
+  return or_else(std::move(lines), {"schemas", CheckStatus::ok, "the CRDs have all fields that this kondctl knows"});
 }
 
 CheckLines check_plugins(const Evidence& seen) {
@@ -126,16 +129,18 @@ CheckLines check_plugins(const Evidence& seen) {
   if (seen.crds) versions.crds = core::origins_in(**seen.crds);
   CheckLines lines;
   for (const auto& [problem, fix, is_local] : version_advice(versions))
-    lines.push_back({"plugins", is_local ? Grade::warning : Grade::failed, problem, fix});
+    lines.push_back({"plugins", is_local ? CheckStatus::warning : CheckStatus::failed, problem, fix});
   for (const std::string& refused : seen.refused_plugins)
-    lines.push_back({"plugins", Grade::warning, "this kondctl has refused " + refused, "replace or remove that file"});
-  if (!versions.in_operator) {
-    lines.push_back({"plugins", Grade::not_checked, "only a leading operator tells the versions of its plugins"});
-  } else if (!seen.crds) {
     lines.push_back(
-        {"plugins", Grade::not_checked, "the versions of the CRDs: " + line_for_error({}, seen.crds.error()).message});
+        {"plugins", CheckStatus::warning, "this kondctl has refused " + refused, "replace or remove that file"});
+  if (!versions.in_operator) {
+    lines.push_back({"plugins", CheckStatus::not_checked, "only a leading operator tells the versions of its plugins"});
+  } else if (!seen.crds) {
+    lines.push_back({"plugins", CheckStatus::not_checked,
+                     "the versions of the CRDs: " + line_for_error({}, seen.crds.error()).message});
   }
-  return or_else(std::move(lines), {"plugins", Grade::ok, "kondctl, the CRDs and the leaders have the same versions"});
+  return or_else(std::move(lines),
+                 {"plugins", CheckStatus::ok, "kondctl, the CRDs and the leaders have the same versions"});
 }
 
 CheckLines check_roles(const Evidence& seen) {
@@ -149,10 +154,10 @@ CheckLines check_roles(const Evidence& seen) {
       break;
     }
     if (name != core::job_starters_role)
-      lines.push_back({"roles", Grade::warning, fmt::format("the ClusterRole {} does not exist", name),
+      lines.push_back({"roles", CheckStatus::warning, fmt::format("the ClusterRole {} does not exist", name),
                        "unless you use roles of your own, " + apply_again()});
   }
-  return or_else(std::move(lines), {"roles", Grade::ok, "the ClusterRoles have the rules of each plugin"});
+  return or_else(std::move(lines), {"roles", CheckStatus::ok, "the ClusterRoles have the rules of each plugin"});
 }
 
 CheckLines check_policies(const Evidence& seen) {
@@ -168,26 +173,27 @@ CheckLines check_policies(const Evidence& seen) {
   if (!absent.empty())
     lines.push_back(unless_other_version(
         seen, nullptr,
-        {"policies", Grade::failed,
+        {"policies", CheckStatus::failed,
          fmt::format("the cluster lacks the admission policy or binding {}", fmt::join(absent, ", ")),
          "apply the chart or the manifests again, as docs/install.md says"}));
-  return or_else(std::move(lines), {"policies", Grade::ok, "the required admission policies and their bindings exist"});
+  return or_else(std::move(lines),
+                 {"policies", CheckStatus::ok, "the required admission policies and their bindings exist"});
 }
 
 CheckLines check_guards(const Evidence& seen) {
   if (const auto error = error_of_admission(seen)) return {line_for_error("guards", *error)};
   const jobs::Installation installation = installation_in(seen);
   const auto level = installation.guard_level();
-  if (!level) return {{"guards", Grade::off, "not installed, so a workload can change the claims of others"}};
+  if (!level) return {{"guards", CheckStatus::off, "not installed, so a workload can change the claims of others"}};
   CheckLines lines = lacks_of_plugins(seen, "guards", "the admission policy or binding", [&](const auto& kinds) {
     return installation.absent(core::plugin_guards(kinds, *level));
   });
   if (const auto absent = installation.absent(core::shared_guards(*level)); !absent.empty())
-    lines.push_back({"guards", Grade::warning, fmt::format("installed without {}", fmt::join(absent, ", ")),
+    lines.push_back({"guards", CheckStatus::warning, fmt::format("installed without {}", fmt::join(absent, ", ")),
                      apply_again(fmt::format("`konductor manifests --guards {} | kubectl apply --server-side -f -`",
                                              core::to_string(*level)))});
   return or_else(std::move(lines),
-                 {"guards", Grade::ok, fmt::format("installed; by default they {}", core::to_string(*level))});
+                 {"guards", CheckStatus::ok, fmt::format("installed; by default they {}", core::to_string(*level))});
 }
 
 }  // namespace konductor::kondctl

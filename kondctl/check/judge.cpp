@@ -32,15 +32,15 @@ std::string fix_for_try(const TriedClaim& tried) {
 CheckLine check_try(const TriedClaim& tried) {
   const auto ms = [](kube::Duration time) { return std::chrono::ceil<std::chrono::milliseconds>(time).count(); };
   if (tried.outcome.leaves_claim || !tried.release_error.empty())
-    return {"try", Grade::failed, tried.outcome.message + tried.release_error,
+    return {"try", CheckStatus::failed, tried.outcome.message + tried.release_error,
             "see the permissions above, and release the claim"};
-  if (!tried.is_answered()) return {"try", Grade::failed, tried.outcome.message, fix_for_try(tried)};
+  if (!tried.is_answered()) return {"try", CheckStatus::failed, tried.outcome.message, fix_for_try(tried)};
   if (!tried.outcome.grant)
-    return {"try", Grade::not_checked,
-            fmt::format("{} is not free now; the operator said so in {} ms", tried.object, ms(tried.to_answer))};
-  return {"try", Grade::ok,
-          fmt::format("{} was granted in {} ms, and released in {} ms", tried.object, ms(tried.to_answer),
-                      ms(tried.to_release))};
+    return {"try", CheckStatus::not_checked,
+            fmt::format("{} is not free now; the operator said so in {} ms", tried.object, ms(tried.time_to_decision))};
+  return {"try", CheckStatus::ok,
+          fmt::format("{} was granted in {} ms, and released in {} ms", tried.object, ms(tried.time_to_decision),
+                      ms(tried.time_to_release))};
 }
 
 }  // namespace
@@ -50,28 +50,29 @@ CheckLine check_server(const Evidence& seen) {
   // Most clusters tell their version to anybody.
   const auto refusal = seen.caller ? std::nullopt : kube::missing_permission(seen.caller.error().cause);
   if (refusal && is_anonymous(*refusal))
-    return {check, Grade::failed, fmt::format("{} got no credentials that it accepts", seen.server),
+    return {check, CheckStatus::failed, fmt::format("{} got no credentials that it accepts", seen.server),
             "log in, or get a token"};
   if (!seen.version && seen.caller)
-    return {check, Grade::not_checked, seen.version.error().detail};  // a proxy hides the path
-  if (!seen.version) return {check, Grade::failed, seen.version.error().detail, fix_for_connection};
+    return {check, CheckStatus::not_checked, seen.version.error().detail};  // a proxy hides the path
+  if (!seen.version) return {check, CheckStatus::failed, seen.version.error().detail, fix_for_connection};
   const std::string& release = kube::text_at(**seen.version, "gitVersion");
   const std::string runs = fmt::format("{} at {}", release, seen.server);
   const auto minor = parse_major_minor(release);
-  if (!minor) return {check, Grade::not_checked, "kondctl cannot read the version " + runs};
-  if (minor >= parse_major_minor(oldest_kubernetes)) return {check, Grade::ok, runs};
-  return {check, Grade::failed, runs + " is too old",
+  if (!minor) return {check, CheckStatus::not_checked, "kondctl cannot read the version " + runs};
+  if (minor >= parse_major_minor(oldest_kubernetes)) return {check, CheckStatus::ok, runs};
+  return {check, CheckStatus::failed, runs + " is too old",
           fmt::format("upgrade the cluster to Kubernetes {} or later", oldest_kubernetes)};
 }
 
-CheckLines judge_cluster(const Evidence& seen) {
+CheckLines evaluate_checks(const Evidence& seen) {
   CheckLines lines = {check_server(seen)};
   if (seen.kinds.empty())
-    lines.push_back({"plugins", Grade::failed, "this kondctl has loaded no plugin", "`kondctl plugin list` says why"});
+    lines.push_back(
+        {"plugins", CheckStatus::failed, "this kondctl has loaded no plugin", "`kondctl plugin list` says why"});
   const bool can_ask = !has_failure(lines);
   if (can_ask) lines.push_back(check_crds(seen));
   if (!can_ask || served_kinds(seen).empty()) {
-    lines.push_back({"others", Grade::not_checked, "fix the failure above first"});
+    lines.push_back({"others", CheckStatus::not_checked, "fix the failure above first"});
     return lines;
   }
   for (const auto check :

@@ -18,7 +18,7 @@ namespace {
 constexpr const char* objects_check = "objects";
 
 struct ObjectProblem {
-  Grade grade;
+  CheckStatus grade;
   std::string reason;
   std::string message;
 };
@@ -31,8 +31,9 @@ std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lis
       continue;
     const std::string& reason = kube::text_at(*ready, "reason");
     const bool is_stalled = reason == core::decision_stalled || reason == core::grant_not_published;
-    problems.insert({{kube::text_at(primitive, "metadata.namespace"), kube::text_at(primitive, "metadata.name")},
-                     {is_stalled ? Grade::failed : Grade::warning, reason, kube::text_at(*ready, "message")}});
+    problems.insert(
+        {{kube::text_at(primitive, "metadata.namespace"), kube::text_at(primitive, "metadata.name")},
+         {is_stalled ? CheckStatus::failed : CheckStatus::warning, reason, kube::text_at(*ready, "message")}});
   }
   // An operator that cannot write the status, or does not see the claims, cannot report its stall.
   for (const nlohmann::json& object : items_of(lists.unanswered)) {
@@ -40,7 +41,7 @@ std::map<kube::NamespacedName, ObjectProblem> problems_in(const ObjectLists& lis
     if (!claim || claim->metadata.deleting) continue;
     if (now < kube::WallTime{kube::Duration{claim->metadata.created}} + core::stall_timeout) continue;
     problems.insert({claim->spec.primitive,
-                     {Grade::failed, "NoOperator",
+                     {CheckStatus::failed, "NoOperator",
                       fmt::format("no operator has answered {} {} for more than {} s", lists.kind.claim.singular,
                                   claim->metadata.key, core::stall_timeout.count())}});
   }
@@ -53,7 +54,7 @@ CheckLines check_objects(const Evidence& seen) {
   std::map<std::string, CheckLines> by_reason;
   std::optional<Error> error;
   for (const ObjectLists& lists : seen.objects) {
-    for (const Reply* list : {&lists.primitives, &lists.unanswered})
+    for (const JsonResponse* list : {&lists.primitives, &lists.unanswered})
       if (!*list && !error) error = list->error();
     for (const auto& [name, problem] : problems_in(lists, seen.now)) {
       const std::string word = lists.kind.display_name();
@@ -69,7 +70,7 @@ CheckLines check_objects(const Evidence& seen) {
   }
   if (error) lines.push_back(line_for_error(objects_check, *error));
   if (!lines.empty()) return lines;
-  return {{objects_check, Grade::ok,
+  return {{objects_check, CheckStatus::ok,
            seen.objects_ns.empty() ? "none is stalled in any namespace"
                                    : fmt::format("none is stalled in namespace {}", seen.objects_ns)}};
 }

@@ -72,7 +72,8 @@ CheckLine check_permissions(const Evidence& seen) {
   if (is_not_found(seen.subject)) {
     const std::string what =
         seen.account.name.empty() ? "namespace " + seen.ns : "service account " + kube::to_string(seen.account);
-    return {check, Grade::failed, fmt::format("the {} does not exist", what), "create it, or check the name and -n"};
+    return {check, CheckStatus::failed, fmt::format("the {} does not exist", what),
+            "create it, or check the name and -n"};
   }
   VerbsByResource denied;
   bool can_poll = true;
@@ -84,10 +85,10 @@ CheckLine check_permissions(const Evidence& seen) {
     can_poll = can_poll && (verb == "list" || verb == "watch");
   }
   if (denied.empty())
-    return {check, Grade::ok,
+    return {check, CheckStatus::ok,
             fmt::format("{} may use {} in namespace {}", who, seen.tried ? "the kind of --try" : "all kinds", seen.ns)};
   const std::string command = binding_command({user, {}, {}, {}, seen.ns}, "--clusterrole", core::workloads_role);
-  return {check, can_poll ? Grade::warning : Grade::failed,
+  return {check, can_poll ? CheckStatus::warning : CheckStatus::failed,
           fmt::format("in namespace {}, {} lacks {}{}", seen.ns, who, permissions_in_words(denied),
                       can_poll ? ", so kondctl polls" : ""),
           command.empty() ? fmt::format("bind the ClusterRole {} to this user there", core::workloads_role) : command};

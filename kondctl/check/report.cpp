@@ -15,17 +15,18 @@ namespace konductor::kondctl {
 namespace {
 
 struct StatusWords {
-  Grade status;
+  CheckStatus status;
   const char* text;
   const char* in_json;
   Colour colour;
 };
 
-constexpr std::array<StatusWords, 5> status_words{{{Grade::ok, "ok", "Passed", Colour::good},
-                                                   {Grade::off, "off", "Off", Colour::none},
-                                                   {Grade::not_checked, "not checked", "NotChecked", Colour::attention},
-                                                   {Grade::warning, "warning", "Warning", Colour::attention},
-                                                   {Grade::failed, "FAILED", "Failed", Colour::bad}}};
+constexpr std::array<StatusWords, 5> status_words{
+    {{CheckStatus::ok, "ok", "Passed", Colour::good},
+     {CheckStatus::off, "off", "Off", Colour::none},
+     {CheckStatus::not_checked, "not checked", "NotChecked", Colour::attention},
+     {CheckStatus::warning, "warning", "Warning", Colour::attention},
+     {CheckStatus::failed, "FAILED", "Failed", Colour::bad}}};
 
 const StatusWords& words_for(const CheckLine& line) {
   return *std::ranges::find(status_words, line.status, &StatusWords::status);
@@ -34,14 +35,14 @@ const StatusWords& words_for(const CheckLine& line) {
 }  // namespace
 
 CheckLine line_for_error(const std::string& name, const Error& error) {
-  if (error.code != Errc::forbidden) return {name, Grade::failed, error.detail, fix_for_connection};
+  if (error.code != Errc::forbidden) return {name, CheckStatus::failed, error.detail, fix_for_connection};
   const auto right = kube::missing_permission(error.cause);
-  return {name, Grade::not_checked,
+  return {name, CheckStatus::not_checked,
           right ? fmt::format("you may not {} {}", right->verb, right->resource) : error.detail};
 }
 
 bool has_failure(const CheckLines& lines) {
-  return std::ranges::count(lines, Grade::failed, &CheckLine::status) > 0;
+  return std::ranges::count(lines, CheckStatus::failed, &CheckLine::status) > 0;
 }
 
 std::string report_text(const CheckLines& lines, bool has_colours) {
@@ -58,7 +59,7 @@ std::string report_text(const CheckLines& lines, bool has_colours) {
     const auto count = std::ranges::count(lines, words.status, &CheckLine::status);
     if (count > 0)
       counts.push_back(
-          fmt::format("{} {}{}", count, words.text, words.status == Grade::warning && count > 1 ? "s" : ""));
+          fmt::format("{} {}{}", count, words.text, words.status == CheckStatus::warning && count > 1 ? "s" : ""));
   }
   return text + "\n" + joined(counts) + "\n";
 }
@@ -70,7 +71,7 @@ nlohmann::json report_json(const CheckLines& lines) {
     if (!line.fix.empty()) checks.back()["fix"] = line.fix;
   }
   return {{"passed", !has_failure(lines)},
-          {"complete", std::ranges::count(lines, Grade::not_checked, &CheckLine::status) == 0},
+          {"complete", std::ranges::count(lines, CheckStatus::not_checked, &CheckLine::status) == 0},
           {"checks", checks}};
 }
 

@@ -9,12 +9,12 @@
 
 namespace konductor::kondctl {
 
-enum class Grade { ok, off, not_checked, warning, failed };
+enum class CheckStatus { ok, off, not_checked, warning, failed };
 
 /// One line of `kondctl check`. A check that finds several problems has a line for each.
 struct CheckLine {
   std::string name;
-  Grade status = Grade::not_checked;
+  CheckStatus status = CheckStatus::not_checked;
   std::string message;
   std::string fix = {};  // each failure and warning has one
 };

@@ -27,7 +27,7 @@ class EvidenceReader {
  public:
   explicit EvidenceReader(Session& session) : session_(session) {}
 
-  Reply operator()(const kube::Request& request, const std::string& what) {
+  JsonResponse operator()(const kube::Request& request, const std::string& what) {
     if (outage_) return *outage_;
     auto answer = session_.ask(request, what, kube::mono_now() + Session::for_objects);
     if (answer) return std::make_shared<const nlohmann::json>(std::move(*answer));
@@ -35,7 +35,7 @@ class EvidenceReader {
   }
 
   /// Reads all pages.
-  Reply list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
+  JsonResponse list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
     if (outage_) return *outage_;
     auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::for_objects);
     if (!items) return fail(items.error());
@@ -83,7 +83,7 @@ void read_permissions(EvidenceReader& read, const Session& session, Evidence& se
                      ? read(kube::get({"", "v1", "namespaces"}, {"", seen.ns}), "get the namespace")
                      : read(kube::get({"", "v1", "serviceaccounts"}, seen.account), "get the service account");
   for (const jobs::Permission& right : needed_permissions(seen, session.invocation)) {
-    const Reply review = read(access_review(seen, right), "review a permission");
+    const JsonResponse review = read(access_review(seen, right), "review a permission");
     seen.reviews.emplace(right, review);
     if (!review) break;
   }
@@ -94,7 +94,7 @@ void read_objects(EvidenceReader& read, const Session& session, Evidence& seen) 
   seen.objects_ns = session.invocation.global.ns;
   for (const core::KindDeclaration& kind : served_kinds(seen)) {
     const auto list = [&](const kube::Resource& resource, const std::string& field_selector) {
-      Reply objects = read.list(resource, seen.objects_ns, field_selector);
+      JsonResponse objects = read.list(resource, seen.objects_ns, field_selector);
       if (objects || objects.error().code != Errc::forbidden || !seen.objects_ns.empty()) return objects;
       seen.objects_ns = session.ns();
       return read.list(resource, seen.objects_ns, field_selector);
@@ -137,12 +137,12 @@ TriedClaim try_claim(const Session& checking, Invocation asked) {
   if (request.kind->orders_work) request.work_created = kube::WallTime{kube::Duration{1}};
   request.callers.clear();  // only the operator's own answer proves something
   plan->needs.front().inspect = [&](const ClaimStep& step) {
-    tried.to_answer = kube::mono_now() - began;
+    tried.time_to_decision = kube::mono_now() - began;
     if (step.finish) tried.outcome = *step.finish;
   };
   TrialCall call(*session, std::move(*plan));
   run_alone(call);
-  tried.to_release = kube::mono_now() - began - tried.to_answer;
+  tried.time_to_release = kube::mono_now() - began - tried.time_to_decision;
   tried.release_error = call.warning();
   return tried;
 }
@@ -153,7 +153,7 @@ void gather_evidence(Session& session, Evidence& seen) {
   seen.server = session.client->origin();
   seen.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
   seen.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
-  if (check_server(seen).status == Grade::failed) return;
+  if (check_server(seen).status == CheckStatus::failed) return;
   seen.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");
   if (served_kinds(seen).empty()) return;
   read_installed(read, seen);
@@ -176,7 +176,7 @@ ExitCode check_cluster(const Invocation& invocation, const core::PluginRegistry&
   } else {
     seen.version = session.error();
   }
-  const CheckLines lines = judge_cluster(seen);
+  const CheckLines lines = evaluate_checks(seen);
   const Format format = invocation.global.output;
   console.print(format == Format::json || format == Format::yaml ? to_text(report_json(lines), format)
                                                                  : report_text(lines, invocation.global.colours));

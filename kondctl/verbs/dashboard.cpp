@@ -36,8 +36,8 @@ class Dashboard {
     const Snapshot cluster{survey_.inventory(), session_.client->server_now()};
     graph_ = Graph();  // so that the next one reuses its memory
     graph_ = build_graph(cluster.inventory, Workers::involved, cluster.now);
-    survey_.announce_at(graph_.valid_until);
-    feed_.take(graph_, cluster);
+    survey_.notify_at(graph_.valid_until);
+    feed_.update(graph_, cluster);
     if (!server_) listen();
   }
 
@@ -58,8 +58,8 @@ class Dashboard {
   }
 
   kube::ProbeResponse answer(const kube::ProbeRequest& request) {
-    SiteAnswer given = site_answer({request.host, request.path, request.query}, secret_, feed_,
-                                   {graph_, survey_.stale(), session_.client->server_now()});
+    SiteResponse given = site_response({request.host, request.path, request.query}, secret_, feed_,
+                                       {graph_, survey_.stale(), session_.client->server_now()});
     return {given.status, std::move(given.body), std::move(given.content_type), site_headers};
   }
 

@@ -30,7 +30,7 @@ Result<std::vector<jobs::WorkloadType>> workload_types(const std::vector<std::st
 Leadership read_leadership(Session& session, const kube::NamespacedName& lease) {
   const auto object = read_election(session, lease);
   const Result<Election> election = object ? Result<Election>(parse_election(*object)) : object.error();
-  return leadership_by(lease, election, session.client->server_now());
+  return evaluate_leadership(lease, election, session.client->server_now());
 }
 
 }  // namespace
@@ -46,7 +46,7 @@ ExitCode with_catalogue(Session& session, std::span<const core::KindDeclaration>
 
 Inventory inventory_for(const Session& session, const Catalogue& catalogue) {
   const std::string ns = session.invocation.all_namespaces ? std::string{} : session.primitive().ns;
-  return {catalogue, ns, first_sources(catalogue, ns, operator_namespace(), Pods::in_part)};
+  return {catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::partial)};
 }
 
 ExitCode survey_once(Session& session, Inventory inventory, const std::function<ExitCode(const Inventory&)>& show) {
@@ -66,14 +66,15 @@ ExitCode with_note_on_operator(Session& session, ExitCode (*status)(Session&, st
   const kube::NamespacedName lease{operator_namespace(), core::lock_name};
   if (!session.invocation.watch) {
     const ExitCode code = status(session, kinds);
-    const std::string note = code == ExitCode::done ? note_on_operator(read_leadership(session, lease)) : std::string{};
+    const std::string note =
+        code == ExitCode::done ? operator_leader_warning(read_leadership(session, lease)) : std::string{};
     if (!note.empty()) session.console.note(note);
     return code;
   }
   std::string said;
   std::optional<Survey> survey;
   const auto say = [&] {
-    const std::string note = note_on_operator(survey->inventory().leadership(lease.name));
+    const std::string note = operator_leader_warning(survey->inventory().leadership(lease.name));
     if (std::exchange(said, note) != note) session.console.note(note.empty() ? "an operator leads again" : note);
   };
   // `status` itself says if the API server does not answer.

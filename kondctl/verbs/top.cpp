@@ -27,8 +27,9 @@ class LiveTop {
   void on_change() {
     graph_ = Graph();  // so that the next one reuses its memory
     graph_ = build_graph(survey_.inventory(), Workers::involved, session_.client->server_now());
-    survey_.announce_at(graph_.valid_until);
-    if (state_.chosen.empty()) state_ = after_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays
+    survey_.notify_at(graph_.valid_until);
+    if (state_.selected.empty())
+      state_ = apply_key(std::move(state_), {Key::Kind::home}, graph_, 0);  // so that it stays
     if (!screen_) {
       screen_.emplace(session_.io.get_executor(),
                       FullScreen::Hooks{.on_input = [this](std::string_view bytes) { on_keys(bytes); },
@@ -40,7 +41,7 @@ class LiveTop {
 
   void on_keys(std::string_view bytes) {
     const std::size_t page = std::max<std::size_t>(window_size().rows / 2, 3) - 2;
-    for (const Key key : parse_keys(bytes)) state_ = after_key(std::move(state_), key, graph_, page);
+    for (const Key key : parse_keys(bytes)) state_ = apply_key(std::move(state_), key, graph_, page);
     if (state_.quits) return survey_.finish(ExitCode::done);
     draw();
   }

@@ -19,7 +19,7 @@ bool wants_object(const GlobalOptions& options) {
 std::string nothing_waits(const Inventory& inventory) {
   if (inventory.home().empty()) return "nothing waits in any namespace";
   const bool is_empty = std::ranges::all_of(inventory.listings(), [](const auto& one) {
-    return one.first.of == Source::Of::election || one.second.objects().empty();
+    return one.first.content == Source::Content::election || one.second.objects().empty();
   });
   return "nothing waits in namespace " + inventory.home() +
          (is_empty ? ", but it has no primitive, Job or Pod at all: check its name" : "");
@@ -29,7 +29,7 @@ void note_gaps(Session& session, const Graph& graph) {
   for (const std::string& hidden : graph.hidden) session.console.note("the list may be incomplete: " + hidden);
   for (const Finding& alert : alerts_of(graph, session.client->server_now())) session.console.note(alert.cause.message);
   if (graph.operator_leader.state == Leadership::State::unknown)
-    session.console.note(note_on_operator(graph.operator_leader));
+    session.console.note(operator_leader_warning(graph.operator_leader));
 }
 
 template <class Answer>
@@ -42,12 +42,12 @@ ExitCode print_answer(Session& session, const Answer& answer, const Graph& graph
 
 ExitCode explain_namespace(Session& session, const Catalogue& catalogue) {
   const std::string ns = session.invocation.all_namespaces ? std::string{} : session.ns();
-  Inventory wanted(catalogue, ns, first_sources(catalogue, ns, operator_namespace(), Pods::whole));
+  Inventory wanted(catalogue, ns, initial_sources(catalogue, ns, operator_namespace(), PodDetail::whole));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::all, now);
     if (graph.nodes.empty()) session.console.note(nothing_waits(inventory));
-    return print_answer(session, trouble_answer(graph, now), graph);
+    return print_answer(session, problem_report(graph, now), graph);
   });
 }
 
@@ -55,15 +55,15 @@ ExitCode explain_namespace(Session& session, const Catalogue& catalogue) {
 
 ExitCode why(Session& session, const Catalogue& catalogue) {
   if (session.invocation.topic.empty()) return explain_namespace(session, catalogue);
-  const auto question = parse_question(session.invocation.topic, session.ns(), catalogue);
+  const auto question = parse_object_query(session.invocation.topic, session.ns(), catalogue);
   if (!question) return report(session.console, question.error());
   Inventory wanted(catalogue, question->ref.ns, sources_for(*question, catalogue, operator_namespace()));
   return survey_once(session, std::move(wanted), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     Graph graph = build_graph(inventory, Workers::all, now);
-    const auto subject = look_up(graph, *question, inventory);
+    const auto subject = find_subject(graph, *question, inventory);
     if (!subject) return report(session.console, subject.error());
-    return print_answer(session, answer_for(graph, *subject, now), graph);
+    return print_answer(session, why_report(graph, *subject, now), graph);
   });
 }
 
@@ -79,7 +79,7 @@ ExitCode list_waiting(Session& session, const Catalogue& catalogue) {
                                       graph.label(primitives) + " does not exist in namespace " + primitives.ns,
                                       0,
                                       {ErrorReason::primitive_not_found, primitives.ns}});
-    const std::vector<Waiting> all = waiting_in(graph, primitives);
+    const std::vector<Waiting> all = find_waiting(graph, primitives);
     if (wants_object(typed.global)) {
       session.console.print(to_text(as_json(all, graph), typed.global.output));
     } else if (all.empty()) {

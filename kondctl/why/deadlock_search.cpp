@@ -23,8 +23,8 @@ constexpr const char* cannot_search = "this wait may be a deadlock, but kondctl 
 /// Returns whether there is nothing more to tell this call.
 bool trace_wait(Graph& graph, const Inventory& inventory, const ClaimRequest& request, Console& console,
                 kube::WallTime now) {
-  const Question ours{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
-  const auto subject = look_up(graph, ours, inventory);
+  const ObjectQuery ours{{request.kind->claim.singular, request.claim.ns, request.claim.name}, request.kind};
+  const auto subject = find_subject(graph, ours, inventory);
   if (!subject) {
     if (subject.error().code == Errc::not_found) return false;
     console.note(cannot_search + subject.error().detail);
@@ -67,7 +67,7 @@ void DeadlockSearch::search() {
   if (first.due > now)
     return search_after(std::clamp<kube::Duration>(first.due - now, std::chrono::seconds{1}, first_pause));
   const std::string ns = first.awaited()->claim.ns;
-  Inventory inventory(catalogue_, ns, first_sources(catalogue_, ns, operator_namespace(), Pods::in_part));
+  Inventory inventory(catalogue_, ns, initial_sources(catalogue_, ns, operator_namespace(), PodDetail::partial));
   survey_.emplace(session_, std::move(inventory), Survey::Mode::once,
                   Survey::Hooks{.changed = std::bind_front(&DeadlockSearch::report, this, ns),
                                 .failed = std::bind_front(&DeadlockSearch::fail, this, ns)});

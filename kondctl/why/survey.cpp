@@ -100,7 +100,7 @@ void Survey::tick() {
 void Survey::confirm_vacancies() {
   for (auto& [source, reader] : readers_) {
     const Inventory::Listing& listing = inventory_.listings().at(source);
-    if (source.of != Source::Of::election || listing.objects().empty() || reader.doubted) continue;
+    if (source.content != Source::Content::election || listing.objects().empty() || reader.doubted) continue;
     const kube::WallTime ends = std::get<Election>(*listing.objects().begin()->second).ends;
     if (listing.seen > ends || session_.client->server_now() <= ends) continue;
     reader.doubted = kube::mono_now();

@@ -34,7 +34,7 @@ class Survey {
   /// Ends all lists and watches. No hook is called after this.
   void stop() { watches_.stop(); }
   /// Calls `changed` within a second after this time, even if no object changes.
-  void announce_at(kube::WallTime time) { announce_at_ = time; }
+  void notify_at(kube::WallTime time) { announce_at_ = time; }
 
   [[nodiscard]] const Inventory& inventory() const { return inventory_; }
   [[nodiscard]] const std::optional<Staleness>& stale() const { return stale_; }

@@ -18,9 +18,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* name : kondctl::controller_names) seen.elections.emplace(name, answer);
   seen.reviews.emplace(jobs::Permission{}, answer);
   seen.objects.push_back({seen.kinds.front(), answer, answer});
-  const kondctl::CheckLines lines = kondctl::judge_cluster(seen);
+  const kondctl::CheckLines lines = kondctl::evaluate_checks(seen);
   for (const auto& line : lines)
-    fuzz::expect(line.status != kondctl::Grade::failed || !line.fix.empty(), "a failure has a fix");
+    fuzz::expect(line.status != kondctl::CheckStatus::failed || !line.fix.empty(), "a failure has a fix");
   fuzz::expect(kondctl::report_text(lines, false).find('\x1b') == std::string::npos,
                "the report is safe for a terminal");
   return 0;

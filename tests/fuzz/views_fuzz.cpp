@@ -30,7 +30,7 @@ void expect_visible(const std::string& text) {
 
 /// Each object has its plural in the member `of`.
 Inventory inventory_of(const std::vector<std::string>& lines, const Catalogue& catalogue) {
-  const auto sources = first_sources(catalogue, {}, "system", Pods::whole);
+  const auto sources = initial_sources(catalogue, {}, "system", PodDetail::whole);
   Inventory inventory(catalogue, {}, sources);
   for (const Source& source : sources) inventory.apply(source, {Event::begin, {}, {}, {}}, now);
   for (const std::string& line : lines) {
@@ -58,27 +58,27 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Inventory inventory = inventory_of(lines, catalogue);
   Graph graph = build_graph(inventory, Workers::all, now);
   const std::optional<Staleness> fresh;
-  const Picture picture{graph, fresh, now};
+  const LiveGraph picture{graph, fresh, now};
 
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
-    expect_visible(as_text(answer_for(graph, {id}, now), graph, false));
-  expect_visible(as_table(waiting_in(graph, {}), graph, now));
+    expect_visible(as_text(why_report(graph, {id}, now), graph, false));
+  expect_visible(as_table(find_waiting(graph, {}), graph, now));
   TopState state;
-  for (const Key key : parse_keys(typed)) state = after_key(std::move(state), key, graph, 3);
+  for (const Key key : parse_keys(typed)) state = apply_key(std::move(state), key, graph, 3);
   for (const std::string& line : top_frame(picture, state, Window{20, 60}, false)) expect_visible(line);
 
   Feed feed("server");
-  feed.take(graph, {inventory, now});
+  feed.update(graph, {inventory, now});
   expect(nlohmann::json::accept(feed.changes(0, picture)), "the state is JSON");
   const bool has_secret = typed.starts_with("/secret/");
   expect(!typed.starts_with('/') || has_secret ||
-             site_answer({"localhost", typed, typed}, "secret", feed, picture).status == 404,
+             site_response({"localhost", typed, typed}, "secret", feed, picture).status == 404,
          "nothing without the secret");
-  static_cast<void>(site_answer({typed, "/secret/why", typed}, "secret", feed, picture));
-  static_cast<void>(site_answer({"localhost", "/secret/why", typed}, "secret", feed, picture));
+  static_cast<void>(site_response({typed, "/secret/why", typed}, "secret", feed, picture));
+  static_cast<void>(site_response({"localhost", "/secret/why", typed}, "secret", feed, picture));
 
-  if (const auto question = parse_question(typed, "team", catalogue))
-    if (const auto subject = look_up(graph, *question, inventory))
-      expect_visible(as_text(answer_for(graph, *subject, now), graph, false));
+  if (const auto question = parse_object_query(typed, "team", catalogue))
+    if (const auto subject = find_subject(graph, *question, inventory))
+      expect_visible(as_text(why_report(graph, *subject, now), graph, false));
   return 0;
 }

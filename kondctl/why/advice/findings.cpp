@@ -24,7 +24,7 @@ constexpr std::size_t most_findings = 10;
 /// The words about a program that does not answer.
 struct ProgramWords {
   const char* reason;
-  const char* vacancy;  // null: note_on_operator()
+  const char* vacancy;  // null: operator_leader_warning()
   const char* advice_without_leader;
   const char* advice_with_leader;
   const char* pods;  // as `kubectl logs` takes them
@@ -139,7 +139,7 @@ void blame_program(const Graph& graph, const ProgramWords& words, const Leadersh
   if (!is_vacant && silence == found.end()) return;
   Finding blame = silence == found.end() ? Finding{{words.reason, {}}, {}} : *silence;
   if (is_vacant) {
-    blame.cause.message = words.vacancy == nullptr ? note_on_operator(leader) : words.vacancy + leader.why;
+    blame.cause.message = words.vacancy == nullptr ? operator_leader_warning(leader) : words.vacancy + leader.why;
   } else if (leader.state == Leadership::State::unknown) {
     blame.cause.message += ". Whether it runs is not known: " + leader.why;
   }

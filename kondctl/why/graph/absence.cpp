@@ -39,7 +39,7 @@ Cause why_missing(const Snapshot& cluster, const Node& node, const Inventory::Li
     names.push_back(one->first.name);
   std::string near = suggestion(ref.name, names);
   for (const core::KindDeclaration& kind : cluster.inventory.catalogue().kinds) {
-    const auto* listing = cluster.inventory.listing_of(Source::Of::primitives, kind.primitive_resource(), ref.ns);
+    const auto* listing = cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns);
     if (near.empty() && listing != nullptr && listing->objects().contains({ref.ns, ref.name}))
       near = kind.display_name() + " " + ref.name;
   }

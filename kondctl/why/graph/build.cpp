@@ -55,24 +55,26 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   graph.hidden = inventory.gaps();
   for (std::string& lack : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(lack));
   for (const auto& [source, listing] : inventory.listings())
-    if (source.of == Source::Of::election) graph.operator_ns = source.ns;
-  inventory.each<PrimitiveFacts>(Source::Of::primitives, [&](const Source& source, const auto& name, const auto&) {
+    if (source.content == Source::Content::election) graph.operator_ns = source.ns;
+  inventory.each<PrimitiveFacts>(Source::Content::primitives, [&](const Source& source, const auto& name, const auto&) {
     add_primitive(graph, cluster, *source.kind, name);
   });
   const NodeId stored = graph.nodes.size();
   add_claims(graph, cluster);
   FirstWaits firsts;
-  inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source&, const auto&, const auto& facts) {
+  inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto&, const auto& facts) {
     note_first_wait(graph, facts, firsts);
   });
   cluster.each_pod([&](const auto&, const PodFacts& facts) {
     if (facts.gated) note_first_wait(graph, *facts.gated, firsts);
   });
-  inventory.each<WorkloadFacts>(Source::Of::workloads, [&](const Source& source, const auto& name, const auto& facts) {
-    if (workers == Workers::all) add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
-    add_waits(graph, cluster, facts, firsts);
-    if (workers == Workers::all) check_claims(graph, cluster, facts);
-  });
+  inventory.each<WorkloadFacts>(Source::Content::workloads,
+                                [&](const Source& source, const auto& name, const auto& facts) {
+                                  if (workers == Workers::all)
+                                    add_worker(graph, cluster, {{source.type->singular, name.ns, name.name}, {}});
+                                  add_waits(graph, cluster, facts, firsts);
+                                  if (workers == Workers::all) check_claims(graph, cluster, facts);
+                                });
   cluster.each_pod([&](const auto& name, const PodFacts& facts) {
     if (workers == Workers::all) add_worker(graph, cluster, {{pod_type, name.ns, name.name}, {}});
     add_waits(graph, cluster, name, facts);

@@ -154,7 +154,8 @@ void add_hidden_holders(Graph& graph, const Snapshot& cluster, NodeId id) {
   for (const json& line : *holders) {
     const std::string& key = text_at(line, "name");
     const kube::NamespacedName claim{key.substr(0, key.find('/')), key.substr(key.find('/') + 1)};
-    if (cluster.inventory.listing_of(Source::Of::claims, graph.nodes[id].kind->claim_resource(), claim.ns) != nullptr)
+    if (cluster.inventory.listing_of(Source::Content::claims, graph.nodes[id].kind->claim_resource(), claim.ns) !=
+        nullptr)
       continue;
     const ObjectRef ref{holder_type, claim.ns, text_at(line, "holder").empty() ? claim.name : text_at(line, "holder")};
     const NodeId holder = graph.add(new_node(Node::Role::worker, ref, id_of(ref) + "@" + key));
@@ -190,7 +191,7 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
 
   const bool is_shared = facts == nullptr || core::may_be_held_elsewhere(facts->primitive);
   const std::string ns = is_shared ? std::string{} : graph.nodes[id].ref.ns;
-  const bool sees_all = cluster.inventory.listing_of(Source::Of::claims, kind.claim_resource(), ns) != nullptr;
+  const bool sees_all = cluster.inventory.listing_of(Source::Content::claims, kind.claim_resource(), ns) != nullptr;
   if (facts != nullptr && !sees_all) {
     add_hidden_holders(graph, cluster, id);
     Node& node = graph.nodes[id];
@@ -266,8 +267,8 @@ void add_claims(Graph& graph, const Snapshot& cluster) {
   std::map<NodeId, Claims> by_primitive;
   for (NodeId id = 0; id < graph.nodes.size(); ++id)
     if (graph.nodes[id].kind != nullptr) by_primitive.try_emplace(id);
-  cluster.inventory.each<ClaimRecord>(Source::Of::claims, [&](const Source& source, const auto&,
-                                                              const ClaimRecord& known) {
+  cluster.inventory.each<ClaimRecord>(Source::Content::claims, [&](const Source& source, const auto&,
+                                                                   const ClaimRecord& known) {
     const Claim& claim = known.view.claim;
     if (core::is_terminal(claim.status.phase) || claim.is_used_up() || (claim.stands_by() && !claim.status.is_reserved))
       return graph.idle_claims.push_back(idle_claim(*source.kind, known.view));

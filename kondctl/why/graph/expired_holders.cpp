@@ -35,13 +35,13 @@ std::map<NodeId, std::set<NodeId>> add_expired_pods(Graph& graph, const Snapshot
     const ObjectRef ref{pod_type, name.ns, claim.spec.pod_name};
     const auto* pod = std::get_if<PodFacts>(cluster.facts_of(ref));
     if (pod == nullptr || pod->uid != claim.spec.pod_uid || pod->has_ended()) return;
-    const auto* listed = cluster.inventory.listing_of(Source::Of::primitives, source.kind->primitive_resource(),
+    const auto* listed = cluster.inventory.listing_of(Source::Content::primitives, source.kind->primitive_resource(),
                                                       claim.spec.primitive.ns);
     if (listed != nullptr && !listed->objects().contains(claim.spec.primitive)) return;
     const NodeId primitive = add_primitive(graph, cluster, *source.kind, claim.spec.primitive);
     if (!holds_again(graph, cluster, primitive, claim)) pods[primitive].insert(add_worker(graph, cluster, {ref, {}}));
   };
-  cluster.inventory.each<ClaimRecord>(Source::Of::claims, add);
+  cluster.inventory.each<ClaimRecord>(Source::Content::claims, add);
   return pods;
 }
 

@@ -22,7 +22,7 @@ bool sees_all_claims(const Snapshot& cluster, const std::string& ns) {
   const Catalogue& catalogue = cluster.inventory.catalogue();
   return catalogue.missing.empty() && std::ranges::all_of(catalogue.kinds, [&](const core::KindDeclaration& kind) {
            return kind.mode != core::Mode::granted ||
-                  cluster.inventory.listing_of(Source::Of::claims, kind.claim_resource(), ns) != nullptr;
+                  cluster.inventory.listing_of(Source::Content::claims, kind.claim_resource(), ns) != nullptr;
          });
 }
 

@@ -16,7 +16,7 @@
 namespace konductor::kondctl {
 namespace {
 
-using Of = Source::Of;
+using Of = Source::Content;
 using kube::ViewEvent;
 
 constexpr std::size_t most_sources = 200;    // each is a connection; namespaces beyond that count as hidden
@@ -44,7 +44,7 @@ bool Inventory::store(const Source& source, const ViewEvent& event, kube::WallTi
     listing.abandon_list();
     return is_final;
   }
-  const Leadership before = source.of == Of::election ? leadership(source.name) : Leadership{};
+  const Leadership before = source.content == Of::election ? leadership(source.name) : Leadership{};
   bool has_changed = false;
   if (event.kind == ViewEvent::Kind::begin) listing.begin_list();
   if (event.object) has_changed = put(source, event, listing.target());
@@ -55,7 +55,7 @@ bool Inventory::store(const Source& source, const ViewEvent& event, kube::WallTi
   if (listing.is_listing()) return false;
   listing.trouble.reset();
   listing.seen = now;
-  return source.of == Of::election ? leadership(source.name) != before : has_changed;
+  return source.content == Of::election ? leadership(source.name) != before : has_changed;
 }
 
 bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objects) {
@@ -79,7 +79,7 @@ bool Inventory::put(const Source& source, const ViewEvent& event, Objects& objec
 }
 
 std::optional<Inventory::Facts> Inventory::read(const Source& source, const ViewEvent& event) {
-  switch (source.of) {
+  switch (source.content) {
     case Of::election: return parse_election(*event.object);
     case Of::primitives: return read_primitive(event.object, *source.kind);
     case Of::claims: return read_claim(*event.object, *source.kind, catalogue_);
@@ -160,8 +160,8 @@ std::vector<std::string> Inventory::gaps() const {
   const bool sees_no_kind =
       std::ranges::none_of(listings_, [](const auto& one) { return one.first.kind != nullptr && !one.second.refusal; });
   for (const auto& [source, listing] : listings_) {
-    const bool is_optional = source.of == Of::election || source.of == Of::refusals ||
-                             source.of == Of::refused_starts || source.of == Of::failed_requests ||
+    const bool is_optional = source.content == Of::election || source.content == Of::refusals ||
+                             source.content == Of::refused_starts || source.content == Of::failed_requests ||
                              (source.type != nullptr && !source.type->is_batch_job());
     if (!listing.refusal || listing.refusal->code == Errc::not_installed || is_optional || source.ns != home_) continue;
     if (listing.refusal->code != Errc::forbidden) {
@@ -192,7 +192,7 @@ std::optional<Error> Inventory::why_blind() const {
 const Inventory::Listing* Inventory::listing_of(Of of, const kube::Resource& resource, const std::string& ns) const {
   const Listing* found = nullptr;
   for (auto one = listings_.lower_bound({of, resource, {}});
-       one != listings_.end() && one->first.of == of && one->first.resource == resource; ++one) {
+       one != listings_.end() && one->first.content == of && one->first.resource == resource; ++one) {
     const auto& [source, listing] = *one;
     const bool has_no_objects = listing.refusal && listing.refusal->code == Errc::not_installed;
     if (!listing.is_synced() && !has_no_objects) continue;
@@ -204,12 +204,12 @@ const Inventory::Listing* Inventory::listing_of(Of of, const kube::Resource& res
 
 Leadership Inventory::leadership(const std::string& lease) const {
   for (const auto& [source, listing] : listings_) {
-    if (source.of != Of::election || source.name != lease) continue;
+    if (source.content != Of::election || source.name != lease) continue;
     const kube::NamespacedName name{source.ns, source.name};
-    if (listing.refusal) return leadership_by(name, *listing.refusal, {});
+    if (listing.refusal) return evaluate_leadership(name, *listing.refusal, {});
     if (!listing.is_synced()) return {};
-    if (listing.objects().empty()) return leadership_by(name, Error{Errc::not_found, {}}, {});
-    return leadership_by(name, std::get<Election>(*listing.objects().begin()->second), listing.seen);
+    if (listing.objects().empty()) return evaluate_leadership(name, Error{Errc::not_found, {}}, {});
+    return evaluate_leadership(name, std::get<Election>(*listing.objects().begin()->second), listing.seen);
   }
   return {};
 }

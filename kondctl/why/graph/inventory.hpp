@@ -45,14 +45,15 @@ class Inventory {
   /// Returns why no kind at all can be read, if that is so.
   [[nodiscard]] std::optional<Error> why_blind() const;
   /// Returns the listing that has these objects of the namespace `ns`, or null if they are not known.
-  [[nodiscard]] const Listing* listing_of(Source::Of of, const kube::Resource& resource, const std::string& ns) const;
+  [[nodiscard]] const Listing* listing_of(Source::Content of, const kube::Resource& resource,
+                                          const std::string& ns) const;
   [[nodiscard]] Leadership leadership(const std::string& lease) const;
 
   /// Calls `visit(source, name, facts)` once for each object of these sources.
   template <class Of, class Visit>
-  void each(Source::Of of, const Visit& visit) const {
+  void each(Source::Content of, const Visit& visit) const {
     for (const auto& [source, listing] : listings_) {
-      if (source.of != of || listing_of(of, source.resource, source.ns) != &listing) continue;
+      if (source.content != of || listing_of(of, source.resource, source.ns) != &listing) continue;
       for (const auto& [name, facts] : listing.objects()) visit(source, name, std::get<Of>(*facts));
     }
   }

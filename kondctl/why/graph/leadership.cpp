@@ -27,7 +27,8 @@ Election parse_election(const nlohmann::json& lease) {
   return {*renewed, *renewed + std::chrono::seconds{std::clamp<std::int64_t>(lasts_s, 0, longest_s) + slack_s}};
 }
 
-Leadership leadership_by(const kube::NamespacedName& lease, const Result<Election>& election, kube::WallTime seen) {
+Leadership evaluate_leadership(const kube::NamespacedName& lease, const Result<Election>& election,
+                               kube::WallTime seen) {
   const std::string name = "leases.coordination.k8s.io " + kube::to_string(lease);
   if (election) {
     if (election->is_restored)
@@ -49,7 +50,7 @@ Leadership leadership_by(const kube::NamespacedName& lease, const Result<Electio
   }
 }
 
-std::string note_on_operator(const Leadership& leadership) {
+std::string operator_leader_warning(const Leadership& leadership) {
   switch (leadership.state) {
     case State::leads: return {};
     case State::vacant: return "no operator leads, so nothing is granted and each status may be old: " + leadership.why;

@@ -27,10 +27,10 @@ struct Leadership {
 };
 
 /// `election` was current at `seen`. Its error is Errc::not_found if the Lease does not exist.
-[[nodiscard]] Leadership leadership_by(const kube::NamespacedName& lease, const Result<Election>& election,
-                                       kube::WallTime seen);
+[[nodiscard]] Leadership evaluate_leadership(const kube::NamespacedName& lease, const Result<Election>& election,
+                                             kube::WallTime seen);
 
 /// Returns what `status` says about the operator, or an empty text if one leads.
-[[nodiscard]] std::string note_on_operator(const Leadership& leadership);
+[[nodiscard]] std::string operator_leader_warning(const Leadership& leadership);
 
 }  // namespace konductor::kondctl

@@ -31,7 +31,7 @@ std::string without_version(std::string word) {
   return has_version ? word.erase(dot, word.find('.', dot + 1) - dot) : word;
 }
 
-void read_type(const std::string& word, const Catalogue& catalogue, Question& question) {
+void read_type(const std::string& word, const Catalogue& catalogue, ObjectQuery& question) {
   const bool is_primitive = kind_named(catalogue.kinds, word) != nullptr;
   question.claim_of = is_primitive ? nullptr : kind_of_claims(word, catalogue);
   question.ref.type = question.claim_of != nullptr ? question.claim_of->claim.singular : type_word(word, {}, catalogue);
@@ -53,13 +53,13 @@ Error no_such_type(const std::string& word, const Catalogue& catalogue) {
 }
 
 /// Returns the listing that would have the object, or null if kondctl does not read its type.
-const Inventory::Listing* listing_for(const Question& question, const Inventory& inventory) {
+const Inventory::Listing* listing_for(const ObjectQuery& question, const Inventory& inventory) {
   for (const auto& [source, listing] : inventory.listings()) {
-    const std::string type = source.of == Source::Of::primitives ? source.kind->display_name()
-                             : source.of == Source::Of::claims   ? source.kind->claim.singular
-                             : source.type != nullptr            ? source.type->singular
-                             : source.of == Source::Of::pods     ? pod_type
-                                                                 : "";
+    const std::string type = source.content == Source::Content::primitives ? source.kind->display_name()
+                             : source.content == Source::Content::claims   ? source.kind->claim.singular
+                             : source.type != nullptr                      ? source.type->singular
+                             : source.content == Source::Content::pods     ? pod_type
+                                                                           : "";
     if (type == question.ref.type && source.ns == question.ref.ns) return &listing;
   }
   return nullptr;
@@ -73,7 +73,7 @@ Subject add_lone(Graph& graph, const ObjectRef& ref, std::string state) {
   return {graph.nodes.size() - 1};
 }
 
-std::optional<Subject> find_claim(Graph& graph, const Question& question) {
+std::optional<Subject> find_claim(Graph& graph, const ObjectQuery& question) {
   const kube::NamespacedName name{question.ref.ns, question.ref.name};
   for (LinkId id = 0; id < graph.links.size(); ++id) {
     const Link& link = graph.links[id];
@@ -91,7 +91,7 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
   std::vector<NodeId> found;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
-    // The name of a holder may have a slash, so parse_question() leaves a namespace in it.
+    // The name of a holder may have a slash, so parse_object_query() leaves a namespace in it.
     const bool has_name = (node.ref.name == wanted.name && node.ref.ns == wanted.ns) ||
                           (wanted.type == holder_type && wanted.name == node.ref.ns + "/" + node.ref.name);
     const bool is_it = has_name && (wanted.type.empty() || node.ref.type == wanted.type);
@@ -107,12 +107,12 @@ std::vector<NodeId> nodes_called(const Graph& graph, const ObjectRef& wanted) {
 /// counts only while the owner has no Pod.
 std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventory& inventory) {
   std::string refusal;
-  inventory.each<DeploymentFacts>(Source::Of::deployments, [&](const auto&, const auto& name, const auto& facts) {
+  inventory.each<DeploymentFacts>(Source::Content::deployments, [&](const auto&, const auto& name, const auto& facts) {
     if (owner == ObjectRef{deployment_type, name.ns, name.name}) refusal = facts.pod_refusal;
   });
   if (has_pods) return refusal;
   std::optional<kube::WallTime> newest;
-  inventory.each<RefusalFacts>(Source::Of::refusals, [&](const auto&, const auto&, const RefusalFacts& event) {
+  inventory.each<RefusalFacts>(Source::Content::refusals, [&](const auto&, const auto&, const RefusalFacts& event) {
     if (event.workload != owner || event.time < newest) return;
     newest = event.time;
     refusal = event.message;
@@ -166,8 +166,8 @@ Error not_there(const Graph& graph, const ObjectRef& ref, bool is_owner) {
 
 }  // namespace
 
-Result<Question> parse_question(std::string_view text, const std::string& ns, const Catalogue& catalogue) {
-  Question question{{{}, ns, std::string(kube::trimmed(text))}};
+Result<ObjectQuery> parse_object_query(std::string_view text, const std::string& ns, const Catalogue& catalogue) {
+  ObjectQuery question{{{}, ns, std::string(kube::trimmed(text))}};
   std::string& name = question.ref.name;
   const auto cut_off = [&name] {
     const std::string first = name.substr(0, name.find('/'));
@@ -186,15 +186,16 @@ Result<Question> parse_question(std::string_view text, const std::string& ns, co
       fmt::format("{} is no object: write TYPE/NAME or TYPE/NAMESPACE/NAME, as in job/report", kube::quoted(text))};
 }
 
-std::vector<Source> sources_for(const Question& question, const Catalogue& catalogue, const std::string& operator_ns) {
+std::vector<Source> sources_for(const ObjectQuery& question, const Catalogue& catalogue,
+                                const std::string& operator_ns) {
   const ObjectRef& ref = question.ref;
-  auto sources = first_sources(catalogue, ref.ns, operator_ns, Pods::whole);
+  auto sources = initial_sources(catalogue, ref.ns, operator_ns, PodDetail::whole);
   if (is_owner_of_pods(ref))
     sources.push_back(ref.type == deployment_type ? deployment_source(ref.ns) : refusal_source(ref.ns));
   return sources;
 }
 
-Result<Subject> look_up(Graph& graph, const Question& question, const Inventory& inventory) {
+Result<Subject> find_subject(Graph& graph, const ObjectQuery& question, const Inventory& inventory) {
   const ObjectRef& ref = question.ref;
   if (is_owner_of_pods(ref)) add_refused_owner(graph, ref, inventory);
   if (question.claim_of != nullptr) {

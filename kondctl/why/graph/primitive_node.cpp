@@ -98,7 +98,7 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     node.cause = cause_in_status(cluster, node, object);
     node.is_done = kind.mode != core::Mode::granted && lets_pass(cluster, node, 0);
   } else if (const auto* others =
-                 cluster.inventory.listing_of(Source::Of::primitives, kind.primitive_resource(), ref.ns)) {
+                 cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns)) {
     node.presence = Node::Presence::missing;
     node.state = "does not exist";
     node.tone = Colour::bad;

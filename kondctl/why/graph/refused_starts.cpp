@@ -38,8 +38,8 @@ Cure how_to_admit_pods(const ObjectRef& workload, std::string_view refusal) {
 }
 
 void judge_refused_starts(Graph& graph, const Snapshot& cluster) {
-  const auto events = cluster.newest_refusals(Source::Of::refused_starts);
-  const auto failures = cluster.newest_refusals(Source::Of::failed_requests);
+  const auto events = cluster.newest_refusals(Source::Content::refused_starts);
+  const auto failures = cluster.newest_refusals(Source::Content::failed_requests);
   const std::string head = fmt::format("{}: ", jobs::start_refused);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     Node& node = graph.nodes[id];

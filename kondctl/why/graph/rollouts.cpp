@@ -29,12 +29,12 @@ std::string owner_id_of(const PodFacts* pod) {
 
 Rollouts rollouts_in(const Snapshot& cluster) {
   Rollouts all;
-  cluster.inventory.each<DeploymentFacts>(Source::Of::deployments,
+  cluster.inventory.each<DeploymentFacts>(Source::Content::deployments,
                                           [&](const Source&, const auto& name, const auto& facts) {
                                             all.emplace(id_of({deployment_type, name.ns, name.name}), Rollout{facts});
                                           });
   if (std::ranges::none_of(all, [](const auto& one) { return one.second.deployment.is_rolling; })) return {};
-  for (const Source::Of of : {Source::Of::pods, Source::Of::pod_metadata}) {
+  for (const Source::Content of : {Source::Content::pods, Source::Content::pod_metadata}) {
     cluster.inventory.each<PodFacts>(of, [&](const Source&, const kube::NamespacedName& name, const PodFacts&) {
       // Metadata does not show a Pod's scheduling gates, but the list of pending Pods does.
       const auto* pod = std::get_if<PodFacts>(cluster.facts_of({pod_type, name.ns, name.name}));

@@ -18,24 +18,24 @@ const Inventory::Facts* listed_in(const Inventory::Listing* listing, const kube:
 
 const Inventory::Listing* listing_of_claim(const Inventory& inventory, const Graph& graph, const Link& link) {
   const auto& kind = *graph.nodes[link.kind == Link::Kind::held_by ? link.from : link.to].kind;
-  return inventory.listing_of(Source::Of::claims, kind.claim_resource(), link.claim.ns);
+  return inventory.listing_of(Source::Content::claims, kind.claim_resource(), link.claim.ns);
 }
 
 }  // namespace
 
 const Inventory::Listing* Snapshot::listing_for(const ObjectRef& worker) const {
   if (worker.type == pod_type) {
-    const auto* whole = inventory.listing_of(Source::Of::pods, pods(), worker.ns);
-    return whole != nullptr ? whole : inventory.listing_of(Source::Of::pod_metadata, pods(), worker.ns);
+    const auto* whole = inventory.listing_of(Source::Content::pods, pods(), worker.ns);
+    return whole != nullptr ? whole : inventory.listing_of(Source::Content::pod_metadata, pods(), worker.ns);
   }
   const auto types = inventory.catalogue().types;
   const auto type = std::ranges::find(types, worker.type, &jobs::WorkloadType::singular);
-  return type == types.end() ? nullptr : inventory.listing_of(Source::Of::workloads, type->resource, worker.ns);
+  return type == types.end() ? nullptr : inventory.listing_of(Source::Content::workloads, type->resource, worker.ns);
 }
 
 const Inventory::Facts* Snapshot::facts_of(const ObjectRef& worker) const {
   const auto* pending =
-      worker.type == pod_type ? inventory.listing_of(Source::Of::pending_pods, pods(), worker.ns) : nullptr;
+      worker.type == pod_type ? inventory.listing_of(Source::Content::pending_pods, pods(), worker.ns) : nullptr;
   const auto* facts = listed_in(pending, {worker.ns, worker.name});
   return facts != nullptr ? facts : listed_in(listing_for(worker), {worker.ns, worker.name});
 }
@@ -46,7 +46,7 @@ const PodFacts* Snapshot::pod_at(const Node& node) const {
 }
 
 const PrimitiveFacts* Snapshot::primitive_at(const Node& node) const {
-  const auto* listing = inventory.listing_of(Source::Of::primitives, node.kind->primitive_resource(), node.ref.ns);
+  const auto* listing = inventory.listing_of(Source::Content::primitives, node.kind->primitive_resource(), node.ref.ns);
   return std::get_if<PrimitiveFacts>(listed_in(listing, {node.ref.ns, node.ref.name}));
 }
 
@@ -62,7 +62,7 @@ std::shared_ptr<const core::Claim> Snapshot::share_claim(const Graph& graph, Lin
   return {facts, &std::get<ClaimRecord>(*facts).view.claim};
 }
 
-std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Of of) const {
+std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refusals(Source::Content of) const {
   std::unordered_map<std::string_view, const RefusalFacts*> refusals;
   inventory.each<RefusalFacts>(of, [&](const auto&, const auto&, const RefusalFacts& one) {
     if (const RefusalFacts*& newest = refusals[one.uid]; newest == nullptr || newest->time < one.time) newest = &one;
@@ -71,11 +71,11 @@ std::unordered_map<std::string_view, const RefusalFacts*> Snapshot::newest_refus
 }
 
 bool Snapshot::sees_whole_pods(const std::string& ns) const {
-  return inventory.listing_of(Source::Of::pods, pods(), ns) != nullptr;
+  return inventory.listing_of(Source::Content::pods, pods(), ns) != nullptr;
 }
 
 void Snapshot::each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const {
-  for (const Source::Of of : {Source::Of::pods, Source::Of::pending_pods})
+  for (const Source::Content of : {Source::Content::pods, Source::Content::pending_pods})
     inventory.each<PodFacts>(of, [&visit](const Source&, const auto& name, const auto& facts) { visit(name, facts); });
 }
 

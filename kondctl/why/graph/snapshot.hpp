@@ -26,7 +26,7 @@ struct Snapshot {
   /// Returns the claim of a link that has one. It stays valid when the inventory changes.
   [[nodiscard]] std::shared_ptr<const core::Claim> share_claim(const Graph& graph, LinkId id) const;
   /// Returns the newest Event of these sources for each workload, by its UID.
-  [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(Source::Of of) const;
+  [[nodiscard]] std::unordered_map<std::string_view, const RefusalFacts*> newest_refusals(Source::Content of) const;
   /// Returns whether each_pod() has the Pods of this namespace that are running.
   [[nodiscard]] bool sees_whole_pods(const std::string& ns) const;
   void each_pod(const std::function<void(const kube::NamespacedName&, const PodFacts&)>& visit) const;

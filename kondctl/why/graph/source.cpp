@@ -11,7 +11,7 @@
 namespace konductor::kondctl {
 
 namespace {
-using Of = Source::Of;
+using Of = Source::Content;
 }  // namespace
 
 std::vector<Source> sources_of(const core::KindDeclaration& kind, const std::string& ns) {
@@ -40,15 +40,15 @@ Source refusal_source(const std::string& ns, Of of) {
   return {of, {"", "v1", "events"}, ns};
 }
 
-std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
-                                  Pods pods) {
+std::vector<Source> initial_sources(const Catalogue& catalogue, const std::string& ns, const std::string& operator_ns,
+                                    PodDetail pods) {
   std::vector<Source> sources = {election_source({operator_ns, core::lock_name}),
                                  election_source({operator_ns, core::jobs_lock_name}),
                                  election_source({operator_ns, core::pods_lock_name})};
   for (const auto& kind : catalogue.kinds) std::ranges::move(sources_of(kind, ns), std::back_inserter(sources));
   for (const auto& type : catalogue.types) sources.push_back(workload_source(type, ns));
-  sources.push_back(pod_source(ns, pods == Pods::whole ? Of::pods : Of::pod_metadata));
-  if (pods == Pods::in_part) sources.push_back(pod_source(ns, Of::pending_pods));
+  sources.push_back(pod_source(ns, pods == PodDetail::whole ? Of::pods : Of::pod_metadata));
+  if (pods == PodDetail::partial) sources.push_back(pod_source(ns, Of::pending_pods));
   return sources;
 }
 
@@ -60,11 +60,11 @@ kube::WatchSettings watch_of(const Source& source) {
   watch.poll_every = std::chrono::seconds{5};
   watch.object_name = source.name;
   if (!source.name.empty()) watch.field_selector = "metadata.name=" + source.name;
-  if (source.of == Of::refusals) watch.field_selector = "reason=FailedCreate";
-  if (source.of == Of::refused_starts) watch.field_selector = std::string("reason=") + jobs::start_refused;
-  if (source.of == Of::failed_requests) watch.field_selector = std::string("reason=") + jobs::request_failed;
-  if (source.of == Of::pending_pods) watch.field_selector = "status.phase=Pending";
-  if (source.of == Of::pod_metadata) {
+  if (source.content == Of::refusals) watch.field_selector = "reason=FailedCreate";
+  if (source.content == Of::refused_starts) watch.field_selector = std::string("reason=") + jobs::start_refused;
+  if (source.content == Of::failed_requests) watch.field_selector = std::string("reason=") + jobs::request_failed;
+  if (source.content == Of::pending_pods) watch.field_selector = "status.phase=Pending";
+  if (source.content == Of::pod_metadata) {
     watch.field_selector = "status.phase!=Succeeded,status.phase!=Failed";
     watch.metadata_only = watch.whole_metadata = true;
   }

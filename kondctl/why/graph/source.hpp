@@ -23,7 +23,7 @@ struct Catalogue {
 
 /// One list of objects that the graph is built from.
 struct Source {
-  enum class Of {
+  enum class Content {
     election,  // the one Lease `name`
     primitives,
     claims,
@@ -36,7 +36,7 @@ struct Source {
     pod_metadata,     // of the Pods that have not ended
     pending_pods      // whole, because their init containers may wait
   };
-  Of of = Of::primitives;
+  Content content = Content::primitives;
   kube::Resource resource;
   std::string ns;  // empty: all namespaces
   std::string name = {};
@@ -51,16 +51,16 @@ struct Source {
 
 [[nodiscard]] Source election_source(const kube::NamespacedName& lease);
 [[nodiscard]] Source workload_source(const jobs::WorkloadType& type, const std::string& ns);
-[[nodiscard]] Source pod_source(const std::string& ns, Source::Of of = Source::Of::pods);
+[[nodiscard]] Source pod_source(const std::string& ns, Source::Content content = Source::Content::pods);
 [[nodiscard]] Source deployment_source(const std::string& ns);
-[[nodiscard]] Source refusal_source(const std::string& ns, Source::Of of = Source::Of::refusals);
+[[nodiscard]] Source refusal_source(const std::string& ns, Source::Content content = Source::Content::refusals);
 
 /// Whole Pods are large and change often. So views that stay open, or look at all namespaces, read only a part.
-enum class Pods { whole, in_part };
+enum class PodDetail { whole, partial };
 
 /// Returns what a graph of the namespace `ns` begins with. The Leases of the elections are in `operator_ns`.
-[[nodiscard]] std::vector<Source> first_sources(const Catalogue& catalogue, const std::string& ns,
-                                                const std::string& operator_ns, Pods pods);
+[[nodiscard]] std::vector<Source> initial_sources(const Catalogue& catalogue, const std::string& ns,
+                                                  const std::string& operator_ns, PodDetail pods);
 
 [[nodiscard]] kube::WatchSettings watch_of(const Source& source);
 

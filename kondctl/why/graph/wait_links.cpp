@@ -218,7 +218,7 @@ void check_claims(Graph& graph, const Snapshot& cluster, const WorkloadFacts& fa
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
   for (const jobs::Requirement& need : facts.needs.all) {
     if (!is_held(*need.kind) ||
-        cluster.inventory.listing_of(Source::Of::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
+        cluster.inventory.listing_of(Source::Content::claims, need.kind->claim_resource(), job.name.ns) == nullptr)
       continue;
     const auto primitive = graph.ids.find(id_of(primitive_of(need, job)));
     if (graph.nodes[id].needs_controller && primitive != graph.ids.end() &&

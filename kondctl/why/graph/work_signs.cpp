@@ -139,7 +139,7 @@ void judge_work(Graph& graph, const Snapshot& cluster) {
       if (const auto id = graph.ids.find(id_of(worker)); id != graph.ids.end())
         pods[id->second].push_back({pod, &facts});
   });
-  const auto refusals = cluster.newest_refusals(Source::Of::refusals);
+  const auto refusals = cluster.newest_refusals(Source::Content::refusals);
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
     if (node.role != Node::Role::worker || node.presence != Node::Presence::exists) continue;

@@ -149,7 +149,7 @@ std::vector<NodeId> shown_nodes(const Graph& graph) {
   return shown;
 }
 
-json alerts_in(const Picture& picture) {
+json alerts_in(const LiveGraph& picture) {
   json alerts = json::array();
   for (const Finding& alert : alerts_of(picture.graph, picture.known_until()))
     alerts.push_back(as_json(alert, picture.graph));
@@ -158,7 +158,7 @@ json alerts_in(const Picture& picture) {
 
 }  // namespace
 
-void Feed::take(const Graph& graph, const Snapshot& cluster) {
+void Feed::update(const Graph& graph, const Snapshot& cluster) {
   ++version_;
   for (const NodeId id : shown_nodes(graph)) {
     Entry& entry = entries_[graph.nodes[id].id];
@@ -173,7 +173,7 @@ void Feed::take(const Graph& graph, const Snapshot& cluster) {
   for (; removed_.size() > most_removed; removed_.pop_front()) complete_from_ = removed_.front().first;
 }
 
-std::string Feed::changes(std::uint64_t since, const Picture& picture) const {
+std::string Feed::changes(std::uint64_t since, const LiveGraph& picture) const {
   const bool is_full = since < complete_from_ || since > version_;
   json removed = json::array();
   for (auto one = removed_.rbegin(); !is_full && one != removed_.rend() && one->first > since; ++one)

@@ -18,9 +18,9 @@ class Feed {
   explicit Feed(std::string cluster_name) : cluster_name_(std::move(cluster_name)) {}
 
   /// The graph was built from `cluster`.
-  void take(const Graph& graph, const Snapshot& cluster);
-  /// Returns JSON. It has all nodes if `since` is 0, unknown or too old. The picture has the last graph of take().
-  [[nodiscard]] std::string changes(std::uint64_t since, const Picture& picture) const;
+  void update(const Graph& graph, const Snapshot& cluster);
+  /// Returns JSON. It has all nodes if `since` is 0, unknown or too old. The picture has the last graph of update().
+  [[nodiscard]] std::string changes(std::uint64_t since, const LiveGraph& picture) const;
 
  private:
   struct Entry {

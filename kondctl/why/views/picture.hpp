@@ -14,7 +14,7 @@ struct Staleness {
 };
 
 /// What a live view shows at one moment.
-struct Picture {
+struct LiveGraph {
   const Graph& graph;
   const std::optional<Staleness>& stale;
   kube::WallTime now;

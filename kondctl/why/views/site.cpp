@@ -58,15 +58,15 @@ std::string value_in(std::string_view query, const std::string& name) {
   return value;
 }
 
-SiteAnswer why(const std::string& id, const Picture& picture) {
+SiteResponse why(const std::string& id, const LiveGraph& picture) {
   const Graph& graph = picture.graph;
   const auto node = graph.ids.find(id);
   if (node == graph.ids.end()) return {404, "this object is gone\n"};
-  const nlohmann::json answer = as_json(answer_for(graph, {node->second}, picture.known_until()), graph);
+  const nlohmann::json answer = as_json(why_report(graph, {node->second}, picture.known_until()), graph);
   return {200, answer.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), json_type};
 }
 
-SiteAnswer file(std::string_view name) {
+SiteResponse file(std::string_view name) {
   const auto* found = std::ranges::find(files, name, &Pair::first);
   if (found == std::end(files)) return {404, "not found\n"};
   const auto* type = std::ranges::find(content_types, name.substr(name.rfind('.')), &Pair::first);
@@ -75,7 +75,8 @@ SiteAnswer file(std::string_view name) {
 
 }  // namespace
 
-SiteAnswer site_answer(const SiteRequest& request, std::string_view secret, const Feed& feed, const Picture& picture) {
+SiteResponse site_response(const SiteRequest& request, std::string_view secret, const Feed& feed,
+                           const LiveGraph& picture) {
   if (!is_loopback(request.host)) return {403, "open this page as 127.0.0.1 or localhost\n"};
   const std::size_t slash = request.path.find('/', 1);
   if (slash == std::string_view::npos || !is_secret(request.path.substr(1, slash - 1), secret))

@@ -8,7 +8,7 @@
 /// The web site of `dashboard`, without its sockets.
 namespace konductor::kondctl {
 
-struct SiteAnswer {
+struct SiteResponse {
   int status = 200;
   std::string body;
   std::string content_type = "text/plain; charset=utf-8";
@@ -33,7 +33,7 @@ struct SiteRequest {
 
 /// All paths begin with /SECRET/, which keeps other users of the machine out. The check of the host keeps out web pages
 /// whose DNS name was made to point to 127.0.0.1.
-[[nodiscard]] SiteAnswer site_answer(const SiteRequest& request, std::string_view secret, const Feed& feed,
-                                     const Picture& picture);
+[[nodiscard]] SiteResponse site_response(const SiteRequest& request, std::string_view secret, const Feed& feed,
+                                         const LiveGraph& picture);
 
 }  // namespace konductor::kondctl

@@ -67,7 +67,7 @@ std::string bar_of(const Node& node) {
 
 class Frame {
  public:
-  Frame(const Picture& picture, const TopState& state, std::size_t columns, bool colours)
+  Frame(const LiveGraph& picture, const TopState& state, std::size_t columns, bool colours)
       : picture_(picture),
         graph_(picture.graph),
         state_(state),
@@ -130,7 +130,7 @@ class Frame {
     const Node& node = graph_.nodes[id];
     Lines lines = {""};
     if (state_.shows_why) {
-      append(lines, as_text(answer_for(graph_, {id}, picture_.known_until()), graph_, false));
+      append(lines, as_text(why_report(graph_, {id}, picture_.known_until()), graph_, false));
       return wrapped(lines, columns_);
     }
     lines.push_back(graph_.subject(id) + after_colon(state_of(node)));
@@ -195,7 +195,7 @@ class Frame {
     if (shown < all) lines.push_back(fmt::format("and {} more", all - shown));
   }
 
-  const Picture& picture_;
+  const LiveGraph& picture_;
   const Graph& graph_;
   const TopState& state_;
   std::size_t columns_;
@@ -206,7 +206,7 @@ class Frame {
 
 }  // namespace
 
-Lines top_frame(const Picture& picture, const TopState& state, const std::optional<Window>& window, bool colours) {
+Lines top_frame(const LiveGraph& picture, const TopState& state, const std::optional<Window>& window, bool colours) {
   constexpr std::size_t wide = 1000;
   constexpr std::size_t small_room = 12;
   const Frame frame(picture, state, window ? window->columns : wide, colours);

@@ -17,7 +17,7 @@ struct Window {
 };
 
 /// Returns the lines of `top`, which fill the window exactly. Without a window it has all primitives, and no help.
-[[nodiscard]] std::vector<std::string> top_frame(const Picture& picture, const TopState& state,
+[[nodiscard]] std::vector<std::string> top_frame(const LiveGraph& picture, const TopState& state,
                                                  const std::optional<Window>& window, bool colours);
 
 /// Cuts a line to a width, and marks the cut. The line may have the sequences of colourize().

@@ -59,12 +59,12 @@ std::vector<NodeId> listed_primitives(const Graph& graph, const std::string& fil
 }
 
 std::size_t chosen_index(const TopState& state, const Graph& graph, const std::vector<NodeId>& listed) {
-  const auto found =
-      std::ranges::find(listed, state.chosen, [&graph](NodeId id) -> const std::string& { return graph.nodes[id].id; });
+  const auto found = std::ranges::find(listed, state.selected,
+                                       [&graph](NodeId id) -> const std::string& { return graph.nodes[id].id; });
   return found == listed.end() ? 0 : static_cast<std::size_t>(found - listed.begin());
 }
 
-TopState after_key(TopState state, Key key, const Graph& graph, std::size_t page) {
+TopState apply_key(TopState state, Key key, const Graph& graph, std::size_t page) {
   const bool is_for_text = key.kind == Key::Kind::text || key.kind == Key::Kind::enter ||
                            key.kind == Key::Kind::escape || key.kind == Key::Kind::backspace;
   if (state.edits_filter && is_for_text) {
@@ -74,7 +74,7 @@ TopState after_key(TopState state, Key key, const Graph& graph, std::size_t page
   const std::vector<NodeId> listed = listed_primitives(graph, state.filter);
   if (!listed.empty()) {
     const std::size_t index = moved(chosen_index(state, graph, listed), key, page, listed.size());
-    state.chosen = graph.nodes[listed[std::min(index, listed.size() - 1)]].id;
+    state.selected = graph.nodes[listed[std::min(index, listed.size() - 1)]].id;
   }
   if (key.byte == 'q') state.quits = true;
   if (key.byte == '/') state.edits_filter = true;

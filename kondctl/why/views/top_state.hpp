@@ -12,7 +12,7 @@ namespace konductor::kondctl {
 /// What the user of `top` has chosen.
 struct TopState {
   std::string filter;
-  std::string chosen;  // id of a primitive; if the list lacks it, the first one counts
+  std::string selected;  // id of a primitive; if the list lacks it, the first one counts
   bool edits_filter = false;
   bool shows_why = false;
   bool quits = false;
@@ -25,6 +25,6 @@ struct TopState {
 [[nodiscard]] std::size_t chosen_index(const TopState& state, const Graph& graph, const std::vector<NodeId>& listed);
 
 /// `page` is the number of rows that Page Down moves by.
-[[nodiscard]] TopState after_key(TopState state, Key key, const Graph& graph, std::size_t page);
+[[nodiscard]] TopState apply_key(TopState state, Key key, const Graph& graph, std::size_t page);
 
 }  // namespace konductor::kondctl

@@ -29,7 +29,7 @@ const std::optional<kube::WallTime>& since_of(const Waiting& waiting, const Grap
 
 }  // namespace
 
-std::vector<Waiting> waiting_in(const Graph& graph, const ObjectRef& primitives) {
+std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitives) {
   const auto is_home = [&graph](NodeId id) { return graph.home.empty() || graph.nodes[id].ref.ns == graph.home; };
   std::vector<Waiting> all;
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {

@@ -19,7 +19,7 @@ struct Waiting {
 
 /// Returns who waits in the graph's home, or for a primitive there, queue by queue. `primitives` may have a type, and
 /// also a name and a namespace.
-[[nodiscard]] std::vector<Waiting> waiting_in(const Graph& graph, const ObjectRef& primitives);
+[[nodiscard]] std::vector<Waiting> find_waiting(const Graph& graph, const ObjectRef& primitives);
 
 [[nodiscard]] std::string as_table(const std::vector<Waiting>& all, const Graph& graph, kube::WallTime now);
 [[nodiscard]] nlohmann::json as_json(const std::vector<Waiting>& all, const Graph& graph);

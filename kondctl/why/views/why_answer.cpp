@@ -231,17 +231,17 @@ json json_of_line(const ChainLine& line, const Graph& graph) {
 
 }  // namespace
 
-WhyAnswer answer_for(const Graph& graph, const Subject& subject, kube::WallTime now) {
+WhyReport why_report(const Graph& graph, const Subject& subject, kube::WallTime now) {
   return {Chain(graph, now).from(subject), findings_for(graph, subject, now)};
 }
 
-std::string as_text(const WhyAnswer& answer, const Graph& graph, bool colours) {
+std::string as_text(const WhyReport& answer, const Graph& graph, bool colours) {
   std::string text = answer.chain.text + "\n";
   draw(answer.chain, {}, text);
   return text + paragraphs_of(answer.findings, graph, colours);
 }
 
-json as_json(const WhyAnswer& answer, const Graph& graph) {
+json as_json(const WhyReport& answer, const Graph& graph) {
   const NodeId subject = *answer.chain.node;
   return {{"object", object_of(graph.nodes[subject])},
           {"waits", graph.waits(subject)},
@@ -250,13 +250,13 @@ json as_json(const WhyAnswer& answer, const Graph& graph) {
           {"hidden", graph.hidden}};
 }
 
-TroubleAnswer trouble_answer(const Graph& graph, kube::WallTime now) {
+ProblemReport problem_report(const Graph& graph, kube::WallTime now) {
   std::set<NodeId> waiting;
-  for (const Waiting& one : waiting_in(graph, {})) waiting.insert(one.worker);
+  for (const Waiting& one : find_waiting(graph, {})) waiting.insert(one.worker);
   return {waiting.size(), trouble_in(graph, now)};
 }
 
-std::string as_text(const TroubleAnswer& answer, const Graph& graph, bool colours) {
+std::string as_text(const ProblemReport& answer, const Graph& graph, bool colours) {
   const std::size_t causes = answer.findings.size();
   const std::string head = fmt::format(
       "{}: {} waiting, {}\n", graph.home.empty() ? "all namespaces" : "namespace " + graph.home, answer.waiting,
@@ -267,7 +267,7 @@ std::string as_text(const TroubleAnswer& answer, const Graph& graph, bool colour
   return head + paragraphs_of(answer.findings, graph, colours) + (answer.waiting == 0 ? "" : list);
 }
 
-json as_json(const TroubleAnswer& answer, const Graph& graph) {
+json as_json(const ProblemReport& answer, const Graph& graph) {
   return {{"namespace", graph.home},
           {"waiting", answer.waiting},
           {"causes", causes_of(answer.findings, graph)},

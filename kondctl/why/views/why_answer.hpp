@@ -17,26 +17,26 @@ struct ChainLine {
   std::vector<ChainLine> children;
 };
 
-struct WhyAnswer {
+struct WhyReport {
   ChainLine chain;
   std::vector<Finding> findings;
 };
 
-[[nodiscard]] WhyAnswer answer_for(const Graph& graph, const Subject& subject, kube::WallTime now);
+[[nodiscard]] WhyReport why_report(const Graph& graph, const Subject& subject, kube::WallTime now);
 
-[[nodiscard]] std::string as_text(const WhyAnswer& answer, const Graph& graph, bool colours);
-[[nodiscard]] nlohmann::json as_json(const WhyAnswer& answer, const Graph& graph);
+[[nodiscard]] std::string as_text(const WhyReport& answer, const Graph& graph, bool colours);
+[[nodiscard]] nlohmann::json as_json(const WhyReport& answer, const Graph& graph);
 
 /// The answer of `why` without an object.
-struct TroubleAnswer {
+struct ProblemReport {
   std::size_t waiting = 0;  // workers in the graph's home
   std::vector<Finding> findings;
 };
 
-[[nodiscard]] TroubleAnswer trouble_answer(const Graph& graph, kube::WallTime now);
+[[nodiscard]] ProblemReport problem_report(const Graph& graph, kube::WallTime now);
 
-[[nodiscard]] std::string as_text(const TroubleAnswer& answer, const Graph& graph, bool colours);
-[[nodiscard]] nlohmann::json as_json(const TroubleAnswer& answer, const Graph& graph);
+[[nodiscard]] std::string as_text(const ProblemReport& answer, const Graph& graph, bool colours);
+[[nodiscard]] nlohmann::json as_json(const ProblemReport& answer, const Graph& graph);
 
 /// Returns {reason, message, advice, cures, objects, stops}.
 [[nodiscard]] nlohmann::json as_json(const Finding& finding, const Graph& graph);

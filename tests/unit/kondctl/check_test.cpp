@@ -29,21 +29,21 @@ Error forbidden(const std::string& user = "ann") {
           "x is forbidden: User \"" + user + R"(" cannot list resource "things" in API group "" at the cluster scope)"};
 }
 
-Reply reply(json object) {
+JsonResponse reply(json object) {
   return std::make_shared<const json>(std::move(object));
 }
 
-Reply list_of(const std::vector<json>& items) {
+JsonResponse list_of(const std::vector<json>& items) {
   return reply({{"items", items}});
 }
 
-void put(Reply& object, const char* pointer, const json& value) {
+void put(JsonResponse& object, const char* pointer, const json& value) {
   json changed = object ? **object : json::object();
   changed[json::json_pointer(pointer)] = value;
   object = reply(changed);
 }
 
-void drop(Reply& list, const std::string& prefix) {
+void drop(JsonResponse& list, const std::string& prefix) {
   std::vector<json> kept;
   for (const json& item : items_of(list))
     if (!item["metadata"]["name"].get<std::string>().starts_with(prefix)) kept.push_back(item);
@@ -127,7 +127,7 @@ void expect_reports(std::initializer_list<Case> cases) {
   for (const Case& one : cases) {
     Evidence seen = before;
     one.change(seen);
-    const CheckLines lines = judge_cluster(seen);
+    const CheckLines lines = evaluate_checks(seen);
     const json report = report_json(lines);
     std::string found;
     for (const json& line : report["checks"]) {
@@ -175,14 +175,14 @@ TEST(Check, fails_for_a_stall_and_warns_of_other_objects_that_are_not_ready) {
 
 TEST(Check, reads_the_versions_of_providers) {
   Evidence seen;
-  for (const auto& [version, grade] : {std::pair("v1.31.4-gke.100", Grade::ok),
-                                       {"v1.31.4+k3s1", Grade::ok},
-                                       {"v1.33.0-eks-2d5f260", Grade::ok},
-                                       {"v1.100.0", Grade::ok},
-                                       {"v2.0.0", Grade::ok},
-                                       {"v1.30.14+rke2r1", Grade::failed},
-                                       {"v1.9.0", Grade::failed},
-                                       {"", Grade::not_checked}}) {
+  for (const auto& [version, grade] : {std::pair("v1.31.4-gke.100", CheckStatus::ok),
+                                       {"v1.31.4+k3s1", CheckStatus::ok},
+                                       {"v1.33.0-eks-2d5f260", CheckStatus::ok},
+                                       {"v1.100.0", CheckStatus::ok},
+                                       {"v2.0.0", CheckStatus::ok},
+                                       {"v1.30.14+rke2r1", CheckStatus::failed},
+                                       {"v1.9.0", CheckStatus::failed},
+                                       {"", CheckStatus::not_checked}}) {
     put(seen.version, "/gitVersion", version);
     EXPECT_EQ(check_server(seen).status, grade) << version;
   }

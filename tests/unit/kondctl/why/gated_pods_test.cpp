@@ -87,7 +87,7 @@ TEST(GatedPod, without_a_claim_is_listed_with_its_cause_and_cure) {
     EXPECT_THAT(world.reasons("pod/p"), ElementsAre(one.reason)) << one.words;
     EXPECT_THAT(world.why("pod/p"), HasSubstr(one.words));
     const Graph graph = world.graph();
-    EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "pod/p\n") << one.words;
+    EXPECT_EQ(as_names(find_waiting(graph, {}), graph), "pod/p\n") << one.words;
   }
 }
 
@@ -119,7 +119,7 @@ TEST(GatedPod, of_another_controller_is_in_top_only_if_it_has_our_gate_too) {
   gated(world.pod("foreign"), {"example.com/quota"});
   gated(world.pod("shared"), {"example.com/quota", db_gate});
   const Graph graph = world.graph();
-  EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "pod/shared\n");
+  EXPECT_EQ(as_names(find_waiting(graph, {}), graph), "pod/shared\n");
   EXPECT_THAT(top_frame({graph, std::nullopt, now}, {}, std::nullopt, false), Contains(HasSubstr("! pod/shared")));
 }
 

@@ -147,10 +147,10 @@ json& GraphWorld::election(const std::string& name, const std::string& renewed) 
 }
 
 Inventory GraphWorld::inventory() const {
-  auto sources = first_sources(catalogue(), "team", "system", Pods::whole);
+  auto sources = initial_sources(catalogue(), "team", "system", PodDetail::whole);
   Inventory inventory(catalogue(), "team", sources);
   sources.insert(sources.end(), {deployment_source("team"), refusal_source("team"),
-                                 refusal_source("team", Source::Of::refused_starts)});
+                                 refusal_source("team", Source::Content::refused_starts)});
   for (const Source& source : sources) {
     if (!inventory.listings().contains(source)) continue;
     const auto tell = [&](ViewEvent::Kind kind, std::shared_ptr<const json> object = {}) {
@@ -176,16 +176,16 @@ Graph GraphWorld::graph() const {
 std::string GraphWorld::why(const std::string& object) const {
   const Inventory seen = inventory();
   Graph all = build_graph(seen, Workers::all, now);
-  if (object.empty()) return as_text(trouble_answer(all, now), all, false);
-  const auto question = parse_question(object, "team", catalogue());
-  const auto subject = question ? look_up(all, *question, seen) : question.error();
-  return subject ? as_text(answer_for(all, *subject, now), all, false) : subject.error().detail;
+  if (object.empty()) return as_text(problem_report(all, now), all, false);
+  const auto question = parse_object_query(object, "team", catalogue());
+  const auto subject = question ? find_subject(all, *question, seen) : question.error();
+  return subject ? as_text(why_report(all, *subject, now), all, false) : subject.error().detail;
 }
 
 std::vector<std::string> GraphWorld::reasons(const std::string& object) const {
   const Inventory seen = inventory();
   Graph all = build_graph(seen, Workers::all, now);
-  const Subject subject = look_up(all, parse_question(object, "team", catalogue()).value(), seen).value();
+  const Subject subject = find_subject(all, parse_object_query(object, "team", catalogue()).value(), seen).value();
   std::vector<std::string> found;
   for (const Finding& finding : findings_for(all, subject, now)) found.push_back(finding.cause.reason);
   return found;

@@ -34,7 +34,7 @@ GraphWorld shop() {
 
 TopState after(std::string_view typed, const Graph& graph) {
   TopState state;
-  for (const Key key : parse_keys(typed)) state = after_key(std::move(state), key, graph, 2);
+  for (const Key key : parse_keys(typed)) state = apply_key(std::move(state), key, graph, 2);
   return state;
 }
 
@@ -43,7 +43,7 @@ TEST(Top, moves_and_filters_by_keys) {
   for (const auto& [typed, chosen] :
        {std::pair("k", "full"), std::pair("j", "busy"), std::pair("\x1b[B\x1bOB\x1b[B", "idle"),
         std::pair("\x1b[F\x1b[5~", "full"), std::pair("\x1b[1;5Cj", "busy"), std::pair("/ANN\rk", "busy")})
-    EXPECT_EQ(after(typed, graph).chosen, std::string("widget/team/") + chosen) << typed;
+    EXPECT_EQ(after(typed, graph).selected, std::string("widget/team/") + chosen) << typed;
   EXPECT_EQ(after("/që\x7f", graph).filter, "q");
   EXPECT_FALSE(after("/q", graph).quits);
   EXPECT_TRUE(after("/x\x1bq", graph).quits);
@@ -85,10 +85,10 @@ TEST(Feed, has_only_what_has_changed) {
   GraphWorld world = shop();
   json& ticket = world.holds("cy", "idle");
   Feed feed("server");
-  feed.take(world.graph(), {world.inventory(), now});
+  feed.update(world.graph(), {world.inventory(), now});
   ticket["spec"]["holder"] = "di";
   const Graph graph = world.graph();
-  feed.take(graph, {world.inventory(), now});
+  feed.update(graph, {world.inventory(), now});
   const auto since = [&](std::uint64_t version) { return json::parse(feed.changes(version, {graph, fresh, now})); };
   EXPECT_EQ(since(1)["nodes"].size(), 2U);
   EXPECT_EQ(since(1)["removed"], json::array({"holder/team/cy"}));
@@ -112,7 +112,7 @@ TEST(Site, answers_only_with_the_secret_and_on_loopback) {
         Case{{"localhost", "//state", ""}, 404}, Case{{"localhost", "/s3/../s3/", ""}, 404},
         Case{{"localhost.example:80", "/s3/", ""}, 403}, Case{{"127.0.0.1:1@example", "/s3/", ""}, 403},
         Case{{"", "/s3/", ""}, 403}})
-    EXPECT_EQ(site_answer(request, "s3", Feed("server"), {graph, fresh, now}).status, status)
+    EXPECT_EQ(site_response(request, "s3", Feed("server"), {graph, fresh, now}).status, status)
         << request.host << request.path;
 }
 

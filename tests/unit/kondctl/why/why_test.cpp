@@ -272,8 +272,8 @@ TEST(WaitingList, has_jobs_without_a_claim_and_without_a_need) {
   GraphWorld world = pipeline();
   world.job("wrong", "widget/A!");
   const Graph graph = world.graph();
-  EXPECT_EQ(as_names(waiting_in(graph, {}), graph), "job/wrong\njob/report\nholder/early\njob/load\n");
-  EXPECT_EQ(as_table(waiting_in(graph, {"mobile", {}, {}}), graph, now),
+  EXPECT_EQ(as_names(find_waiting(graph, {}), graph), "job/wrong\njob/report\nholder/early\njob/load\n");
+  EXPECT_EQ(as_table(find_waiting(graph, {"mobile", {}, {}}), graph, now),
             "NAME         WAITS FOR       PLACE   AGE   WHY\n"
             "job/report   mobile/loaded           12m   1 of 2 hold, waits for job/load\n");
 }
