@@ -54,12 +54,12 @@ std::string variable(const char* name) {
   return kube::system_environment().variable(name).value_or("");
 }
 
-auto folders_for(const FirstLook& look) {
+auto folders_for(const PluginOptions& look) {
   return core::plugin_directories(look.plugin_dirs, look.trusted_plugin_dirs, variable("KONDUCTOR_PLUGIN_DIR"),
                                   kube::executable_path());
 }
 
-Result<core::PluginRegistry> load(const FirstLook& look) {
+Result<core::PluginRegistry> load(const PluginOptions& look) {
   if (!look.needs_plugins) return core::PluginRegistry{};
   return core::load_plugins(folders_for(look), kube::thread_now);
 }
@@ -70,7 +70,7 @@ struct Understood {
   std::unique_ptr<const std::vector<core::KindDeclaration>> kinds;  // `line` points to them
   CommandLine line;
   std::shared_ptr<PluginWarnings> warnings = std::make_shared<PluginWarnings>();
-  FirstLook look;
+  PluginOptions look;
 };
 
 // Errors, help and `-v` are about all plugins. An observed kind may be about objects of other kinds. So may the
@@ -90,7 +90,7 @@ bool may_fill_screen(std::span<const std::string> args) {
 
 // Each plugin takes about a millisecond to load. So this loads only the one of the typed kind, if that is enough.
 Result<Understood> understand(const std::vector<std::string>& args, const std::string& program) {
-  FirstLook look = first_look(args);
+  PluginOptions look = parse_plugin_options(args);
   // This command loads the file that it is given, and no other.
   if (leading_words(args, 2) == std::vector<std::string>{"plugin", "verify"}) look.needs_plugins = false;
   // OpenSSL takes about as long to start as the rest of this function.
@@ -195,7 +195,7 @@ int complete(std::span<const std::string> words, kube::MonoTime started, Asker a
   if (!words.empty() && words.front() == completion_word) words = words.subspan(1);
   if (!words.empty() && words.front() == "--") words = words.subspan(1);
   Console console(std::cout, std::cerr, {});
-  const auto plugins = load(first_look(words));
+  const auto plugins = load(parse_plugin_options(words));
   if (!plugins) {
     if (asker == Asker::kubectl) console.print(kubectl_no_files);
     return 0;
@@ -269,15 +269,15 @@ int run_own_part(const std::string& called, const std::vector<std::string>& args
   Console early(std::cout, std::cerr, {});
   auto understood = understand(args, typed_name(called));
   if (!understood) return static_cast<int>(report(early, understood.error()));
-  if (const auto* farewell = std::get_if<Farewell>(&understood->line)) {
-    if (farewell->code == ExitCode::usage && kube::has_kubeconfig_content(args)) {
+  if (const auto* early_exit = std::get_if<EarlyExit>(&understood->line)) {
+    if (early_exit->code == ExitCode::usage && kube::has_kubeconfig_content(args)) {
       early.error(fmt::format("--kubeconfig: {}", kube::content_is_no_path));
       return static_cast<int>(ExitCode::usage);
     }
-    if (blame_missing_kind(farewell->code, args, *understood, early)) return static_cast<int>(farewell->code);
-    std::cout << farewell->out << std::flush;
-    std::cerr << farewell->err << std::flush;
-    return exit_code(early, farewell->code);
+    if (blame_missing_kind(early_exit->code, args, *understood, early)) return static_cast<int>(early_exit->code);
+    std::cout << early_exit->out << std::flush;
+    std::cerr << early_exit->err << std::flush;
+    return exit_code(early, early_exit->code);
   }
   auto& invocation = std::get<Invocation>(understood->line);
   invocation.global.words_on_terminal = is_terminal(StandardFile::error);

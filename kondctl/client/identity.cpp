@@ -38,7 +38,7 @@ std::string container_of(const std::string& mounts, const std::string& pod_uid) 
 }
 
 // Processes with the same result see each other's ClaimLock. If that cannot be known, each process is a host.
-std::string host_of(const Surroundings& found) {
+std::string host_of(const ProcessEnvironment& found) {
   if (found.boot_id.empty() || found.network == 0) return found.host + "/" + random_slot(found.random);
   return found.host + "/" + found.boot_id + "/" + std::to_string(found.network);
 }
@@ -57,8 +57,8 @@ Identity of_pod(std::string name, std::string uid, std::string ns, const std::st
 
 }  // namespace
 
-std::string why_not_this_pod(const Surroundings& surroundings) {
-  const Surroundings& found = surroundings;
+std::string why_not_this_pod(const ProcessEnvironment& surroundings) {
+  const ProcessEnvironment& found = surroundings;
   const bool named = !found.pod_name.empty() || !found.pod_uid.empty() || !found.pod_namespace.empty();
   if (!named || !found.token.empty() || found.own_ca.empty()) return {};
   if (kube::share_a_block(found.own_ca, found.cluster_ca)) return {};
@@ -66,8 +66,8 @@ std::string why_not_this_pod(const Surroundings& surroundings) {
          "Pod's: its certificate-authority is not the service account's ca.crt";
 }
 
-std::string advice_on_pod_variables(const Surroundings& surroundings, std::span<const ErrorCause> causes) {
-  const Surroundings& found = surroundings;
+std::string advice_on_pod_variables(const ProcessEnvironment& surroundings, std::span<const ErrorCause> causes) {
+  const ProcessEnvironment& found = surroundings;
   const std::string& ns = found.pod_namespace;
   const auto concerns_pod = [&ns](const ErrorCause& cause) {
     switch (cause.reason) {
@@ -87,7 +87,7 @@ std::string advice_on_pod_variables(const Surroundings& surroundings, std::span<
       ns.empty() ? "" : ns + "/", found.pod_name);
 }
 
-Result<Identity> identify(const Surroundings& surroundings, const std::optional<std::string>& holder,
+Result<Identity> identify(const ProcessEnvironment& surroundings, const std::optional<std::string>& holder,
                           const std::string& slot) {
   if (holder) {
     Identity identity;
@@ -101,7 +101,7 @@ Result<Identity> identify(const Surroundings& surroundings, const std::optional<
   if (const auto token = kube::bound_token_claims(surroundings.token); token && !token->pod_uid.empty()) {
     return of_pod(token->pod_name, token->pod_uid, token->ns, slot, surroundings.mounts);
   }
-  const Surroundings& env = surroundings;
+  const ProcessEnvironment& env = surroundings;
   if ((!env.pod_uid.empty() || !env.pod_name.empty()) && why_not_this_pod(env).empty()) {
     if (env.pod_uid.empty() || env.pod_name.empty()) {
       return Error{Errc::bad_config,
@@ -121,7 +121,7 @@ Result<Identity> identify(const Surroundings& surroundings, const std::optional<
   return identity;
 }
 
-std::string warning_on_holder(const Surroundings& surroundings, const std::string& ns, const std::string& name) {
+std::string warning_on_holder(const ProcessEnvironment& surroundings, const std::string& ns, const std::string& name) {
   const auto pod = identify(surroundings, std::nullopt, {});
   const std::string& own = pod && pod->pod ? pod->pod_namespace : surroundings.pod_namespace;
   if (own.empty() || own == ns || !why_not_this_pod(surroundings).empty()) return {};

@@ -11,7 +11,7 @@
 namespace konductor::kondctl {
 
 /// Facts around this process that may say whose claims it makes.
-struct Surroundings {
+struct ProcessEnvironment {
   std::string token;       // the Pod's service account token; empty unless the cluster was found by it
   std::string own_ca;      // CA of the cluster that this runs in, from a mounted service account; empty: none
   std::string cluster_ca;  // CA of the cluster that we talk to, from the kubeconfig
@@ -47,20 +47,20 @@ struct Identity {
 
 /// Returns a sentence that says why POD_NAME, POD_NAMESPACE and POD_UID are ignored. It is empty if they count or are
 /// not set. In another cluster no Pod has this UID, so the operator there would delete a claim that names this Pod.
-std::string why_not_this_pod(const Surroundings& surroundings);
+std::string why_not_this_pod(const ProcessEnvironment& surroundings);
 
 /// Returns the advice to unset these variables if one of `causes` is about an unproven Pod or its namespace, else an
 /// empty string.
-std::string advice_on_pod_variables(const Surroundings& surroundings, std::span<const ErrorCause> causes);
+std::string advice_on_pod_variables(const ProcessEnvironment& surroundings, std::span<const ErrorCause> causes);
 
 /// Returns the Pod that the token is bound to. Otherwise it returns the Pod that POD_NAME and POD_UID name, if they
 /// count, or else user@host. `holder` replaces the Pod with any other name: the claim is then bound to no Pod.
-Result<Identity> identify(const Surroundings& surroundings, const std::optional<std::string>& holder,
+Result<Identity> identify(const ProcessEnvironment& surroundings, const std::optional<std::string>& holder,
                           const std::string& slot);
 
 /// With --holder a name without a namespace is looked up in `ns`, which is the kubeconfig's. Returns a warning if this
 /// process runs in a Pod of another namespace, whose other callers would take another lock. Otherwise it is empty.
-std::string warning_on_holder(const Surroundings& surroundings, const std::string& ns, const std::string& name);
+std::string warning_on_holder(const ProcessEnvironment& surroundings, const std::string& ns, const std::string& name);
 
 /// Returns the namespace of this holder's claims: that of its Pod, or else `ns`. `is_meant` says whether the user gave
 /// `ns` for the claim, as in `-n NS NAMESPACE/NAME`. It is then an error if the Pod is in another namespace.

@@ -19,7 +19,8 @@ namespace konductor::kondctl {
 class OrphanSweeper {
  public:
   /// All arguments must outlive the run of the event loop.
-  OrphanSweeper(boost::asio::io_context& io, kube::KubeClient& client, Console& console, const Surroundings& found)
+  OrphanSweeper(boost::asio::io_context& io, kube::KubeClient& client, Console& console,
+                const ProcessEnvironment& found)
       : io_(io), client_(client), console_(console), found_(found) {}
 
   /// Returns the mark for the claims of our parent process. It is empty unless the parent has bound a socket.
@@ -41,7 +42,7 @@ class OrphanSweeper {
   boost::asio::io_context& io_;
   kube::KubeClient& client_;
   Console& console_;
-  const Surroundings& found_;
+  const ProcessEnvironment& found_;
   std::optional<ProcessMark> mark_;
   std::map<kube::Request, Sweep> sweeps_;  // by list_marked_claims()
 };

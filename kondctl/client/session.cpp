@@ -38,9 +38,9 @@ std::uint64_t random_number() {
   return (std::uint64_t{device()} << 32U) | device();
 }
 
-Surroundings look_around(const kube::ClusterAccess& access, const kube::Environment& environment) {
+ProcessEnvironment look_around(const kube::ClusterAccess& access, const kube::Environment& environment) {
   const auto variable = [&environment](const char* name) { return environment.variable(name).value_or(""); };
-  Surroundings found;
+  ProcessEnvironment found;
   // The token names our Pod only in the cluster that issued it.
   if (access.token_file == service_account_token) {
     if (auto token = environment.read_file(access.token_file)) found.token = std::move(*token);
@@ -239,7 +239,7 @@ std::string Session::advice_on_pod() const {
 }
 
 bool Session::is_misled_by_pod(const kube::MissingPermission& right) const {
-  const Surroundings& found = cluster_->surroundings;
+  const ProcessEnvironment& found = cluster_->surroundings;
   return !invocation.claim.holder && found.has_unproven_pod() && right.ns == found.pod_namespace &&
          right.user.starts_with(service_account_prefix) &&
          !right.user.starts_with(std::string(service_account_prefix) + right.ns + ":");

@@ -35,7 +35,7 @@ class Session {
   struct Cluster {
     boost::asio::io_context io{1};
     std::unique_ptr<kube::KubeClient> client;
-    Surroundings surroundings;
+    ProcessEnvironment surroundings;
     std::unique_ptr<OrphanSweeper> orphans;
     std::string default_ns;  // of the kubeconfig
     std::string exec_plugin;

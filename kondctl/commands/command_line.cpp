@@ -42,7 +42,7 @@ constexpr IntegerRange exit_code_range{0, 255};
 constexpr std::size_t longest_holder = 253;
 constexpr std::int64_t first_round = 1;
 
-Farewell usage(const std::string& text) {
+EarlyExit usage(const std::string& text) {
   return {ExitCode::usage, {}, "kondctl: " + text + "\n"};
 }
 
@@ -394,8 +394,8 @@ std::size_t end_of_own_words(std::span<const std::string> args, const core::Comm
 
 }  // namespace
 
-FirstLook first_look(std::span<const std::string> args) {
-  FirstLook look;
+PluginOptions parse_plugin_options(std::span<const std::string> args) {
+  PluginOptions look;
   look.plugin_dirs = given_to("--plugin-dir", args);
   look.trusted_plugin_dirs = given_to("--trust-plugin-dir", args);
   const std::vector<std::string> words = leading_words(args, 2);
@@ -412,7 +412,7 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   const core::CommandDeclaration* command = command_of(asked, kinds);
   const std::size_t end = end_of_own_words(asked, command, kinds);
   auto raw = tree.parse(as_kubectl_takes_it(std::span(asked).first(end), command));
-  if (const auto* farewell = std::get_if<Farewell>(&raw)) return *farewell;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&raw)) return *early_exit;
   auto invocation = checked(std::get<RawCommandLine>(raw), participant);
   if (!invocation) return usage(invocation.error().detail);
   if (const auto ok = take_check_flags(std::get<RawCommandLine>(raw), kinds, *invocation); !ok)

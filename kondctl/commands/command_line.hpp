@@ -10,15 +10,15 @@
 namespace konductor::kondctl {
 
 /// The options that are needed before the other commands are known, because those come from the plugins.
-struct FirstLook {
+struct PluginOptions {
   std::vector<std::string> plugin_dirs;
   std::vector<std::string> trusted_plugin_dirs;
   bool needs_plugins = true;
   std::string kind;  // the kind that is typed before a verb; empty or another word: only the plugins tell
 };
-[[nodiscard]] FirstLook first_look(std::span<const std::string> args);
+[[nodiscard]] PluginOptions parse_plugin_options(std::span<const std::string> args);
 
-using CommandLine = std::variant<Invocation, Farewell>;
+using CommandLine = std::variant<Invocation, EarlyExit>;
 
 /// This environment variable names the participant if no flag does.
 inline constexpr const char* participant_variable = "KONDUCTOR_PARTICIPANT";

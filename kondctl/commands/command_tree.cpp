@@ -243,9 +243,9 @@ void CommandTree::Impl::add_leaf(CLI::App* app, const Leaf& leaf) {
   add_flags(*app, leaf);
 }
 
-std::variant<RawCommandLine, Farewell> CommandTree::Impl::parse(std::span<const std::string> args) {
+std::variant<RawCommandLine, EarlyExit> CommandTree::Impl::parse(std::span<const std::string> args) {
   if (const std::string option = without_value(args); !option.empty()) {
-    return Farewell{
+    return EarlyExit{
         ExitCode::usage, {}, "kondctl: " + kube::one_line(option, 200) + " has no value after the = (see --help)\n"};
   }
   try {
@@ -255,18 +255,18 @@ std::variant<RawCommandLine, Farewell> CommandTree::Impl::parse(std::span<const 
     std::ostringstream out;
     std::ostringstream err;
     app_.exit(help, out, err);
-    return Farewell{ExitCode::done, out.str(), err.str()};
+    return EarlyExit{ExitCode::done, out.str(), err.str()};
   } catch (const CLI::RequiredError& error) {
     // If a command is missing, show the list of commands.
     const CLI::App& typed = typed_command();
     const bool incomplete = typed.get_require_subcommand_min() > 0;
     const std::string unknown = incomplete ? unknown_flag() : kube::one_line(error.what());
-    if (unknown.empty()) return Farewell{ExitCode::usage, {}, app_.help()};
-    return Farewell{ExitCode::usage, {}, "kondctl: " + unknown + " (see --help)\n"};
+    if (unknown.empty()) return EarlyExit{ExitCode::usage, {}, app_.help()};
+    return EarlyExit{ExitCode::usage, {}, "kondctl: " + unknown + " (see --help)\n"};
   } catch (const CLI::ExtrasError&) {
-    return Farewell{ExitCode::usage, {}, "kondctl: " + unexpected(args) + " (see --help)\n"};
+    return EarlyExit{ExitCode::usage, {}, "kondctl: " + unexpected(args) + " (see --help)\n"};
   } catch (const CLI::Error& error) {
-    return Farewell{ExitCode::usage, {}, "kondctl: " + kube::one_line(error.what()) + " (see --help)\n"};
+    return EarlyExit{ExitCode::usage, {}, "kondctl: " + kube::one_line(error.what()) + " (see --help)\n"};
   }
   for (const Leaf& leaf : leaves_) {
     if (!leaf.app->parsed()) continue;
@@ -278,7 +278,7 @@ std::variant<RawCommandLine, Farewell> CommandTree::Impl::parse(std::span<const 
     if (shows && leaf.app->get_option("NAME")->count() == 0) raw_.action = Action::list;
     return raw_;
   }
-  return Farewell{ExitCode::usage, {}, "kondctl: a command is missing (see --help)\n"};
+  return EarlyExit{ExitCode::usage, {}, "kondctl: a command is missing (see --help)\n"};
 }
 
 // Returns an error for an argument that looks like a flag and is none here, or an empty text.
@@ -368,7 +368,7 @@ CommandTree::CommandTree(std::span<const KindDeclaration> kinds, const std::stri
     : impl_(std::make_unique<Impl>(kinds, program)) {}
 CommandTree::~CommandTree() = default;
 
-std::variant<RawCommandLine, Farewell> CommandTree::parse(std::span<const std::string> args) {
+std::variant<RawCommandLine, EarlyExit> CommandTree::parse(std::span<const std::string> args) {
   return impl_->parse(args);
 }
 

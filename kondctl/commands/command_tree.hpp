@@ -57,7 +57,7 @@ class CommandTree {
   CommandTree(const CommandTree&) = delete;
   CommandTree& operator=(const CommandTree&) = delete;
 
-  std::variant<RawCommandLine, Farewell> parse(std::span<const std::string> args);
+  std::variant<RawCommandLine, EarlyExit> parse(std::span<const std::string> args);
   [[nodiscard]] CommandDescription describe() const;
 
  private:

@@ -19,7 +19,7 @@ class CommandTree::Impl {
  public:
   Impl(std::span<const core::KindDeclaration> kinds, const std::string& program);
   [[nodiscard]] CommandDescription describe() const;
-  std::variant<RawCommandLine, Farewell> parse(std::span<const std::string> args);
+  std::variant<RawCommandLine, EarlyExit> parse(std::span<const std::string> args);
 
  private:
   // A command that users can type, and its meaning.

@@ -122,7 +122,7 @@ struct Invocation {
 };
 
 /// The answer to a command line that does nothing else: help, or an error.
-struct Farewell {
+struct EarlyExit {
   ExitCode code = ExitCode::usage;
   std::string out;
   std::string err;

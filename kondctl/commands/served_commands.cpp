@@ -40,8 +40,9 @@ ServedCommands::ServedCommands(std::span<const core::KindDeclaration> kinds, int
 Result<Invocation> ServedCommands::parse(const BeginCall& call) {
   auto main = parse_one(call.args);
   if (!main) return main;
-  if (call.with.size() > most_with)
-    return not_served(fmt::format("the call has {} more claims, and the limit is {}", call.with.size(), most_with));
+  if (call.with.size() > max_with_claims)
+    return not_served(
+        fmt::format("the call has {} more claims, and the limit is {}", call.with.size(), max_with_claims));
   for (const std::vector<std::string>& args : call.with) {
     auto other = parse_one(args);
     if (!other) return other;
@@ -64,8 +65,8 @@ Result<Invocation> ServedCommands::parse_one(const std::vector<std::string>& arg
   if (args[1] == "hold" && parent_ > 0) words.push_back(fmt::format("--parent-pid={}", parent_));
   const core::KindDeclaration* kind = kind_named(kinds_, args[0]);
   CommandLine line = parse_command_line(words, kind == nullptr ? kinds() : std::span(kind, 1), participant_);
-  if (const auto* farewell = std::get_if<Farewell>(&line))
-    return not_served(farewell->code == ExitCode::usage ? why_refused(*farewell) : "serve prints no help");
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line))
+    return not_served(early_exit->code == ExitCode::usage ? why_refused(*early_exit) : "serve prints no help");
   auto& invocation = std::get<Invocation>(line);
   if (const auto ok = check_served(invocation); !ok) return ok.error();
   invocation.claim.holding.stdio = invocation.claim.holding.is_served = true;

@@ -76,20 +76,20 @@ Result<Invocation> invocation_for(const core::ListedClaim& claim, std::span<cons
   if (command.action == Action::run) words.insert(words.end(), {"--", "true"});
   CommandLine line = parse_command_line(words, {claim.kind, 1});
   if (auto* invocation = std::get_if<Invocation>(&line)) return std::move(*invocation);
-  return mistake(why_refused(std::get<Farewell>(line)));
+  return mistake(why_refused(std::get<EarlyExit>(line)));
 }
 
-std::string why_refused(const Farewell& farewell) {
+std::string why_refused(const EarlyExit& early_exit) {
   // The name of the program stands before the colon.
-  return std::string(kube::trimmed(farewell.err.substr(farewell.err.find(':') + 1)));
+  return std::string(kube::trimmed(early_exit.err.substr(early_exit.err.find(':') + 1)));
 }
 
 Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> values, const Invocation& run,
                                                  std::span<const KindDeclaration> kinds) {
   std::vector<core::ListedClaim> claims;
   for (const std::string& value : values) std::ranges::move(claims_in_flag(value, kinds), std::back_inserter(claims));
-  if (claims.size() > most_with)
-    return mistake(fmt::format("--with names {} primitives, and the limit is {}", claims.size(), most_with));
+  if (claims.size() > max_with_claims)
+    return mistake(fmt::format("--with names {} primitives, and the limit is {}", claims.size(), max_with_claims));
   if (!values.empty() && run.action == Action::run && run.claim.holding.keep)
     return mistake(
         "--keep cannot be used with --with, because one refusal releases all claims. Let the command `run` the "
@@ -113,7 +113,7 @@ Result<std::vector<Invocation>> parse_with_flags(std::span<const std::string> va
   return all;
 }
 
-Result<std::vector<const Invocation*>> in_asking_order(const Invocation& run, const std::string& ns) {
+Result<std::vector<const Invocation*>> in_acquisition_order(const Invocation& run, const std::string& ns) {
   std::vector<const Invocation*> all = {&run};
   for (const Invocation& other : run.with) all.push_back(&other);
   const auto rank = [&ns](const Invocation* one) {

@@ -11,10 +11,10 @@
 
 namespace konductor::kondctl {
 
-inline constexpr std::size_t most_with = 32;
+inline constexpr std::size_t max_with_claims = 32;
 
 /// Returns the error of a command line that is a part of another one.
-[[nodiscard]] std::string why_refused(const Farewell& farewell);
+[[nodiscard]] std::string why_refused(const EarlyExit& early_exit);
 
 /// A flag whose value describes a claim.
 struct ClaimFlag {
@@ -36,6 +36,6 @@ struct ClaimFlag {
 
 /// Returns `run` and those of its --with in the order in which they ask. `ns` is the namespace of names without one.
 /// Fails if two of them cannot be held together.
-[[nodiscard]] Result<std::vector<const Invocation*>> in_asking_order(const Invocation& run, const std::string& ns);
+[[nodiscard]] Result<std::vector<const Invocation*>> in_acquisition_order(const Invocation& run, const std::string& ns);
 
 }  // namespace konductor::kondctl

@@ -16,7 +16,7 @@ namespace konductor::kondctl {
 Result<ClaimPlan> plan_claims(Session& session) {
   const HoldingOptions& holding = session.invocation.claim.holding;
   if (const auto ok = check_parent(holding); !ok) return ok.error();
-  const auto order = in_asking_order(session.invocation, session.ns());
+  const auto order = in_acquisition_order(session.invocation, session.ns());
   if (!order) return order.error();
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return ok.error();
   ClaimPlan plan{{}, {.recovers = !holding.stdio}, session.ready()};

@@ -19,20 +19,21 @@ namespace {
 using namespace konductor;
 using fuzz::expect;
 using kondctl::Completion;
-using kondctl::Farewell;
+using kondctl::EarlyExit;
 using kondctl::Invocation;
 
-void check(const Farewell& farewell) {
-  const bool done = farewell.code == kondctl::ExitCode::done;
-  expect(done || farewell.code == kondctl::ExitCode::usage, "a command line is answered, or it is wrong");
-  expect(done == farewell.err.empty(), "what is wrong is said on stderr");
-  expect(done != farewell.out.empty(), "help is on stdout");
+void check(const EarlyExit& early_exit) {
+  const bool done = early_exit.code == kondctl::ExitCode::done;
+  expect(done || early_exit.code == kondctl::ExitCode::usage, "a command line is answered, or it is wrong");
+  expect(done == early_exit.err.empty(), "what is wrong is said on stderr");
+  expect(done != early_exit.out.empty(), "help is on stdout");
   // Help is the answer where a command is missing. A sentence is checked whatever it quotes.
-  const bool is_help = !farewell.err.starts_with("kondctl: ") && farewell.err.find("\nUsage: ") != std::string::npos;
+  const bool is_help =
+      !early_exit.err.starts_with("kondctl: ") && early_exit.err.find("\nUsage: ") != std::string::npos;
   if (done || is_help) return;
-  expect(farewell.err.starts_with("kondctl: ") && farewell.err.ends_with("\n"), "what is wrong is a sentence");
-  expect(farewell.err.size() > 20 && farewell.err.size() < 2000, "and a short one");
-  for (const std::string& line : fuzz::split(farewell.err)) {
+  expect(early_exit.err.starts_with("kondctl: ") && early_exit.err.ends_with("\n"), "what is wrong is a sentence");
+  expect(early_exit.err.size() > 20 && early_exit.err.size() < 2000, "and a short one");
+  for (const std::string& line : fuzz::split(early_exit.err)) {
     expect(kube::visible(line) == line, "and can be shown on a terminal");
   }
 }
@@ -92,13 +93,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::vector<core::KindDeclaration> none;
   static const std::vector<core::KindDeclaration>* const kinds =
       new std::vector<core::KindDeclaration>{fuzz::semaphore_kind()};
-  static_cast<void>(kondctl::first_look(args));
+  static_cast<void>(kondctl::parse_plugin_options(args));
   static_cast<void>(kondctl::parse_command_line(args, none));
   static const auto* const commands = new kondctl::CommandDescription{kondctl::CommandTree(*kinds).describe()};
   check(kondctl::complete(*commands, args), args.empty() ? std::string{} : args.back());
   const kondctl::CommandLine line = kondctl::parse_command_line(args, *kinds);
-  if (const auto* farewell = std::get_if<Farewell>(&line)) {
-    check(*farewell);
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) {
+    check(*early_exit);
   } else {
     Invocation invocation = std::get<Invocation>(line);
     if (invocation.kind == &kinds->front()) invocation.kind = &fuzz::semaphore_kind();

@@ -300,7 +300,7 @@ TEST(CheckFlags, try_never_waits_and_refuses_grants_that_leave_a_trace) {
   EXPECT_EQ(tried.claim.priority, -1000000);
   kinds[0].mode = core::Mode::counted;
   for (const auto& kind : kinds)
-    EXPECT_THAT(std::get<Farewell>(typed({"check", "--try", "widget/w"}, kind)).err, HasSubstr("use nothing up"));
+    EXPECT_THAT(std::get<EarlyExit>(typed({"check", "--try", "widget/w"}, kind)).err, HasSubstr("use nothing up"));
 }
 
 TEST(CheckFlags, take_a_service_account_as_kubectl_writes_it) {
@@ -310,7 +310,8 @@ TEST(CheckFlags, take_a_service_account_as_kubectl_writes_it) {
     EXPECT_EQ(check.global.ns + " " + kube::to_string(check.account), "team team/ci");
   }
   for (const char* name : {"", "CI", "a/b/c"})
-    EXPECT_THAT(std::get<Farewell>(typed({"check", "--service-account", name}, kind)).err, HasSubstr("NAMESPACE/NAME"));
+    EXPECT_THAT(std::get<EarlyExit>(typed({"check", "--service-account", name}, kind)).err,
+                HasSubstr("NAMESPACE/NAME"));
   EXPECT_THAT(man_page(CommandTree({&kind, 1}).describe(), "1"), HasSubstr("service\\-account"));
 }
 

@@ -27,7 +27,7 @@ std::string asked_with(std::vector<std::string> args) {
   args.insert(args.begin(), {"widget", "take", "q"});
   const std::vector all = {kind};
   const CommandLine line = parse_command_line(args, all, {});
-  if (const auto* farewell = std::get_if<Farewell>(&line)) return farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
   std::string text = "[" + std::get<Invocation>(line).claim.identity + "]";
   for (const auto& field : std::get<Invocation>(line).fields) text += " " + field.path + "=" + field.json;
   return text;

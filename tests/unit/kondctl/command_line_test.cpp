@@ -35,8 +35,8 @@ CommandLine parse(const std::string& line, const std::string& participant = {}) 
 
 Invocation must_parse(const std::string& line, const std::string& participant = {}) {
   const CommandLine result = parse(line, participant);
-  if (const auto* farewell = std::get_if<Farewell>(&result)) {
-    ADD_FAILURE() << line << ": " << farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&result)) {
+    ADD_FAILURE() << line << ": " << early_exit->err;
     return {};
   }
   return std::get<Invocation>(result);
@@ -44,12 +44,12 @@ Invocation must_parse(const std::string& line, const std::string& participant = 
 
 std::string refusal(const std::string& line, const std::string& participant = {}) {
   const CommandLine result = parse(line, participant);
-  const auto* farewell = std::get_if<Farewell>(&result);
-  if (farewell == nullptr) return "accepted";
-  EXPECT_EQ(farewell->code, ExitCode::usage) << line;
-  EXPECT_EQ(farewell->out, "") << line;
-  EXPECT_EQ(farewell->err.rfind("kondctl: ", 0), 0U) << farewell->err;
-  return farewell->err;
+  const auto* early_exit = std::get_if<EarlyExit>(&result);
+  if (early_exit == nullptr) return "accepted";
+  EXPECT_EQ(early_exit->code, ExitCode::usage) << line;
+  EXPECT_EQ(early_exit->out, "") << line;
+  EXPECT_EQ(early_exit->err.rfind("kondctl: ", 0), 0U) << early_exit->err;
+  return early_exit->err;
 }
 
 std::vector<std::string> fields_of(const Invocation& invocation) {
@@ -118,8 +118,8 @@ TEST(CommandLine, names_the_participant_of_a_release_as_of_a_join) {
   EXPECT_EQ(leave.claim.participant, "7");
   EXPECT_EQ(leave.claim.round, 3);
   EXPECT_EQ(std::get<Invocation>(got("party leave p --seat 8 --claim g-1", "7")).claim.participant, "8");
-  EXPECT_THAT(std::get<Farewell>(got("party leave p --as x", "")).err, HasSubstr("--as"));
-  EXPECT_THAT(std::get<Farewell>(got("party leave --help", "")).out, HasSubstr("as `come` printed it"));
+  EXPECT_THAT(std::get<EarlyExit>(got("party leave p --as x", "")).err, HasSubstr("--as"));
+  EXPECT_THAT(std::get<EarlyExit>(got("party leave --help", "")).out, HasSubstr("as `come` printed it"));
 }
 
 TEST(CommandLine, takes_the_participant_from_the_environment_if_no_flag_names_it) {
@@ -144,7 +144,7 @@ TEST(CommandLine, takes_a_participant_as_long_as_the_schema_allows) {
   const std::string said = refusal("party come p --seat " + std::string(5000, 'x'));
   EXPECT_EQ(said, "kondctl: --seat must have at most 63 characters, not 5000\n");
   const std::vector<std::string> empty{"party", "come", "p", "--seat", ""};
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(empty, kinds())).err, HasSubstr("--seat must not be empty"));
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(empty, kinds())).err, HasSubstr("--seat must not be empty"));
 }
 
 TEST(CommandLine, spells_a_listed_value_as_the_schema_does) {
@@ -163,9 +163,9 @@ TEST(CommandLine, has_verbs_of_claims_only_for_kinds_with_claims) {
   odd.wait = {};
   const std::vector<core::KindDeclaration> several{odd};
   const auto args = words("party take p");
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(args, several)).err, HasSubstr("it has: come, look, list, free"));
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(args, several)).err, HasSubstr("it has: come, look, list, free"));
   const auto waits = words("party come p --wait");
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(waits, several)).err, HasSubstr("--wait"));
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(waits, several)).err, HasSubstr("--wait"));
 }
 
 TEST(CommandLine, takes_global_flags_before_and_behind_the_command) {
@@ -222,10 +222,10 @@ TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
   EXPECT_EQ(pass.claim.to, "job-8");
   EXPECT_EQ(pass.claim.holder, "job-7");
   EXPECT_EQ(std::get<Invocation>(got("widget quit q --claim q-1")).claim.to, "");
-  EXPECT_THAT(std::get<Farewell>(got("widget pass q")).err, HasSubstr("--to"));
-  EXPECT_THAT(std::get<Farewell>(got("widget quit q --to job-8")).err, HasSubstr("--to"));
+  EXPECT_THAT(std::get<EarlyExit>(got("widget pass q")).err, HasSubstr("--to"));
+  EXPECT_THAT(std::get<EarlyExit>(got("widget quit q --to job-8")).err, HasSubstr("--to"));
   const std::vector<std::string> empty{"widget", "pass", "q", "--to", ""};
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(empty, kinds)).err, HasSubstr("--to must not be empty"));
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(empty, kinds)).err, HasSubstr("--to must not be empty"));
 }
 
 TEST(CommandLine, waits_for_a_primitive_or_for_the_conditions_of_flags) {
@@ -237,11 +237,11 @@ TEST(CommandLine, waits_for_a_primitive_or_for_the_conditions_of_flags) {
   const auto nameless = std::get<Invocation>(got("mobile admire --thread a --timeout 5s --thread b"));
   EXPECT_EQ(nameless.name, "");
   EXPECT_THAT(fields_of(nameless), testing::ElementsAre("spec.threads[].name=\"a\"", "spec.threads[].name=\"b\""));
-  EXPECT_THAT(std::get<Farewell>(got("mobile admire m --thread a")).err,
+  EXPECT_THAT(std::get<EarlyExit>(got("mobile admire m --thread a")).err,
               HasSubstr("--thread cannot be used with a name"));
-  EXPECT_THAT(std::get<Farewell>(got("mobile admire")).err,
+  EXPECT_THAT(std::get<EarlyExit>(got("mobile admire")).err,
               HasSubstr("give the name of a mobile, or say with flags what to wait for: --thread"));
-  EXPECT_THAT(std::get<Farewell>(got("mobile admire M_1")).err, HasSubstr("the name \"M_1\" is invalid"));
+  EXPECT_THAT(std::get<EarlyExit>(got("mobile admire M_1")).err, HasSubstr("the name \"M_1\" is invalid"));
 }
 
 TEST(CommandLine, leaves_out_actions_without_code) {
@@ -280,7 +280,7 @@ TEST(CommandLine, lists_the_kinds_there_are_and_guesses) {
   EXPECT_THAT(refusal("widget tkae q"), HasSubstr("did you mean \"take\"?"));
   const auto args = words("widget take q");
   const CommandLine none = parse_command_line(args, {});
-  EXPECT_THAT(std::get<Farewell>(none).err, HasSubstr("kondctl plugin list"));
+  EXPECT_THAT(std::get<EarlyExit>(none).err, HasSubstr("kondctl plugin list"));
 }
 
 struct Wrong {
@@ -354,10 +354,10 @@ TEST(CommandLine, helps_at_every_level) {
         Case{"party attend --help", "which evening"}, Case{"status --help", "Widget"},
         Case{"plugin --help", "refused"}}) {
     const CommandLine result = parse(one.line);
-    const auto* farewell = std::get_if<Farewell>(&result);
-    ASSERT_NE(farewell, nullptr) << one.line;
-    EXPECT_EQ(farewell->code, ExitCode::done) << one.line;
-    EXPECT_THAT(farewell->out, HasSubstr(one.says)) << one.line;
+    const auto* early_exit = std::get_if<EarlyExit>(&result);
+    ASSERT_NE(early_exit, nullptr) << one.line;
+    EXPECT_EQ(early_exit->code, ExitCode::done) << one.line;
+    EXPECT_THAT(early_exit->out, HasSubstr(one.says)) << one.line;
   }
 }
 
@@ -384,22 +384,23 @@ TEST(CommandLine, repeats_no_control_characters) {
   for (const std::string odd : {"--x\x1b[2J", "--x\x1b[2J="}) {
     const std::vector<std::string> args{"widget", "take", "q", odd};
     const CommandLine result = parse_command_line(args, kinds);
-    ASSERT_TRUE(std::holds_alternative<Farewell>(result));
-    EXPECT_THAT(std::get<Farewell>(result).err, testing::HasSubstr("--x\\x1b[2J"));
-    EXPECT_EQ(std::get<Farewell>(result).err.find('\x1b'), std::string::npos);
+    ASSERT_TRUE(std::holds_alternative<EarlyExit>(result));
+    EXPECT_THAT(std::get<EarlyExit>(result).err, testing::HasSubstr("--x\\x1b[2J"));
+    EXPECT_EQ(std::get<EarlyExit>(result).err.find('\x1b'), std::string::npos);
   }
 }
 
-TEST(FirstLook, finds_the_plugin_folders_and_whether_plugins_are_needed) {
-  const auto look = first_look(words("--plugin-dir a -n x --trust-plugin-dir c widget take q --plugin-dir=b"));
+TEST(PluginOptions, finds_the_plugin_folders_and_whether_plugins_are_needed) {
+  const auto look =
+      parse_plugin_options(words("--plugin-dir a -n x --trust-plugin-dir c widget take q --plugin-dir=b"));
   EXPECT_THAT(look.plugin_dirs, testing::ElementsAre("a", "b"));
   EXPECT_THAT(look.trusted_plugin_dirs, testing::ElementsAre("c"));
   EXPECT_TRUE(look.needs_plugins);
   EXPECT_EQ(look.kind, "widget");
-  EXPECT_EQ(first_look(words("widget --help")).kind, "") << "without a verb, all kinds may be meant";
-  EXPECT_FALSE(first_look(words("version")).needs_plugins);
-  EXPECT_FALSE(first_look(words("-o json version")).needs_plugins);
-  EXPECT_TRUE(first_look(words("--help")).needs_plugins);
+  EXPECT_EQ(parse_plugin_options(words("widget --help")).kind, "") << "without a verb, all kinds may be meant";
+  EXPECT_FALSE(parse_plugin_options(words("version")).needs_plugins);
+  EXPECT_FALSE(parse_plugin_options(words("-o json version")).needs_plugins);
+  EXPECT_TRUE(parse_plugin_options(words("--help")).needs_plugins);
 }
 
 TEST(CommandLine, takes_the_letter_of_a_declared_flag_as_kubectl_does) {

@@ -156,7 +156,7 @@ TEST(UnknownFlag, is_named_and_guessed_at) {
   const auto said = [](const std::vector<std::string>& args) {
     CommandTree tree(described_kinds());
     const auto result = tree.parse(args);
-    return std::holds_alternative<Farewell>(result) ? std::get<Farewell>(result).err : "accepted";
+    return std::holds_alternative<EarlyExit>(result) ? std::get<EarlyExit>(result).err : "accepted";
   };
   EXPECT_EQ(said({"widget", "take", "q", "--szie=3"}),
             "kondctl: there is no flag \"--szie\" here; did you mean \"--size\"? (see --help)\n");
@@ -171,8 +171,8 @@ TEST(UnknownFlag, is_named_and_guessed_at) {
 TEST(Help, is_a_word_too) {
   const auto help_of = [](const std::vector<std::string>& args) {
     const auto line = parse_command_line(args, described_kinds());
-    const auto* farewell = std::get_if<Farewell>(&line);
-    return farewell == nullptr ? "no help" : farewell->out + farewell->err;
+    const auto* early_exit = std::get_if<EarlyExit>(&line);
+    return early_exit == nullptr ? "no help" : early_exit->out + early_exit->err;
   };
   for (const auto& [asked, same] : std::vector<std::pair<std::vector<std::string>, std::vector<std::string>>>{
            {{"help"}, {"--help"}},
@@ -199,10 +199,10 @@ TEST(FirstGuess, leads_to_the_command) {
   two.push_back(gadget);
   const auto said = [&two](const std::vector<std::string>& args) {
     const auto line = parse_command_line(args, two);
-    const auto* farewell = std::get_if<Farewell>(&line);
-    if (farewell == nullptr) return std::string("accepted");
-    EXPECT_EQ(farewell->code, ExitCode::usage);
-    return farewell->err;
+    const auto* early_exit = std::get_if<EarlyExit>(&line);
+    if (early_exit == nullptr) return std::string("accepted");
+    EXPECT_EQ(early_exit->code, ExitCode::usage);
+    return early_exit->err;
   };
   const std::string first = "kondctl: the kind comes before the command: ";
   EXPECT_EQ(said({"giveback", "q"}), first + "`kondctl widget giveback q` or `kondctl gadget giveback q`\n");
@@ -222,8 +222,8 @@ TEST(FirstGuess, leads_to_status_if_the_kind_has_no_commands) {
   bare[0].commands.clear();
   const std::vector<std::string> args{"widget", "list"};
   const auto line = parse_command_line(args, bare);
-  ASSERT_TRUE(std::holds_alternative<Farewell>(line));
-  EXPECT_EQ(std::get<Farewell>(line).err,
+  ASSERT_TRUE(std::holds_alternative<EarlyExit>(line));
+  EXPECT_EQ(std::get<EarlyExit>(line).err,
             "kondctl: widget has no commands of its own; `kondctl status widget` lists the objects\n");
 }
 
@@ -231,12 +231,12 @@ TEST(FirstGuess, takes_a_name_as_status_prints_it) {
   for (const std::string name : {"widget/q", "wg/q", "widget.sync.konductor.io/q"}) {
     const std::vector<std::string> args{"-n", "x", "status", name, "-o", "json"};
     const auto line = parse_command_line(args, described_kinds());
-    ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<Farewell>(line).err;
+    ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<EarlyExit>(line).err;
     EXPECT_EQ(std::get<Invocation>(line).name, "q");
     EXPECT_EQ(std::get<Invocation>(line).action, core::Action::show);
   }
   const std::vector<std::string> unknown{"status", "wodget/q"};
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(unknown, described_kinds())).err,
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(unknown, described_kinds())).err,
               HasSubstr("there is no kind \"wodget\""));
 }
 
@@ -244,12 +244,12 @@ TEST(FirstGuess, gets_the_version_by_a_flag) {
   for (const std::vector<std::string>& args :
        std::vector<std::vector<std::string>>{{"--version"}, {"-o", "json", "--version"}}) {
     const auto line = parse_command_line(args, described_kinds());
-    ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<Farewell>(line).err;
+    ASSERT_TRUE(std::holds_alternative<Invocation>(line)) << std::get<EarlyExit>(line).err;
     EXPECT_EQ(std::get<Invocation>(line).purpose, Invocation::Purpose::version);
-    EXPECT_FALSE(first_look(args).needs_plugins);
+    EXPECT_FALSE(parse_plugin_options(args).needs_plugins);
   }
   const std::vector<std::string> of_a_command{"widget", "take", "q", "--version"};
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(of_a_command, described_kinds())).err, HasSubstr("--version"));
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(of_a_command, described_kinds())).err, HasSubstr("--version"));
 }
 
 TEST(Help, is_the_answer_where_a_command_is_missing) {
@@ -258,19 +258,19 @@ TEST(Help, is_the_answer_where_a_command_is_missing) {
     asked.push_back("--help");
     const auto line = parse_command_line(args, described_kinds());
     const auto help = parse_command_line(asked, described_kinds());
-    ASSERT_TRUE(std::holds_alternative<Farewell>(line));
-    EXPECT_EQ(std::get<Farewell>(line).code, ExitCode::usage);
-    EXPECT_EQ(std::get<Farewell>(line).err, std::get<Farewell>(help).out);
-    EXPECT_EQ(std::get<Farewell>(line).out, "") << "scripts read it";
+    ASSERT_TRUE(std::holds_alternative<EarlyExit>(line));
+    EXPECT_EQ(std::get<EarlyExit>(line).code, ExitCode::usage);
+    EXPECT_EQ(std::get<EarlyExit>(line).err, std::get<EarlyExit>(help).out);
+    EXPECT_EQ(std::get<EarlyExit>(line).out, "") << "scripts read it";
   }
   const std::vector<std::string> unknown{"--versoin"};
-  EXPECT_THAT(std::get<Farewell>(parse_command_line(unknown, described_kinds())).err,
+  EXPECT_THAT(std::get<EarlyExit>(parse_command_line(unknown, described_kinds())).err,
               HasSubstr("no flag \"--versoin\""));
 }
 
 TEST(Help, of_a_command_has_an_example_and_the_flags_of_every_command) {
   const auto help = [](const std::vector<std::string>& args) {
-    return std::get<Farewell>(parse_command_line(args, described_kinds())).out;
+    return std::get<EarlyExit>(parse_command_line(args, described_kinds())).out;
   };
   for (const auto& [args, example] : std::vector<std::pair<std::vector<std::string>, std::string>>{
            {{"widget", "take", "--help"}, "kondctl widget take my-widget --wait"},
@@ -292,7 +292,7 @@ TEST(Help, of_a_command_has_an_example_and_the_flags_of_every_command) {
 TEST(ProgramName, is_what_the_user_typed) {
   CommandTree tree(described_kinds(), "kubectl konductor");
   const std::vector<std::string> args{"--help"};
-  EXPECT_THAT(std::get<Farewell>(tree.parse(args)).out, HasSubstr("Usage: kubectl konductor "));
+  EXPECT_THAT(std::get<EarlyExit>(tree.parse(args)).out, HasSubstr("Usage: kubectl konductor "));
 }
 
 }  // namespace

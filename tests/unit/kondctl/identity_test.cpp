@@ -12,8 +12,8 @@ const std::string bound_token =
     "InNlcnZpY2VhY2NvdW50Ijp7Im5hbWUiOiJkZWZhdWx0IiwidWlkIjoicyJ9fX0"
     ".c2ln";
 
-Surroundings outside() {
-  Surroundings found;
+ProcessEnvironment outside() {
+  ProcessEnvironment found;
   found.user = "tester";
   found.host = "here";
   found.random = 42;
@@ -22,7 +22,7 @@ Surroundings outside() {
 
 TEST(Identity, has_the_same_host_only_where_both_see_the_same_sockets) {
   const auto host = [](const std::string& boot_id, std::uint64_t network, std::uint64_t random) {
-    Surroundings found = outside();
+    ProcessEnvironment found = outside();
     found.boot_id = boot_id;
     found.network = network;
     found.random = random;
@@ -50,7 +50,7 @@ TEST(Identity, advises_to_unset_the_variables_only_if_the_error_is_about_an_unpr
                                                {{would_wait}, false}};
   for (const auto& [cause, is_advised] : cases) {
     const std::span error(&cause, 1);
-    Surroundings found = outside();
+    ProcessEnvironment found = outside();
     EXPECT_EQ(advice_on_pod_variables(found, error), "");
     found.pod_name = "runner";
     found.pod_namespace = "ci";
@@ -62,7 +62,7 @@ TEST(Identity, advises_to_unset_the_variables_only_if_the_error_is_about_an_unpr
 }
 
 TEST(Identity, is_the_pod_that_the_token_is_bound_to) {
-  Surroundings found = outside();
+  ProcessEnvironment found = outside();
   found.token = bound_token;
   found.pod_name = "another";
   found.pod_uid = "u-other";
@@ -77,7 +77,7 @@ TEST(Identity, is_the_pod_that_the_token_is_bound_to) {
 }
 
 TEST(Identity, is_the_pod_of_the_environment_where_the_token_says_nothing) {
-  Surroundings found = outside();
+  ProcessEnvironment found = outside();
   found.token = "opaque";
   found.pod_name = "worker-8";
   found.pod_uid = "u-8";
@@ -116,7 +116,7 @@ TEST(Identity, knows_its_container_by_what_the_kubelet_mounts) {
            Case{"not a name", before + "/pods/u-7/containers/A_b/1" + behind, "", ""},
            Case{"cut off", "9 1 254:0", "", ""},
        }) {
-    Surroundings found = outside();
+    ProcessEnvironment found = outside();
     found.token = bound_token;
     found.mounts = one.mounts;
     const auto who = identify(found, std::nullopt, one.slot);
@@ -126,7 +126,7 @@ TEST(Identity, knows_its_container_by_what_the_kubelet_mounts) {
 }
 
 TEST(Identity, refuses_half_a_pod) {
-  Surroundings found = outside();
+  ProcessEnvironment found = outside();
   found.pod_name = "worker-8";
   const auto who = identify(found, std::nullopt, "");
   ASSERT_FALSE(who);
@@ -152,7 +152,7 @@ TEST(Identity, is_not_the_pod_of_the_environment_in_another_cluster) {
            Case{"none, so the system's", pem("A"), "", "", false},
            Case{"by the service account itself", pem("A"), pem("B"), "opaque", true},
        }) {
-    Surroundings found = outside();
+    ProcessEnvironment found = outside();
     found.own_ca = one.own_ca;
     found.cluster_ca = one.cluster_ca;
     found.token = one.token;
@@ -168,7 +168,7 @@ TEST(Identity, is_not_the_pod_of_the_environment_in_another_cluster) {
 }
 
 TEST(Identity, is_another_one_each_time_outside_of_pods) {
-  Surroundings second = outside();
+  ProcessEnvironment second = outside();
   second.random = 43;
   const auto left = identify(outside(), std::nullopt, "");
   const auto right = identify(second, std::nullopt, "");
@@ -182,7 +182,7 @@ TEST(Identity, is_another_one_each_time_outside_of_pods) {
 }
 
 TEST(Identity, is_the_same_each_time_with_a_holder) {
-  Surroundings second = outside();
+  ProcessEnvironment second = outside();
   second.random = 43;
   const auto left = identify(outside(), "ci-77", "");
   const auto right = identify(second, "ci-77", "");
@@ -222,7 +222,7 @@ TEST(Identity, has_its_claims_in_the_namespace_of_its_pod) {
 }
 
 TEST(Identity, warns_a_holder_only_in_a_pod_of_another_namespace_of_this_cluster) {
-  Surroundings found = outside();
+  ProcessEnvironment found = outside();
   EXPECT_EQ(warning_on_holder(found, "default", "db"), "");
   found.pod_namespace = "ci";
   EXPECT_NE(warning_on_holder(found, "default", "db").find("not ci/db"), std::string::npos);
@@ -234,7 +234,7 @@ TEST(Identity, warns_a_holder_only_in_a_pod_of_another_namespace_of_this_cluster
 }
 
 TEST(Identity, is_never_a_pods_by_its_holder_text) {
-  Surroundings found = outside();
+  ProcessEnvironment found = outside();
   found.token = bound_token;
   const auto who = identify(found, "u-7", "");
   ASSERT_TRUE(who);

@@ -37,7 +37,7 @@ const std::vector<core::KindDeclaration>& kinds() {
 // Returns the full name of the kind that a command line is about, or what kondctl answers instead.
 std::string meant(const Words& words) {
   const CommandLine line = parse_command_line(words, kinds());
-  if (const auto* farewell = std::get_if<Farewell>(&line)) return farewell->out + farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->out + early_exit->err;
   const auto& invocation = std::get<Invocation>(line);
   return invocation.kind == nullptr ? invocation.topic : invocation.kind->full_name();
 }

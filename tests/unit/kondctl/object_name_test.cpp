@@ -71,7 +71,7 @@ TEST(ObjectName, may_have_a_namespace_in_every_command) {
 TEST(ObjectName, is_repeated_with_its_namespace_where_a_command_is_corrected) {
   for (const auto& [line, says] : {std::array{"take widget team-a/q", "`kondctl widget take team-a/q`"},
                                    {"widget run team-a/q", "kondctl widget run team-a/q -- COMMAND"}}) {
-    EXPECT_THAT(std::get<Farewell>(typed(line)).err, testing::HasSubstr(says));
+    EXPECT_THAT(std::get<EarlyExit>(typed(line)).err, testing::HasSubstr(says));
   }
 }
 

@@ -48,7 +48,7 @@ CommandLine parse(const std::string& line) {
 
 json composed(const std::string& line) {
   const CommandLine result = parse(line);
-  if (const auto* farewell = std::get_if<Farewell>(&result)) return farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&result)) return early_exit->err;
   const auto& got = std::get<Invocation>(result);
   if (got.action == Action::create) return compose_primitive(*got.kind, got.name, got.fields);
   return compose_change(got.fields);
@@ -103,9 +103,9 @@ TEST(PrimitiveEdit, leaves_the_word_priority_to_a_kind_that_has_it) {
   const auto parsed = [&kind](const std::vector<std::string>& args) {
     return parse_command_line(args, std::span(&kind, 1));
   };
-  EXPECT_THAT(std::get<Farewell>(parsed({"widget", "change", "q", "--priority", "5"})).err,
+  EXPECT_THAT(std::get<EarlyExit>(parsed({"widget", "change", "q", "--priority", "5"})).err,
               testing::HasSubstr("--priority"));
-  EXPECT_THAT(std::get<Farewell>(parsed({"widget", "take", "--help"})).out, testing::HasSubstr("(default: 0)"));
+  EXPECT_THAT(std::get<EarlyExit>(parsed({"widget", "take", "--help"})).out, testing::HasSubstr("(default: 0)"));
   const core::FlagDeclaration own{"priority", "WORD", "how soon", "spec.priority", ValueType::string};
   for (auto& command : kind.commands) {
     if (command.action == Action::set) command.flags.push_back(own);

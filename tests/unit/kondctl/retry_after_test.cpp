@@ -31,7 +31,7 @@ std::string rest_with(std::vector<std::string> args, const std::string& path = "
   args.insert(args.begin(), {"widget", "rest", "q"});
   const std::vector all = {kind};
   CommandLine line = parse_command_line(args, all, {});
-  if (const auto* farewell = std::get_if<Farewell>(&line)) return farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
   const auto has_work = resolve_retry_after(std::get<Invocation>(line), time_of_response());
   if (!has_work) return has_work.error().detail;
   std::string text = *has_work ? "" : "nothing";

@@ -55,8 +55,8 @@ TEST_F(ValueResets, read_values_as_identities_and_replace_what_is_carried_out) {
   EXPECT_EQ(of({" a\n", "verbatim:$B", "a"}).patch(object, "T"), nlohmann::json::parse(R"({
     "metadata": {"resourceVersion": "7"}, "spec": {"wipes": [{"tag": "a", "from": "T"}, {"tag": "$B", "from": "T"}]}})"));
   EXPECT_TRUE(of({}).empty());
-  EXPECT_THAT(std::get<Farewell>(typed({" "})).err, testing::HasSubstr("--tag is empty"));
-  EXPECT_THAT(std::get<Farewell>(typed({std::string(254, 'x')})).err, testing::HasSubstr("at most 253 bytes"));
+  EXPECT_THAT(std::get<EarlyExit>(typed({" "})).err, testing::HasSubstr("--tag is empty"));
+  EXPECT_THAT(std::get<EarlyExit>(typed({std::string(254, 'x')})).err, testing::HasSubstr("at most 253 bytes"));
   EXPECT_THAT(of({"a", "b", "c"}).why_too_many(), testing::HasSubstr("at most 2"));
 }
 

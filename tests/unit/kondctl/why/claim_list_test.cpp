@@ -43,7 +43,7 @@ std::string read_as_flag(const std::string& list) {
   const auto declared = kinds_for_lists();
   const std::vector<std::string> args = {"widget", "run", "m", "--with", list, "--", "true"};
   const CommandLine line = parse_command_line(args, declared);
-  if (const auto* farewell = std::get_if<Farewell>(&line)) return farewell->err;
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
   std::vector<std::string> all;
   for (const Invocation& one : std::get<Invocation>(line).with) {
     const nlohmann::json spec = compose_change(one.fields).value("spec", nlohmann::json::object());

@@ -26,8 +26,8 @@ std::string asked(const std::vector<std::string>& values) {
   for (const std::string& value : values) args.insert(args.end(), {"--with", value});
   args.insert(args.end(), {"--", "true"});
   const CommandLine line = parse_command_line(args, with_kinds);
-  if (const auto* farewell = std::get_if<Farewell>(&line)) return farewell->err;
-  const auto order = in_asking_order(std::get<Invocation>(line), "team");
+  if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
+  const auto order = in_acquisition_order(std::get<Invocation>(line), "team");
   if (!order) return order.error().detail;
   std::string words;
   for (const Invocation* one : *order)
